@@ -60,6 +60,12 @@ export class AssetStore implements Undoable {
     this.table.prepare(slot)[recordOffset(slot) + ASSET.issuerSlot] = issuerSlot;
   }
 
+  setIssuer(asset: number, issuer: Uint32Array, issuerSlot: number): void {
+    this.setIssuerSlot(asset, issuerSlot);
+    const slot = this.slotOf(asset);
+    copyWords(this.table.prepare(slot), recordOffset(slot) + ASSET.issuer, issuer, 0, ID_WORDS);
+  }
+
   add(options: { readonly asset: number; readonly decimals: number; readonly issuer: Uint32Array; readonly issuerSlot: number }): void {
     const slot = this.#takeSlot();
     const words = this.table.prepare(slot);

@@ -38,6 +38,8 @@ export interface IssuingAccess {
   readonly isRunningAs: boolean;
   /** Whether the running operation's sender is the venue's guardian. False on a chain without a venue. */
   isGuardian(): boolean;
+  /** The venue's fee account if this one has been that before, or else this one (X330). */
+  successorOf(account: AccountId): AccountId;
   /** `name` is "module.operation", or empty for an operation of one slot. `isUrgent`: its kind can have priority, or be free. */
   describe(operation: PendingOperation): { readonly name: string; readonly isUrgent: boolean };
 }

@@ -82,10 +82,14 @@ export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
     get isRunningAs() {
       return isRunningAs;
     },
-    isGuardian: () => (runtime.instanceOf(venue.id)?.service as { isGuardian?(): boolean } | undefined)?.isGuardian?.() === true,
+    isGuardian: () => venueOf(runtime)?.isGuardian?.() === true,
+    successorOf: (account) => venueOf(runtime)?.successorOf?.(account) ?? account,
     describe: (operation) => describe(parts, operation),
   };
 }
+
+const venueOf = (runtime: ModuleRuntime) =>
+  runtime.instanceOf(venue.id)?.service as Partial<Pick<IssuingAccess, "isGuardian" | "successorOf">> | undefined;
 
 /** MK8: an error in the middle of moving funds halts the node. */
 function write<Result>({ frame }: ModuleRuntime, change: () => Result): Result {

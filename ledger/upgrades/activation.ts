@@ -11,6 +11,7 @@ import { senderAccessOf } from "../modules/account_keys.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { hostingAccessOf } from "../modules/hosting_access.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
+import { issuerAccessOf } from "../modules/issuer_access.ts";
 import { issuingAccessOf } from "../modules/issuing_access.ts";
 import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
@@ -168,6 +169,7 @@ function servicesOf(
   if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
   if (knownOf(planned, state).issuesAsset === true) entries.push(["issuing", issuingAccessOf(api.id, parts)]);
   if (knownOf(planned, state).changesKeys === true) entries.push(["senders", senderAccessOf(parts)]);
+  if (knownOf(planned, state).changesIssuers === true) entries.push(["issuers", issuerAccessOf(state, parts.runtime.frame)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

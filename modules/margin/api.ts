@@ -70,6 +70,7 @@ export const margin = defineModule({
         "repayFromFund",
         "setTick",
         "settleAt",
+        "withdrawFund",
       ],
       events: [
         "profitWaitSet",
@@ -80,6 +81,7 @@ export const margin = defineModule({
         "repaid",
         "tickSet",
         "triggerRetried",
+        "fundWithdrawn",
       ],
       errors: ["revisionTooLow", "repaymentTooHigh", "badTick", "badPrice", "alreadyRepaid"],
     },
@@ -114,6 +116,7 @@ export const margin = defineModule({
     repayFromFund: 512,
     setTick: 512,
     settleAt: 128,
+    withdrawFund: 64,
   },
   needs: [markets, venue, oracles],
   /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
@@ -256,6 +259,7 @@ export const margin = defineModule({
     setTick: { market: t.u32, tick: t.u64, lot: t.u64, priceDecimals: t.u8, sizeDecimals: t.u8 },
     /** `settleContract` at `price` · 10^-`priceDecimals`. */
     settleAt: { market: t.u32, price: t.u64, priceDecimals: t.u8 },
+    withdrawFund: { feed: t.u32, asset: t.u32 },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -300,6 +304,7 @@ export const margin = defineModule({
     tickSet: { market, successor: t.indexed(t.u32), lot: t.u64, sizeDecimals: t.u8 },
     /** A persistent trigger has sent a further order, and paid this fee to the fund (X262). */
     triggerRetried: { ...subject, market, id: t.u32, grains: t.u64 },
+    fundWithdrawn: { feed: t.u32, asset: t.u32, to: t.indexed(t.account), grains: t.u64 },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },

@@ -46,13 +46,13 @@ export const oracles = defineModule({
   added: {
     2: {
       tables: ["farJumps", "renumberings"],
-      operations: ["holdFeed", "setDecimals"],
-      events: ["farJumpBegan", "feedHeld", "feedReplaced"],
-      errors: ["notGuardian", "revisionTooLow", "badHold", "badDecimals"],
+      operations: ["holdFeed", "setDecimals", "removeFeed"],
+      events: ["farJumpBegan", "feedHeld", "feedReplaced", "feedRemoved"],
+      errors: ["notGuardian", "revisionTooLow", "badHold", "badDecimals", "feedNotFound", "feedInUse"],
     },
   },
   maturity: "beta",
-  gas: { report: 32, setFeed: 256, holdFeed: 64, setDecimals: 256 },
+  gas: { report: 32, setFeed: 256, holdFeed: 64, setDecimals: 256, removeFeed: 256 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */
   parameters: { reporters, feeds: t.text(feeds.FEED_LIST_BYTES_MAX) },
@@ -86,6 +86,7 @@ export const oracles = defineModule({
     holdFeed: { feed: t.u32, seconds: t.u32 },
     /** Gives the symbol a new number with these decimals. */
     setDecimals: { symbol, decimals: t.u8 },
+    removeFeed: { symbol },
   },
   events: {
     feedSet: { feed: t.indexed(t.u32), ...terms, reporters },
@@ -94,12 +95,14 @@ export const oracles = defineModule({
     farJumpBegan: { feed: t.indexed(t.u32), price: t.u64, reference: t.u64, median: t.u64 },
     feedHeld: { feed: t.indexed(t.u32), untilMs: t.u64 },
     feedReplaced: { feed: t.indexed(t.u32), latest: t.u32 },
+    feedRemoved: { feed: t.indexed(t.u32) },
   },
   queries: {
     feeds: { input: {}, output: { timeMs: t.u64, feeds: t.list(t.object(feed), feeds.FEEDS_MAX) } },
     feed: { input: { symbol }, output: { timeMs: t.u64, ...feed } },
     /** The feeds in which a far jump waits, or which the guardian holds. */
     doubted: { input: {}, output: { feeds: t.list(t.object({ feed: t.u32, waitedSeconds: t.u32, heldSeconds: t.u32 }), feeds.FEEDS_MAX) } },
+    isInUse: { input: { feed: t.u32 }, output: { isSo: t.bool } },
   },
   errors: {
     badPrices: `Give 1 to ${feeds.REPORT_PRICES_MAX} prices above 0, by ascending number of the feed.`,
@@ -118,5 +121,7 @@ export const oracles = defineModule({
     badHold: "Name a feed that exists, and a time of at most 3 days.",
     badDecimals:
       "Name a feed that exists, and other decimals, up to 18. Its index must stay below 2^48 steps, and keep 6 digits if it loses any.",
+    feedNotFound: "No feed has this symbol. See the list of feeds.",
+    feedInUse: "A contract, collateral or a hidden pool uses this feed. It can be removed only when none does.",
   },
 });

@@ -71,3 +71,6 @@ export function moduleAccountOf(id: number): AccountId {
 
 /** MK12: whether the id is in the range of the modules' accounts. */
 export const isModuleAccountId = (id: string): boolean => id.startsWith(moduleAccountOf(0).slice(0, 2 * 28));
+
+/** Whether the id is that of a module or of the kernel. All of those begin with "sealstone ". */
+export const isKeylessAccountId = (id: string): boolean => id.startsWith(moduleAccountOf(0).slice(0, 2 * 10));

@@ -12,6 +12,7 @@ export const KEY_ANNOUNCEMENTS_MAX = 64;
 /** An announcement that has not reached the threshold ends after so long. */
 export const APPROVAL_WINDOW_MS = 7 * 24 * 3_600_000;
 export const BLOCK_ENACTMENTS_MAX = 16;
+export const SPOT_FEE_TIERS_MAX = 16;
 export const ANNOUNCED_BYTES_MAX = 1_024;
 /** Stands for all announcements in `strike`. Their numbers start at 1. */
 export const ALL_ANNOUNCEMENTS = 0;
@@ -22,15 +23,36 @@ const signers = { keys: t.bytes(32 * VENUE_KEYS_MAX), threshold: t.u8, guardian:
 const announced = { module: t.u8, operation: t.u8, payload: t.bytes(ANNOUNCED_BYTES_MAX) };
 /** `announcer` is the position of a key, and `approvals` has a bit for each position. At `dueMs` it runs if `isApproved`, or else ends. */
 const waiting = { dueMs: t.u64, isApproved: t.bool, announcer: t.u8, approvals: t.u16, ...announced };
+/** As `encodeFeeLevels` writes them. */
+const tiers = t.bytes(16 * SPOT_FEE_TIERS_MAX);
 const announcement = t.indexed(t.u32);
 
 /** The module that guards the venue's powers. `venue` of the SDK wraps it in symbols and decimals. */
 export const venue = defineModule({
   id: 5,
   name: "venue",
-  version: 1,
+  version: 2,
+  added: {
+    2: {
+      tables: ["formerFeeAccounts"],
+      operations: ["setFeeAccount", "setIssuer", "setSpotFees", "setSpotTick"],
+      events: ["feeAccountSet", "issuerSet", "spotFeesSet", "spotTickSet"],
+      errors: ["badFeeAccount", "issuerFixed", "badIssuer", "badFees", "badTick", "marketInUse"],
+    },
+  },
   maturity: "beta",
-  gas: { announce: 256, approve: 32, strike: 2_048, halt: 16, reopen: 64, setSigners: 2_048 },
+  gas: {
+    announce: 256,
+    approve: 32,
+    strike: 2_048,
+    halt: 16,
+    reopen: 64,
+    setSigners: 2_048,
+    setFeeAccount: 32,
+    setIssuer: 32,
+    setSpotFees: 128,
+    setSpotTick: 256,
+  },
   needs: [markets],
   parameters: { ...signers, delayMs: t.u32 },
   tables: {
@@ -44,8 +66,10 @@ export const venue = defineModule({
     },
     /** X64: of a halted market, the first announcement that may end this halt. Without an entry, none may. */
     halts: { key: { market: t.u32 }, value: { since: t.u32 }, depth: 17 },
+    /** The accounts that have received the fees before (X330). */
+    formerFeeAccounts: { key: { account: t.account }, value: { untilMs: t.u64 }, depth: 17 },
   },
-  rows: { announcements: "operator", halts: "operator" },
+  rows: { announcements: "operator", halts: "operator", formerFeeAccounts: "operator" },
   operations: {
     announce: announced,
     approve: { announcement: t.u32 },
@@ -53,6 +77,11 @@ export const venue = defineModule({
     halt: { market: t.u32 },
     reopen: { announcement: t.u32 },
     setSigners: signers,
+    setFeeAccount: { account: t.account },
+    setIssuer: { asset: t.u32, issuer: t.account },
+    setSpotFees: { tiers },
+    /** `lot` and `tickValue` are scaled base units, as in `marketOpen`. */
+    setSpotTick: { market: t.u32, lot: t.u64, tickValue: t.u64 },
   },
   events: {
     announced: { announcement, by: t.indexed(t.account), module: t.u8, operation: t.u8 },
@@ -63,6 +92,10 @@ export const venue = defineModule({
     dropped: { announcement, why: t.enum("struck", "withdrawn", "expired", "signersChanged", "overtaken") },
     halted: { market: t.indexed(t.u32) },
     signersSet: signers,
+    feeAccountSet: { account: t.account },
+    issuerSet: { asset: t.indexed(t.u32), issuer: t.account },
+    spotFeesSet: { tiers },
+    spotTickSet: { market: t.indexed(t.u32), successor: t.u32 },
   },
   queries: {
     status: {
@@ -75,6 +108,8 @@ export const venue = defineModule({
         announcements: t.list(t.object({ announcement: t.u32, ...waiting }), VENUE_KEYS_MAX * KEY_ANNOUNCEMENTS_MAX),
       },
     },
+    canTakeFees: { input: { account: t.account }, output: { isSo: t.bool } },
+    isMarketInUse: { input: { market: t.u32 }, output: { isSo: t.bool } },
   },
   errors: {
     notKey: "Only the venue's keys may do this. Let one of them sign.",
@@ -88,6 +123,12 @@ export const venue = defineModule({
     notReopening: "The guardian can only bring forward an announcement that sets the state of a market. All others wait.",
     marketNotFound: "No such market. See the list of markets.",
     badSigners: `Name 1 to ${VENUE_KEYS_MAX} different keys, a threshold from 1 to their number, and a guardian that is not zero.`,
+    badFeeAccount: "The fee account needs a subaccount 0 that is no margin account. Let it run `sealstone spot deposit` with any amount.",
+    issuerFixed: "A module issues this asset against what it holds, so its issuer never changes.",
+    badIssuer: "Name another account than the present issuer. It must be open in this asset, and be no module's.",
+    badFees: "The tiers must begin at 0 and ascend to a volume that the markets can count. The lowest taker fee must cover every rebate.",
+    badTick: "Give another tick or lot, of 1 to 2^52 - 1 scaled base units. The chain must have room for one more market.",
+    marketInUse: "Collateral, a hidden pool, a dividend or another shard relies on this market. Open a second market of the pair instead.",
   },
 });
 

@@ -115,7 +115,7 @@ function withdraw(books: ModelBooks, { to, amount, feeMax }: Input<"withdrawWith
   books.set({ lastWithdrawal: number });
   books.add({ issued: -amount - fee, unpaid: amount });
   emit.withdrawn({ account: sender.id, id, to, amount, fee });
-  books.credit(parameters.feeAccount, fee);
+  books.credit(books.context.issuing.successorOf(parameters.feeAccount), fee);
   return "ok";
 }
 

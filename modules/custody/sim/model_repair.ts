@@ -67,7 +67,7 @@ export function resume(books: ModelBooks) {
 }
 
 export const approvalError = (books: ModelBooks, input: Input<"approve">) => (books.position < 0 ? "notWitness" : listError(books, input));
-const isVenue = ({ context }: ModelBooks): boolean => context.sender.id === context.parameters.feeAccount;
+const isVenue = ({ context }: ModelBooks): boolean => context.sender.id === context.issuing.successorOf(context.parameters.feeAccount);
 
 function listError(books: ModelBooks, input: Input<"approve">) {
   const { isUnderRepair, progress, unbacked } = books.controls;
@@ -188,7 +188,7 @@ export function cover(books: ModelBooks, { amount }: Input<"cover">) {
 export function reclaim(books: ModelBooks) {
   const { parameters, sender } = books.context;
   const { deficit } = books;
-  if (sender.id !== parameters.feeAccount) return "notOwner";
+  if (sender.id !== books.context.issuing.successorOf(parameters.feeAccount)) return "notOwner";
   if (books.isClosed) return "underRepair";
   if (deficit >= 0n) return "noReserve";
   books.add({ reclaimed: -deficit });

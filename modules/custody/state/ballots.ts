@@ -45,7 +45,7 @@ export function approve(context: CustodyContext, approval: Approval): "ok" | App
 /** CU25: a list needs the venue too. Stolen keys could otherwise forgive the thief, whose withdrawals every watcher would then clear. */
 export function confirm(context: CustodyContext, approval: Approval): "ok" | "notOwner" | "wrongStep" | ListError {
   const { sender, parameters, witnesses, emit } = context;
-  if (sender.id !== parameters.feeAccount) return "notOwner";
+  if (sender.id !== context.issuing.successorOf(parameters.feeAccount)) return "notOwner";
   const error = findListError(context, approval);
   if (error !== undefined) return error;
   const agreeing = witnesses.filter(({ account }) => isSameApproval(ballotOf(context, account), approval));

@@ -57,6 +57,7 @@ function overviewOf(context: CustodyContext): CustodyState {
   return {
     timeMs: block.timeMs,
     ...terms,
+    feeAccount: context.issuing.successorOf(parameters.feeAccount),
     ...books,
     witnesses,
     supply: bank.supplyOf(parameters.asset),

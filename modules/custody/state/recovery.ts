@@ -18,7 +18,7 @@ export function recover(context: CustodyContext, step: RecoveryStep): "ok" | "no
   const { sender, issuing, emit } = context;
   const { account, slots } = step;
   // A debtor would send a step at a moment at which its operation fails.
-  if (sender.id !== context.parameters.feeAccount) return "notOwner";
+  if (sender.id !== context.issuing.successorOf(context.parameters.feeAccount)) return "notOwner";
   const before = booksOf(context);
   if (!before.isUnderRepair) return "noRepair";
   if (isStopped(before)) return "creditsStopped";
@@ -79,7 +79,7 @@ export function cover(context: CustodyContext, amount: bigint): "ok" | "badAmoun
 }
 
 export function reclaim(context: CustodyContext): "ok" | "notOwner" | "underRepair" | "noReserve" {
-  const { feeAccount } = context.parameters;
+  const feeAccount = context.issuing.successorOf(context.parameters.feeAccount);
   if (context.sender.id !== feeAccount) return "notOwner";
   const books = booksOf(context);
   if (needsRepair(context, books)) return "underRepair";

@@ -37,7 +37,7 @@ export function withdraw(context: CustodyContext, { to, amount, feeMax }: Withdr
   tables.withdrawals.put({ id }, { number, account: sender.id, to, amount, count, logHash, timeMs: block.timeMs });
   emit.withdrawn({ account: sender.id, id, to, amount, fee });
   // CU5: the venue's account may not be open yet.
-  credit(context, books, parameters.feeAccount, fee);
+  credit(context, books, context.issuing.successorOf(parameters.feeAccount), fee);
   store(context, books);
   return "ok";
 }

@@ -24,6 +24,8 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
   const { tables, parameters } = context;
   const listed = parsePoolList(parameters.pools);
   if (isFirstVersion(context) && listed.some(({ feed }) => feed !== undefined)) throw new RangeError("pools: a feed needs version 2");
+  if (!isFirstVersion(context))
+    context.oracles.addUser((feed) => livePoolsOf(context).some(({ pool }) => tables.live.get({ pool })?.feed === feed));
   const useAmounts = (key: AccountKey, amounts: number[]): void =>
     key.owner === NOBODY ? settleAuction(context, key.pool, amounts) : noteOpenedSize(context, key, amounts[0] ?? 0);
   return {

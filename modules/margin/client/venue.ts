@@ -22,6 +22,7 @@ import {
 import { parseMakerFee } from "../wire/fee_tiers.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
 import { settlementOf, tickChangeOf } from "./delisting.ts";
+import { type FundWithdrawal, withdrawFund } from "./fund_withdrawal.ts";
 import { proveListing, READ } from "./reads.ts";
 import type { StoredContract } from "./views.ts";
 
@@ -59,9 +60,11 @@ export interface ContractsClient {
   settleContract(contract: OfContract<{ readonly price?: string | undefined }>): Promise<Governed>;
   /** Moves positions and triggers to a new market number with this tick, and ends the orders. `lot` can grow to a multiple. */
   setTick(change: OfContract<{ readonly tick: string; readonly lot?: string | undefined }>): Promise<Governed>;
+  /** Pays the whole insurance fund of a settled contract to the venue's fee account, or announces that. */
+  withdrawFund(fund: FundWithdrawal): Promise<Governed & { readonly amount: string }>;
   /** For the guardian: lowers the cap on open interest at once. */
   lowerCap(change: OfContract<{ readonly cap: string }>): Promise<Receipt>;
-  /** For anybody: pays into a contract's insurance fund. It cannot be taken back. */
+  /** For anybody: pays into a contract's insurance fund. Only the venue can take it out, after a delisting. */
   giveToFund(gift: OfContract<{ readonly amount: string }>): Promise<Receipt>;
   /** For anybody: pays the venue's part of the trading fees to the venue's account. */
   collectFees(options?: { readonly asset?: string | number | undefined } & OperationOptions): Promise<Receipt>;
@@ -101,6 +104,7 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       return govern(context.client, operations.settleAt(asInput(() => settlementOf(contract, decimalOf(price, "price")))), how);
     },
     setTick: (request) => setTick(context, request),
+    withdrawFund: (request) => withdrawFund(context, request),
     async lowerCap(request) {
       checkKeys(request, ["market", "cap", ...SEND_KEYS], 'lowerCap({ market: "BTC-PERP", cap: "1000000" })');
       const { market: name, cap, ...how } = request;

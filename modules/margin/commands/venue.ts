@@ -74,12 +74,19 @@ export const CONTRACT_COMMANDS: CommandTable = {
     text: (_, { market, cap }) => `lowered the cap of ${market} to ${cap}`,
   }),
   "perp contract fund": send({
-    about: "pay into a contract's insurance fund; it cannot be taken back",
+    about: "pay into a contract's insurance fund; only the venue can take it out, after a delisting",
     input: { ...MARKET, "<amount>": "in the quote asset" },
     examples: ["perp contract fund BTC-PERP 200000 --from 0"],
     run: (client, { market, amount }) => client.giveToFund({ market, amount, prove: false }),
     text: (_, { market, amount }) => `paid ${amount} into the fund of ${market}`,
     json: (_, { market, amount }) => ({ amount, market }),
+  }),
+  "perp contract withdraw-fund": send({
+    about: "pay a settled contract's insurance fund to the fee account, or announce that",
+    input: { "<feed>": "the contract's feed, such as BTC/USD", "--asset <asset>": "default: the one that the feed's symbol ends with" },
+    examples: ["perp contract withdraw-fund SOL/USD --from 0"],
+    run: (client, { feed, asset }) => client.withdrawFund({ feed, asset, prove: false }),
+    text: (result, { feed }) => governedText(result, ["withdrew", "the withdrawal of"], `${result.amount} from the fund of ${feed}`),
   }),
   "perp contract collect": send({
     about: "pay the venue's part of the trading fees to the venue's account",

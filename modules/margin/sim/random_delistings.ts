@@ -1,4 +1,4 @@
-/** Random changes of tick (X274) and settlements at a named price (X275), for the comparison. Its feeds have two decimals. */
+/** Random changes of tick (X274), settlements at a named price (X275) and withdrawals of funds (X335). Its feeds have two decimals. */
 
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
@@ -9,12 +9,16 @@ import type { Store } from "./model/store.ts";
 
 export function randomDelisting(stream: Stream, store: Store): Sending {
   const { market, listing, state } = stream.pick(store.contracts);
+  const withdrawals = store.funds.flatMap(({ feed, account }) => slotsOf(margin, "withdrawFund", { feed, asset: account.pool.asset }));
   // Every other draw needs some contracts.
   if (store.contracts.filter(({ status }) => status !== "settling").length <= 3 || stream.chance(0.75)) {
     const steps = { tick: stream.pick([5, 10, 10, 20, 30, 50, 10_000]), lot: listing.lot * stream.pick([1, 1, 2, 3]) };
     return {
       sender: VENUE,
-      operations: slotsOf(margin, "setTick", { market, ...steps, priceDecimals: 3, sizeDecimals: listing.sizeDecimals }),
+      operations: [
+        ...withdrawals,
+        ...slotsOf(margin, "setTick", { market, ...steps, priceDecimals: 3, sizeDecimals: listing.sizeDecimals }),
+      ],
     };
   }
   const { low = 1, high = 1 } = state ?? {};

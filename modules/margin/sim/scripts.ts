@@ -81,6 +81,7 @@ function* listAndSettle(context: ScriptContext): Script {
   yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }));
   if (hasVersion2(context.ledger())) {
     yield* changeTickAndSettle(context, market);
+    yield* asVenue(context, announcementOf(margin, "withdrawFund", { feed, asset }));
     yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
   }
   const last = { market: yield* waitFor((ledger) => contractOf(ledger, feed)) };

@@ -14,6 +14,7 @@ import type { MarginError, Outcome } from "./context.ts";
 import { setTick, settleAt, settleContract } from "./delisting.ts";
 import { moveExits } from "./exits.ts";
 import { removeFeeTier, setFeeTier } from "./fee_tiers.ts";
+import { withdrawFund } from "./fund_withdrawal.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms } from "./listing.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
@@ -88,6 +89,7 @@ function venueRules(store: Store) {
     repayFromFund: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => repayFromFund(store, contract, input))),
     settleAt: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => settleAt(store, contract, input))),
     setTick: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => setTick(store, contract, input))),
+    withdrawFund: (input) => asVenue(() => withdrawFund(store, input)),
     setProfitWait: ({ seconds }) => asVenue(() => setProfitWait(store, seconds)),
     setFeeTier: (tier) => asVenue(() => setFeeTier(store, tier)),
     removeFeeTier: ({ fromUnits }) => asVenue(() => removeFeeTier(store, fromUnits)),

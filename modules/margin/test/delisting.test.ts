@@ -4,9 +4,23 @@ import t from "tap";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { encodePrices } from "../../oracles/wire/feeds.ts";
+import { venue } from "../../venue/api.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
-import { BTC, DOLLAR, ETH, type FixtureOptions, MarginFixture, op, order, type Plan, REPORTERS, slotsOf, USD } from "./margin_fixture.ts";
+import {
+  BTC,
+  DOLLAR,
+  ETH,
+  type FixtureOptions,
+  idOf,
+  MarginFixture,
+  op,
+  order,
+  type Plan,
+  REPORTERS,
+  slotsOf,
+  USD,
+} from "./margin_fixture.ts";
 
 const NEXT = ETH + 1;
 const STOP = {
@@ -168,4 +182,25 @@ t.test("X274 to X276: the announcements read in symbols and decimals", async (t)
       { symbol: "BTC/USD", decimals: "5" },
     ],
   );
+});
+
+t.test("X330, X334, X335: only after the settlement can the feed go, and the fund and the fees reach the new fee account", async (t) => {
+  const fixture = opened();
+  const withdrawal = op("withdrawFund", { feed: 1, asset: USD });
+  const removal = slotsOf(oracles, "removeFeed", { symbol: "BTC/USD" });
+  const heir = idOf("erin");
+  const balance = () => fixture.ledger.query("account", { account: heir, asset: USD }).creditsPosted;
+  t.same([fixture.send("venue", withdrawal), fixture.send("venue", removal)], ["contractExists", "feedInUse"]);
+  fixture.must(["erin", { type: "subaccountOpen", subaccount: 0 }], ["venue", slotsOf(venue, "setFeeAccount", { account: heir })]);
+  const { cash } = fixture.contract().fund;
+  fixture.must(decimals, halt, ["venue", op("settleContract", { market: BTC })]);
+  fixture.second();
+  fixture.addTwin();
+  t.same([fixture.send("guardian", withdrawal), fixture.send("venue", removal)], ["notApproved", "ok"]);
+  const before = balance();
+  t.same([fixture.send("venue", withdrawal), fixture.send("venue", withdrawal)], ["ok", "badAmount"]);
+  t.equal(balance() - before, BigInt(cash));
+  fixture.must(["bob", op("collectFees", { asset: USD })]);
+  t.ok(balance() - before > cash);
+  t.equal(fixture.send("venue", op("openContract", { ...fixture.contract(ETH), feed: 1 })), "feedNotFound");
 });

@@ -11,7 +11,7 @@ const SEEDS = [5, 2, 6, 0, 1, 3, 7, 8, 9];
 
 /** These seeds have revision 0. versions.test.ts has the error. */
 const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier"];
-const OF_DELISTING = ["setTick", "settleAt", "badTick", "badPrice"];
+const OF_DELISTING = ["setTick", "settleAt", "withdrawFund", "badTick", "badPrice"];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -68,7 +68,14 @@ t.test("X240, X241: compareMargin: module and model are equal in version 1, in v
 });
 
 t.test("X274, X275: compareMargin: module and model are equal through changes of tick and named settlement prices", async (t) => {
-  const missed = new Set<string>([...BRANCHES_OF_DELISTING, "setTick: badTick", "settleAt: ok", "settleAt: badPrice"]);
+  const missed = new Set<string>([
+    ...BRANCHES_OF_DELISTING,
+    "setTick: badTick",
+    "settleAt: ok",
+    "settleAt: badPrice",
+    "withdrawFund: ok",
+    "withdrawFund: contractExists",
+  ]);
   for (const seed of [14, 24, 54]) {
     const { difference, reached } = compareMargin({ seed, operations: 6_000 });
     t.equal(difference, undefined, `seed ${seed}`);

@@ -127,11 +127,11 @@ export class AccountExecutor {
   }
 
   close(at: number): number {
-    const { subaccounts, holdings, orders, venueSubaccount } = this.#state;
+    const { subaccounts, holdings, orders } = this.#state;
     const slot = this.#party.findOwn(this.#numberOf(at));
     if (slot === 0) return CODES.subaccountNotFound;
     if (!this.#state.massCancels.flush(slot)) return CODES.cancelTooCostly;
-    const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
+    const isUsed = this.#state.isVenues(slot) || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
     if (this.#state.others?.hasFundsOf(slot) === true) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {

@@ -4,6 +4,7 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { ASSET_DECIMALS_MAX } from "../../../ledger/limits.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type Genesis, marketParametersCodec } from "../../../types/genesis.ts";
+import { areFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { unitMaxOf } from "../../../types/markets/listing.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
@@ -39,13 +40,7 @@ export function findMarketsError({ subaccountFee, orderUnitsMin, bandPpm, feeLev
   // X17: otherwise a quote without money would rest with size 0, and use up the trades of a block.
   if (orderUnitsMin === 0) return "marketsOrderMin";
   if (bandPpm === 0 || bandPpm >= PPM) return "marketsBand";
-  const isAscending = feeLevels.every(
-    ({ fromUnits }, index) => fromUnits > (feeLevels[index - 1]?.fromUnits ?? -1) && fromUnits < GRAINS_MAX,
-  );
-  const areRates = feeLevels.every(({ takerPpm, makerPpm }) => takerPpm >= 0 && takerPpm < PPM && makerPpm > -PPM && makerPpm < PPM);
-  // X27: the lowest taker fee must cover the highest maker rebate.
-  const isCovered = Math.min(...feeLevels.map(({ takerPpm }) => takerPpm)) + Math.min(...feeLevels.map(({ makerPpm }) => makerPpm)) >= 0;
-  return feeLevels[0]?.fromUnits === 0 && isAscending && areRates && isCovered ? undefined : "marketsFeeLevels";
+  return areFeeLevels(feeLevels) ? undefined : "marketsFeeLevels";
 }
 
 /** X63: refuses in a genesis what `assetAdmit` and `marketOpen` refuse on a running chain. */

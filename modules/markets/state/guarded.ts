@@ -59,7 +59,7 @@ function spotWorthOf({ holdings, markets }: MarketsState, subaccount: number, qu
   for (let market = 1; market <= markets.count && held.size > 0; market++) {
     const base = markets.get(market, MARKET.base);
     const mean = markets.get(market, MARKET.mean);
-    if (mean === 0 || markets.get(market, MARKET.quote) !== quote) continue;
+    if (mean === 0 || markets.get(market, MARKET.isClosed) !== 0 || markets.get(market, MARKET.quote) !== quote) continue;
     const lots = Math.floor((held.get(base) ?? 0) / markets.getInteger(market, MARKET.lot));
     worth = Math.min(GRAINS_MAX, worth + lots * mean * markets.getInteger(market, MARKET.tickValue));
     held.delete(base);

@@ -29,6 +29,7 @@ import { FIELD } from "./market_layout.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
 import { ModuleService } from "./module_service.ts";
+import { presentParametersOf, storedTiersOf } from "./present_terms.ts";
 import { marketTablesOf, subaccountDepositOf } from "./rows.ts";
 import type { FillListener } from "./service.ts";
 import { Hub } from "./shards/hub.ts";
@@ -149,11 +150,12 @@ function start(
       new ModuleService(id, { ledger, state: markets, reader: own, declared, shards, executeAsVenue, forget: () => executor.forget() }),
     reservedAccount: MARKETS_ACCOUNT,
     funds: fundsOf(markets),
-    pinnedIds: () => [markets.parameters.venue],
+    pinnedIds: () => [presentParametersOf(markets).venue],
     operations: executor,
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
       markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
+      markets.fees.beginBlock(storedTiersOf(markets));
       block.begin(context);
       if (hasShards()) hub.beginBlock();
       if (isAheadOfHooks()) reserveAuctions();

@@ -92,7 +92,13 @@ function reserveChangesOf({ orders }: MarketsState, eachChanged: EachChanged): M
 function reserveIn(orders: MarketsState["orders"], market: number, words: Uint32Array, at: number): number {
   const status = words[at + ORDER.status] as number;
   if (status === STATUS.free || status === STATUS.ended) return 0;
-  return orders.reserveFor(market, words[at + ORDER.flags] as number, words[at + ORDER.price] as number, words[at + ORDER.size] as number);
+  return orders.reserveFor(
+    market,
+    words[at + ORDER.flags] as number,
+    words[at + ORDER.price] as number,
+    words[at + ORDER.size] as number,
+    words[at + ORDER.feeCap] as number,
+  );
 }
 
 function eachSinceRoot(table: RecordTable, visit: Visit): void {

@@ -86,6 +86,11 @@ export const SUBACCOUNT = {
  *  such record. The words of a holding's balances stay zero. X256: only the record of market 0 has `exposedFromMs`. */
 export const QUOTE_NUMBER = { subaccount: 0, market: 1, next: 2, number: 4, exposedFromMs: 6 } as const;
 
+/** A tier of the spot fees (X332), in the hub's table of holdings. Key: FEE_TIERS_KEY, and its position. Balances stay zero. */
+export const FEE_TIER = { fromUnits: 4, takerPpm: 6, makerPpm: 7 } as const;
+/** No subaccount has slot 0, so no QUOTE_NUMBER has this key. */
+export const FEE_TIERS_KEY = 2 ** 31;
+
 /** Key: slot of the subaccount, and asset. `next` is the subaccount's next holding. `period` is the 30-day period that `volume` was
  *  traded in. */
 export const HOLDING = {
@@ -123,6 +128,8 @@ export const ORDER = {
   /** X156: what the orders that it has replaced offered, from the start of the second of `restedMs` on. */
   inheritedPrice: 18,
   inheritedSize: 19,
+  /** In a spot market, 1 + the highest fee when it was accepted, or 0 while the fees of the parameters held (X332). */
+  feeCap: 20,
   ...POOLED,
   keyWords: 3,
 } as const;
@@ -159,6 +166,9 @@ export const MARKETS_META = {
   freeAgent: 23,
   /** SH1: on the hub, the number of shards beside it. */
   otherShards: 24,
+  /** The slot that takes the fees (X330), and the number of FEE_TIER records. Both are 0 until the venue sets them. */
+  feeSubaccount: 25,
+  feeTiers: 26,
 } as const;
 
 /** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */

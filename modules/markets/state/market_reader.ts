@@ -24,6 +24,7 @@ import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
+import { presentParametersOf } from "./present_terms.ts";
 import { Band } from "./reference.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
@@ -116,7 +117,9 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
     get version() {
       return state.version;
     },
-    parameters: state.parameters,
+    get parameters() {
+      return presentParametersOf(state);
+    },
     assets: () =>
       slotsOf(assets.count).map(
         (slot): MarketAsset => ({

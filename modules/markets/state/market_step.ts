@@ -10,8 +10,7 @@ import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { VOLUME_WORK } from "../limits.ts";
 import { Capacity } from "./capacity.ts";
 import type { EventLog } from "./event_log.ts";
-import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
-import { mulDivFloor, PPM } from "./integers.ts";
+import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
@@ -20,6 +19,7 @@ import { reduceOnlyOrdersOf } from "./reduce_only.ts";
 import { Band, TradedPrices } from "./reference.ts";
 import { whyIneligible } from "./resting_orders.ts";
 import { CANCEL, type Clearing, isUnreserved, ORDER_FLAGS, VERDICT } from "./service.ts";
+import { spotFeeOf } from "./spot_fees.ts";
 import { createTrade } from "./trade.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
@@ -98,12 +98,12 @@ export class MarketStep {
 
   /** Credits the venue with the taker fees less the maker rebates (X27), and notes the prices (X54). */
   finish(): void {
-    const { holdings, markets, venueSubaccount, version } = this.state;
+    const { holdings, markets, feeSubaccount, version } = this.state;
     this.listener.end();
     if (version > 1) this.#prices.store(markets, this.market, this.timeMs);
     if (this.#earned === 0) return;
     assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
-    holdings.change(holdings.find(venueSubaccount, markets.get(this.market, MARKET.quote)), this.#earned, 0);
+    holdings.change(holdings.open(feeSubaccount, markets.get(this.market, MARKET.quote)), this.#earned, 0);
   }
 
   /** Adds an order to the book, behind all others at its price. */
@@ -241,14 +241,11 @@ export class MarketStep {
   }
 
   #setSpotFees({ buyer, seller, price, taker }: Pair): void {
-    const { records } = this.state.orders;
     const trade = this.#trade;
     const notional = price * trade.size * this.#tickValue;
-    const buyerQuote = records.get(buyer, ORDER.quote);
-    const sellerQuote = records.get(seller, ORDER.quote);
-    const isAuction = taker === "auction";
-    trade.buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, notional) : this.#feeOf(buyerQuote, notional, taker !== "sell");
-    trade.sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, notional) : this.#feeOf(sellerQuote, notional, taker !== "buy");
+    const role = taker === "auction" ? taker : "taker";
+    trade.buyerFee = spotFeeOf(this.state, buyer, notional, taker === "sell" ? "maker" : role, this.#period, this.#unit);
+    trade.sellerFee = spotFeeOf(this.state, seller, notional, taker === "buy" ? "maker" : role, this.#period, this.#unit);
   }
 
   #settleSpot({ buyer, seller, price, taker }: Pair): void {
@@ -333,19 +330,6 @@ export class MarketStep {
     add(buyer, buyerFlags);
     add(seller, sellerFlags);
     this.capacity.work -= VOLUME_WORK;
-  }
-
-  #feeOf(holding: number, notional: number, isTaker: boolean): number {
-    const { fees, holdings } = this.state;
-    const tier = fees.tierOf(holdings.volumeIn(holding, this.#period), this.#unit);
-    return feeOf(notional, isTaker ? tier.takerPpm : tier.makerPpm);
-  }
-
-  /** X71. The sum is never negative, because every taker's rate covers every rebate. */
-  #meanFeeOf(holding: number, notional: number): number {
-    const { fees, holdings } = this.state;
-    const { takerPpm, makerPpm } = fees.tierOf(holdings.volumeIn(holding, this.#period), this.#unit);
-    return mulDivFloor(notional, takerPpm + makerPpm, 2 * PPM);
   }
 
   #reduce(order: number, size: number): void {

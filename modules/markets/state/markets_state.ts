@@ -121,7 +121,7 @@ export class MarketsState {
       markets: this.markets,
       holdings: this.holdings,
       clearings: this.clearings,
-      feePpmMax: this.fees.ppmMax,
+      fees: this.fees,
     });
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.agentIndex = new AgentIndex(this.agents);
@@ -185,9 +185,19 @@ export class MarketsState {
     return this.assets.getInteger(slot, MARKET_ASSET.held) + this.assets.getInteger(slot, MARKET_ASSET.away);
   }
 
-  /** Slot of the venue's subaccount 0, which takes the fees: opened first, and never closed. */
+  /** Slot of the venue's subaccount 0 in the parameters: opened first, and never closed. */
   get venueSubaccount(): number {
     return 1;
+  }
+
+  /** Slot of the subaccount that takes the spot fees (X330). */
+  get feeSubaccount(): number {
+    return this.meta.get(MARKETS_META.feeSubaccount) || this.venueSubaccount;
+  }
+
+  /** Whether a subaccount can neither be closed nor claimed by a module. */
+  isVenues(subaccount: number): boolean {
+    return subaccount === this.venueSubaccount || subaccount === this.feeSubaccount;
   }
 
   /** Opens the venue's subaccount. Call once, when the markets are activated. */

@@ -3,27 +3,20 @@
 
 import { copyWords } from "../../../ledger/bank/amounts.ts";
 import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
-import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
-import {
-  MARKET_STATES,
-  type Market,
-  type MarketAsset,
-  type MarketParameters,
-  type MarketsReader,
-  type SubaccountId,
-} from "../../../types/markets/markets.ts";
+import { MARKET_STATES, type Market, type MarketAsset, type MarketParameters, type SubaccountId } from "../../../types/markets/markets.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { interruptExposure } from "./exposure.ts";
 import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
+import { createGoverning } from "./governing.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
@@ -33,25 +26,14 @@ import { endMarketOrders } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { moveModuleFunds } from "./module_funds.ts";
 import { MarketParty } from "./party.ts";
+import { presentParametersOf } from "./present_terms.ts";
 import { endReduceOnly } from "./reduce_only.ts";
 import { restingOrdersOf } from "./resting_orders.ts";
-import type { FillListener, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
-import { grainsOf, reasonOf } from "./service_arguments.ts";
+import type { FillListener, Governing, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
+import { grainsOf, reasonOf, type ServiceParts } from "./service_arguments.ts";
 import { addMarket, hasMarketCapacity } from "./venue_executor.ts";
 
-export interface ServiceParts {
-  readonly ledger: KernelState;
-  readonly state: MarketsState;
-  readonly reader: MarketsReader;
-  readonly declared: DeclaredModules;
-  readonly shards: ShardsService;
-  /** Drops what the markets have cached for the running transaction. */
-  readonly forget: () => void;
-  readonly executeAsVenue: (words: Uint32Array) => number;
-}
-
 export class ModuleService implements MarketsService {
-  readonly parameters: MarketParameters;
   readonly venueSubaccount: number;
   readonly guarding: Guarding;
   readonly shards: ShardsService;
@@ -65,7 +47,6 @@ export class ModuleService implements MarketsService {
   readonly #party: MarketParty;
 
   constructor(id: number, parts: ServiceParts) {
-    this.parameters = parts.state.parameters;
     this.venueSubaccount = parts.state.venueSubaccount;
     this.shards = parts.shards;
     this.#id = id;
@@ -78,6 +59,10 @@ export class ModuleService implements MarketsService {
       beforeWrite: () => this.#beforeWrite(1),
       beforeChange: (work) => this.#beforeChange(work),
     });
+  }
+
+  get parameters(): MarketParameters {
+    return presentParametersOf(this.#state);
   }
 
   asset(asset: number): MarketAsset | undefined {
@@ -194,7 +179,7 @@ export class ModuleService implements MarketsService {
   }
 
   claim(subaccount: number): boolean {
-    return subaccount !== this.venueSubaccount && this.#changeClaim(subaccount, { from: 0, to: this.#id });
+    return !this.#state.isVenues(subaccount) && this.#changeClaim(subaccount, { from: 0, to: this.#id });
   }
 
   unclaim(subaccount: number): boolean {
@@ -340,9 +325,17 @@ export class ModuleService implements MarketsService {
   }
 
   executeAsVenue(words: Uint32Array): number {
+    this.#beforeGoverning();
+    return this.#parts.executeAsVenue(words);
+  }
+
+  governing(): Governing {
+    return createGoverning(this.#state, this, () => this.#beforeGoverning());
+  }
+
+  #beforeGoverning(): void {
     this.#beforeChange(4);
     if (!this.#isGovernor()) throw new TypeError("only the governor acts for the venue");
-    return this.#parts.executeAsVenue(words);
   }
 
   /** A deposit from the module's account, or for negative scaled base units a withdrawal to it (X4). */

@@ -160,7 +160,11 @@ export class OrderExecutor {
     const price = records.get(slot, ORDER.price);
     this.#terms.load(market, this.#party.subaccount, this.#context.timeMs);
     if (this.#terms.isTooSmall(flags | ORDER_OPTIONS.postOnly, price, size)) return CODES.orderTooSmall;
-    orders.replace(slot, { price, size, reserveChange: orders.reserveFor(market, flags, price, size) - orders.reserveOf(slot) });
+    orders.replace(slot, {
+      price,
+      size,
+      reserveChange: orders.reserveFor(market, flags, price, size, orders.feeCapOf(slot)) - orders.reserveOf(slot),
+    });
     if (records.get(slot, ORDER.status) === STATUS.open) records.set(slot, ORDER.status, STATUS.newMaker);
     return ok;
   }

@@ -7,6 +7,7 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_DEPTHS } from "../limits.ts";
 import type { Clearings } from "./clearings.ts";
+import type { FeeSchedule } from "./fee_schedule.ts";
 import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
 import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
@@ -35,25 +36,24 @@ export class OrderStore {
   readonly #markets: RecordStore;
   readonly #holdings: HoldingStore;
   readonly #clearings: Clearings;
-  readonly #feePpmMax: number;
+  readonly #fees: FeeSchedule;
   readonly #key = new Uint32Array(ORDER.keyWords);
 
-  /** `feePpmMax`: the highest fee that any trade costs, in millionths. */
   constructor(
     options: StoreOptions,
     {
       markets,
       holdings,
       clearings,
-      feePpmMax,
-    }: { readonly markets: RecordStore; readonly holdings: HoldingStore; readonly clearings: Clearings; readonly feePpmMax: number },
+      fees,
+    }: { readonly markets: RecordStore; readonly holdings: HoldingStore; readonly clearings: Clearings; readonly fees: FeeSchedule },
   ) {
     this.records = new RecordStore(options, { depth: MARKET_DEPTHS.orders, keyWords: ORDER.keyWords, freeHead: MARKETS_META.freeOrder });
     this.lists = new OrderLists(this.records.table, options.undo);
     this.#markets = markets;
     this.#holdings = holdings;
     this.#clearings = clearings;
-    this.#feePpmMax = feePpmMax;
+    this.#fees = fees;
   }
 
   /** The slot of the open order with this id; 0 if there is none. */
@@ -78,7 +78,7 @@ export class OrderStore {
   }
 
   /** Accepts an order and reserves its funds. */
-  add(order: NewOrder): number {
+  add(order: NewOrder, feeCap = this.#fees.cap): number {
     const { subaccount, id, market, flags, price, size } = order;
     this.#key[ORDER.subaccount] = subaccount;
     writeInteger(this.#key, ORDER.id, id);
@@ -92,9 +92,10 @@ export class OrderStore {
     words[at + ORDER.price] = price;
     words[at + ORDER.size] = size;
     writeInteger(words, at + ORDER.tillMs, order.tillMs);
+    if (order.base !== 0) words[at + ORDER.feeCap] = feeCap;
     this.lists.link(slot);
     if (order.base === 0) this.#resize(slot, 0, size);
-    else this.#reserve(slot, this.reserveFor(market, flags, price, size));
+    else this.#reserve(slot, this.reserveFor(market, flags, price, size, feeCap));
     return slot;
   }
 
@@ -123,13 +124,17 @@ export class OrderStore {
 
   /** Scaled base units that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee
    *  included. */
-  reserveFor(market: number, flags: number, price: number, size: number): number {
+  reserveFor(market: number, flags: number, price: number, size: number, feeCap = this.#fees.cap): number {
     if (size === 0) return 0;
     const { table } = this.#markets;
     if (table.word(market, MARKET.clearing) !== 0) return 0;
     if ((flags & ORDER_OPTIONS.sell) !== 0) return size * table.integer(market, MARKET.lot);
     const notional = price * size * table.integer(market, MARKET.tickValue);
-    return notional + mulDivCeil(notional, this.#feePpmMax, PPM);
+    return notional + mulDivCeil(notional, this.#fees.ppmMaxUnder(feeCap), PPM);
+  }
+
+  feeCapOf(slot: number): number {
+    return this.records.get(slot, ORDER.feeCap);
   }
 
   reserveOf(slot: number): number {
@@ -141,6 +146,7 @@ export class OrderStore {
       words[at + flags] as number,
       words[at + price] as number,
       words[at + size] as number,
+      words[at + ORDER.feeCap] as number,
     );
   }
 

@@ -69,7 +69,7 @@ export class QuoteLayers {
 
   /** Sets one side of a quote layer. `slot` is its open order; 0 if there is none. */
   #setSide(slot: number, id: number, side: QuoteSide): void {
-    const { orders } = this.#state;
+    const { orders, fees } = this.#state;
     const { flags, price, tillMs } = side;
     if (side.size === 0) {
       if (slot !== 0) orders.end(slot, GONE_REASONS.cancelled);
@@ -87,6 +87,7 @@ export class QuoteLayers {
     if (orders.records.getInteger(slot, ORDER.tillMs) !== tillMs) orders.records.setInteger(slot, ORDER.tillMs, tillMs);
     if (orders.records.get(slot, ORDER.price) === price && orders.records.get(slot, ORDER.size) === size) return;
     orders.replace(slot, { price, size, reserveChange: orders.reserveFor(this.#terms.market, flags, price, size) - reserved });
+    if (fees.cap !== 0 && this.#terms.clearing === undefined) orders.records.set(slot, ORDER.feeCap, fees.cap);
     orders.records.set(slot, ORDER.status, STATUS.newMaker);
     this.#terms.noteReferences(slot, flags);
   }

@@ -4,6 +4,7 @@
 import type { AccountId } from "../../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import type { Market, MarketAsset, MarketParameters, Sharding, SubaccountId } from "../../../types/markets/markets.ts";
+import type { Governing } from "./governor_service.ts";
 import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
 
 /** The options as signed, and how the order came about. */
@@ -277,6 +278,7 @@ export interface ShardsService {
 /** X83: what a module that needs the markets finds in its context. Each call costs work (MK7). One that ends orders, or opens, closes or sets
  *  a market, throws once the markets of the block have begun to trade: in a market's step, and in the hook `endBlock`. */
 export interface MarketsService {
+  /** With the present fee account and fees, so a module must not keep them. */
   readonly parameters: MarketParameters;
   /** The slot of the venue's subaccount 0. */
   readonly venueSubaccount: number;
@@ -382,6 +384,8 @@ export interface MarketsService {
 
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;
+  governing(): Governing;
 }
 
 export { ORDER_END_WORK } from "../limits.ts";
+export type { Governing };

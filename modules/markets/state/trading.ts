@@ -90,7 +90,7 @@ export class MarketTrading {
     orders.replace(order, {
       price: beside,
       size,
-      reserveChange: orders.reserveFor(step.market, flags, beside, size) - orders.reserveOf(order),
+      reserveChange: orders.reserveFor(step.market, flags, beside, size, orders.feeCapOf(order)) - orders.reserveOf(order),
     });
     step.rest(order);
   }

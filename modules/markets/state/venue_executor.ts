@@ -15,6 +15,7 @@ import { GRAINS_MAX, MARKET_DEPTHS } from "../limits.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
 import { setAuction, setMarketState } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { presentParametersOf } from "./present_terms.ts";
 
 const { ok } = OPERATION_CODES;
 const STATES: readonly number[] = Object.values(MARKET_STATES);
@@ -23,13 +24,11 @@ export class VenueExecutor {
   readonly #ledger: KernelState;
   readonly #state: MarketsState;
   readonly #words: Uint32Array;
-  readonly #unitMax: number;
 
   constructor({ ledger, state, words }: { readonly ledger: KernelState; readonly state: MarketsState; readonly words: Uint32Array }) {
     this.#ledger = ledger;
     this.#state = state;
     this.#words = words;
-    this.#unitMax = unitMaxOf(state.parameters);
   }
 
   admitAsset(at: number): number {
@@ -38,7 +37,7 @@ export class VenueExecutor {
     const asset = words[at + FIELD.subject] as number;
     const grainDigits = words[at + FIELD.options] as number;
     const unit = readInteger(words, at + FIELD.last);
-    if (grainDigits > ASSET_DECIMALS_MAX || unit > this.#unitMax) return CODES.termsOutOfRange;
+    if (grainDigits > ASSET_DECIMALS_MAX || unit > unitMaxOf(presentParametersOf(this.#state))) return CODES.termsOutOfRange;
     if (!this.#isVenue()) return CODES.notVenue;
     if (!this.#ledger.assets.has(asset)) return CODES.assetNotRegistered;
     if (assets.find(Uint32Array.of(asset)) !== 0) return CODES.assetAdmitted;

@@ -4,6 +4,7 @@ import { asInput } from "../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import { moduleVersion } from "../../../client/modules/versions.ts";
 import { type Decimal, formatPercent, formatSteps, parseCount, stepOfDecimals } from "../../../types/assets/units.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { meantHint } from "../../../types/near.ts";
@@ -63,6 +64,8 @@ export interface OraclesClient {
   setFeed(change: FeedChange, options?: OperationOptions): Promise<Governed>;
   /** For a key of the venue: changes a feed's decimals, or announces that. Contracts, collateral and reporters keep working. */
   setDecimals(change: { readonly symbol: string; readonly decimals: number }, options?: OperationOptions): Promise<Governed>;
+  /** For a key of the venue: removes a feed that no contract, collateral or hidden pool uses, or announces that. */
+  removeFeed(symbol: string, options?: OperationOptions): Promise<Governed>;
   /** For the guardian: no far jump becomes the feed's index for so long, at most 3 days. 0 ends a hold. */
   hold(hold: { readonly symbol: string; readonly seconds: number }, options?: OperationOptions): Promise<Receipt>;
 }
@@ -107,6 +110,14 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         const governed = await govern(client, raw.operations.setDecimals({ symbol, decimals: change.decimals }), options);
         known.delete(symbol);
         return governed;
+      },
+      async removeFeed(given, options = {}) {
+        if ((await moduleVersion(client, api)) < 2)
+          throw inputError("This needs version 2 of oracles. See: sealstone upgrade plan --latest");
+        const { symbol, feed: number } = await proveFeed(raw, symbolOf(given));
+        if (orThrow(await raw.isInUse({ feed: number }), FEEDS).value?.isSo) throw inputError(api.errors.feedInUse.advice);
+        known.delete(symbol);
+        return govern(client, raw.operations.removeFeed({ symbol }), options);
       },
       async hold(hold, options = {}) {
         checkKeys(hold, ["symbol", "seconds"], 'hold({ symbol: "BTC/USD", seconds: 3600 })');

@@ -4,6 +4,7 @@ import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { addFeedDecimals } from "./feed_decimals.ts";
 import { addFeedHold } from "./feed_hold.ts";
+import { addFeedRemove } from "./feed_remove.ts";
 import { addFeedSet } from "./feed_set.ts";
 import { addFeeds } from "./feeds.ts";
 import { planForm } from "./plan_form.ts";
@@ -17,6 +18,7 @@ export const commands: ModuleCommands = {
     addFeeds(feed);
     addFeedSet(feed);
     addFeedDecimals(feed);
+    addFeedRemove(feed);
     addFeedHold(feed);
     addReporter(feed, ending);
   },
@@ -29,6 +31,7 @@ export const commands: ModuleCommands = {
       "feed set BTC/USD --reporters A,B,C,D --jump-limit 10% --seed-file venue.seed",
     ],
     "feed decimals": ["feed decimals BTC/USD 4 --from 0"],
+    "feed remove": ["feed remove XAU/USD --from 0"],
     "feed hold": ["feed hold BTC/USD 3d --seed-file guardian.seed"],
     "feed report": [
       "feed report sources.json --check",

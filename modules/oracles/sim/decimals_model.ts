@@ -8,10 +8,20 @@ import type { oracles } from "../api.ts";
 type Context = ModuleContext<typeof oracles>;
 type Reports = readonly { readonly reporter: AccountId; readonly price: number; readonly timeMs: number }[];
 
-export function numbersOf({ tables }: Context, feed: number): number[] {
+/** Without those of removed feeds. */
+export const presentTermsOf = ({ tables }: Context) =>
+  tables.terms.list({ limit: 1_000 }).entries.filter(({ key }) => tables.indices.has(key));
+
+export function numbersOf(context: Context, feed: number): number[] {
+  const { tables } = context;
   if (tables.renumberings.count === 0) return [feed];
+  if (!tables.indices.has({ feed })) {
+    const latest = tables.renumberings.get({ feed })?.latest;
+    const { entries } = tables.renumberings.list({ limit: 1_000 });
+    return latest === undefined ? [feed] : entries.flatMap(({ key, value }) => (value.latest === latest ? key.feed : []));
+  }
   const symbol = tables.terms.get({ feed })?.symbol;
-  return tables.terms.list({ limit: 1_000 }).entries.flatMap(({ key, value }) => (value.symbol === symbol ? key.feed : []));
+  return presentTermsOf(context).flatMap(({ key, value }) => (value.symbol === symbol ? key.feed : []));
 }
 
 export const latestOf = (context: Context, feed: number): number => Math.max(feed, ...numbersOf(context, feed));
@@ -32,7 +42,7 @@ export function setDecimals(
   reportsOf: (feed: number) => Reports,
 ) {
   const { tables, emit } = context;
-  const old = tables.terms.list({ limit: 1_000 }).entries.findLast(({ value }) => value.symbol === symbol);
+  const old = presentTermsOf(context).findLast(({ value }) => value.symbol === symbol);
   if (old === undefined || old.value.decimals === decimals || decimals > 18) return "badDecimals";
   const digits = decimals - old.value.decimals;
   const index = tables.indices.get(old.key);

@@ -7,17 +7,19 @@ import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { parseFeedList } from "../wire/feeds.ts";
-import { convert, latestOf, numbersOf, setDecimals } from "./decimals_model.ts";
+import { convert, latestOf, numbersOf, presentTermsOf, setDecimals } from "./decimals_model.ts";
 import { holdFeed, waitsAsFarJump } from "./far_jump_model.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean; isGuardian(): boolean } };
+type FeedUser = (feed: number) => boolean;
 type Change = ValuesOf<typeof oracles.operations.setFeed>;
 
 const ALL = { limit: 1_000 } as const;
 
 export const model = implement(oracles, (context: Context) => {
   const { tables, parameters, block, venue } = context;
-  const feeds = () => tables.terms.list(ALL).entries.map(({ key, value }) => ({ ...key, ...value }));
+  const feeds = () => presentTermsOf(context).map(({ key, value }) => ({ ...key, ...value }));
+  const users: FeedUser[] = [];
   const describeAll = () =>
     feeds().flatMap((terms) => {
       const index = tables.indices.get({ feed: terms.feed });
@@ -28,7 +30,8 @@ export const model = implement(oracles, (context: Context) => {
   return {
     work: { beginBlock: 2 ** 24, operation: 2 ** 24, query: 2 ** 24 },
     service: {
-      feed: (feed: number) => tables.terms.get({ feed }),
+      feed: (feed: number) => tables.indices.get({ feed }) && tables.terms.get({ feed }),
+      addUser: (uses: FeedUser) => users.push(uses),
       feedOf: (symbol: string) => feeds().findLast((each) => each.symbol === symbol)?.feed ?? 0,
       numbersOf: (feed: number) => numbersOf(context, feed),
       convert: (price: number, numbers: { from: number; to: number }) => convert(context, price, numbers),
@@ -49,7 +52,7 @@ export const model = implement(oracles, (context: Context) => {
     },
     beginBlock() {
       const second = Number(BigInt(block.timeMs) / 1_000n);
-      if (feeds().length === 0 || tables.clock.get({})?.second === second) return;
+      if (tables.terms.count === 0 || tables.clock.get({})?.second === second) return;
       tables.clock.put({}, { second });
       for (const feed of feeds()) advance(context, feed, second);
     },
@@ -61,9 +64,11 @@ export const model = implement(oracles, (context: Context) => {
       setDecimals: decoded(context, "setDecimals", (change) =>
         venue.isApproved() ? setDecimals(context, change, (feed) => reportsOf(context, feed)) : "notApproved",
       ),
+      removeFeed: decoded(context, "removeFeed", ({ symbol }) => removeFeed(context, symbol, users)),
       holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     queries: {
+      isInUse: ({ feed }) => ({ isSo: isInUse(context, feed, users) }),
       doubted: () => ({
         feeds: tables.farJumps.list(ALL).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
           const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
@@ -100,7 +105,7 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   const halves = symbol.split("/");
   const ids = chunksOf(change.reporters, 32).map((piece) => toHex<AccountId>(piece));
   const all = tables.terms.list(ALL).entries;
-  const own = all.filter(({ value }) => value.symbol === symbol);
+  const own = presentTermsOf(context).filter(({ value }) => value.symbol === symbol);
   const known = own.at(-1);
   if (halves.length !== 2 || halves.some((half) => half === "" || half.length > 12 || /[^0-9A-Z]/.test(half))) return "badFeedSymbol";
   if (decimals > 18 || jumpPpm < 1_000 || jumpPpm >= 1_000_000) return "badTerms";
@@ -120,6 +125,26 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   for (const reporter of before.filter((id) => !ids.includes(id))) tables.reports.delete({ feed, reporter });
   for (const reporter of ids.filter((id) => !before.includes(id))) tables.reports.put({ feed, reporter }, { price: 0, timeMs: 0 });
   emit.feedSet({ feed, ...change });
+  return "ok";
+}
+
+function isInUse(context: Context, feed: number, users: readonly FeedUser[]): boolean {
+  const bound = context.tables.bounds.list(ALL).entries.map(({ key }) => key.feed);
+  return numbersOf(context, feed).some((number) => bound.includes(number) || users.some((uses) => uses(number)));
+}
+
+/** Deletes all of a feed but its terms (X334). */
+function removeFeed(context: Context, symbol: string, users: readonly FeedUser[]) {
+  const { tables, emit, venue } = context;
+  const keys = presentTermsOf(context).flatMap(({ key, value }) => (value.symbol === symbol ? key : []));
+  const last = keys.at(-1);
+  if (!venue.isApproved()) return "notApproved";
+  if (last === undefined) return "feedNotFound";
+  if (isInUse(context, last.feed, users)) return "feedInUse";
+  for (const { reporter } of reportsOf(context, last.feed)) tables.reports.delete({ ...last, reporter });
+  for (const table of [tables.indices, tables.farJumps]) for (const key of keys) table.delete(key);
+  tables.numbers.delete({ symbol });
+  emit.feedRemoved(last);
   return "ok";
 }
 

@@ -1,4 +1,4 @@
-/** CM6: the venue adds a feed and changes its decimals, and the guardian holds another for a moment. */
+/** CM6: the venue adds, changes and removes feeds, and the guardian holds one for a moment. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { rowsOf } from "../../../simulator/modules/reading.ts";
@@ -22,4 +22,7 @@ function* hold(context: ScriptContext): Script {
   yield send(guardianOf(context), slotsOf(oracles, "holdFeed", { feed, seconds: 2 }));
   yield* waitFor((ledger) => rowsOf(ledger, oracles, "terms").some(({ symbol }) => symbol === SCRIPTED_FEED));
   yield* asVenue(context, announcementOf(oracles, "setDecimals", { symbol: SCRIPTED_FEED, decimals: 3 }));
+  const unused = { symbol: "TIN/USD", decimals: 2, jumpPpm: JUMP_PPM_DEFAULT, reporters: parametersOf(context).reporters };
+  yield* asVenue(context, announcementOf(oracles, "setFeed", unused));
+  yield* asVenue(context, announcementOf(oracles, "removeFeed", { symbol: unused.symbol }));
 }

@@ -20,8 +20,9 @@ export function createTestOracle({ ledger, openLedger }: TestOracleContext): Tes
       before = { feeds, second };
       // The venue may have set a feed before the index was computed, and then `earlier` has other reporters.
       const wasSet = result.moduleEvents?.some(({ module, event }) => module === oracles.id && event === oracles.events.feedSet.number);
-      for (const [at, feed] of wasSet === true ? [] : feeds.entries()) {
-        const error = findIndexError(feed, earlier[at], { timeMs: block.timeMs, isFirstOfSecond: second > lastSecond });
+      for (const feed of wasSet === true ? [] : feeds) {
+        const last = earlier.find((each) => each.feed === feed.feed);
+        const error = findIndexError(feed, last, { timeMs: block.timeMs, isFirstOfSecond: second > lastSecond });
         if (error !== undefined) return `the index of ${feed.symbol} ${error}`;
       }
       const expected = twin.execute(block);

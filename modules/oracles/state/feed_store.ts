@@ -124,7 +124,7 @@ function delayFarJump(
   return index;
 }
 
-function lowestBoundOf({ tables }: Context, feed: number): number | undefined {
+export function lowestBoundOf({ tables }: Context, feed: number): number | undefined {
   const bounds = [...boundsOf(tables, feed)];
   return bounds.length === 0 ? undefined : Math.min(...bounds);
 }

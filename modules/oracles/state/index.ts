@@ -9,15 +9,17 @@ import { setDecimals } from "./decimals.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { computeIndex, findChangeError, holdFeed, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
-import type { OracleService } from "./service.ts";
+import { isInUse, isRemoved, removeFeed } from "./removal.ts";
+import type { FeedUser, OracleService } from "./service.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: VenueService };
 
 export const state = implement(oracles, (context: Context) => {
   const { tables, parameters, block, sender, venue } = context;
+  const users: FeedUser[] = [];
 
   return {
-    service: serviceOf(context),
+    service: serviceOf(context, users),
     activate() {
       for (const listed of parseFeedList(parameters.feeds)) {
         const change = { ...listed, reporters: parameters.reporters };
@@ -30,7 +32,7 @@ export const state = implement(oracles, (context: Context) => {
       const second = secondOf(timeMs);
       if (tables.terms.count === 0 || second <= (tables.clock.get({})?.second ?? 0)) return;
       tables.clock.put({}, { second });
-      for (let feed = 1; feed <= tables.terms.count; feed++) computeIndex(context, feed);
+      for (let feed = 1; feed <= tables.terms.count; feed++) if (!isRemoved(tables, feed)) computeIndex(context, feed);
     },
     operations: {
       report: decoded(context, "report", ({ timeMs, prices: bytes }) => {
@@ -53,6 +55,7 @@ export const state = implement(oracles, (context: Context) => {
         return "ok";
       }),
       setDecimals: decoded(context, "setDecimals", (change) => (venue.isApproved() ? setDecimals(context, change) : "notApproved")),
+      removeFeed: decoded(context, "removeFeed", ({ symbol }) => (venue.isApproved() ? removeFeed(context, symbol, users) : "notApproved")),
       holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     urgent: {
@@ -66,6 +69,7 @@ export const state = implement(oracles, (context: Context) => {
       },
     },
     queries: {
+      isInUse: ({ feed }) => ({ isSo: isInUse(context, feed, users) }),
       doubted: () => ({
         feeds: tables.farJumps.list({ limit: FEEDS_MAX }).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
           const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
@@ -93,7 +97,7 @@ function describe(context: Context, feed: number) {
   return terms && index && { feed, ...terms, ...index, reporters: reportsOf(context, feed) };
 }
 
-function serviceOf(context: Context): OracleService {
+function serviceOf(context: Context, users: FeedUser[]): OracleService {
   const { terms, numbers, indices, bounds, reports, farJumps } = context.tables;
   const { offsets, fields } = oracles.tables.indices.value;
   const valid = new Uint8Array(1);
@@ -106,7 +110,8 @@ function serviceOf(context: Context): OracleService {
   const readU64 = (slot: number, offset: number): number =>
     slot === 0 ? 0 : indices.word(slot, offset / 4) + indices.word(slot, offset / 4 + 1) * 2 ** 32;
   return {
-    feed: (feed) => terms.get({ feed }),
+    feed: (feed) => (isRemoved(context.tables, feed) ? undefined : terms.get({ feed })),
+    addUser: (uses) => void users.push(uses),
     feedOf: (symbol) => (isFeedSymbol(symbol) ? (numbers.get({ symbol })?.feed ?? 0) : 0),
     numbersOf: (feed) => numbersOf(context.tables, feed),
     convert: (price, numbers) => convertPrice(context.tables, price, numbers),

@@ -12,7 +12,10 @@ export interface FeedTerms {
   readonly jumpPpm: number;
 }
 
-/** Feeds are numbered from 1 and never removed. The methods `price`, `isValid` and `validMs` cost at most 3 units of work (MK7) and
+/** Says from the state whether a module relies on this number. */
+export type FeedUser = (feed: number) => boolean;
+
+/** Feeds are numbered from 1, and no number is used twice. The methods `price`, `isValid` and `validMs` cost at most 3 units of work (MK7) and
  *  allocate nothing. */
 export interface OracleService {
   feed(feed: number): FeedTerms | undefined;
@@ -28,6 +31,8 @@ export interface OracleService {
   isReporter(feed: number, account: Uint32Array): boolean;
   /** X88: keeps the feed's jump limit from rising above this, for the sake of one market. Undefined ends that. */
   boundJumps(key: { readonly feed: number; readonly market: number }, jumpPpm: number | undefined): void;
+  /** For a module that sets no such bound: keeps its feeds from being removed (X334). Call it when the handlers are created. */
+  addUser(uses: FeedUser): void;
   /** The last valid index, below 2^48. It is 0 if there has been none, or if the feed does not exist. */
   price(feed: number): number;
   /** The median of a far jump that waits (X281), or else `price`. */

@@ -1,4 +1,4 @@
-/** A change of decimals (X276), in the module and in its model. */
+/** A change of decimals (X276) and the removal of a feed (X334), in the module and in its model. */
 
 import t from "tap";
 import { model } from "../sim/model.ts";
@@ -9,6 +9,25 @@ import { openFeedChain, reporterIds } from "./feed_chain.ts";
 const symbol = "BTC/USD";
 
 for (const [name, oracles] of Object.entries({ state, model })) {
+  t.test(`X334: in the ${name}, a removed feed takes no reports, others go on, and its symbol can start afresh`, async (t) => {
+    const { chain, report, index, second } = openFeedChain({ oracles, feeds: "BTC/USD:2,ETH/USD:2" });
+    const venue = chain.as("venue");
+    second([10_000, 10_000, 10_000, 10_000]);
+    venue.setDecimals({ symbol, decimals: 4 });
+    t.equal(chain.as("0").removeFeed({ symbol }), "notApproved");
+    t.same([venue.removeFeed({ symbol }), venue.removeFeed({ symbol })], ["ok", "feedNotFound"]);
+    t.equal(venue.setDecimals({ symbol, decimals: 5 }), "badDecimals");
+    t.equal(venue.setFeed({ symbol, decimals: 6, jumpPpm: 70_000, reporters: encodeReporters(reporterIds(4)) }), "ok");
+    t.same([report(0, 10_000), report(0, 10_000, { feed: 3 })], ["notReporter", "notReporter"]);
+    for (const reporter of [0, 1, 2]) report(reporter, 500, { feed: 2 });
+    second();
+    t.same([index(1), index(3)], [undefined, undefined]);
+    t.same(
+      chain.queries.feeds({}).feeds.map(({ feed, price }) => `${feed}: ${price}`),
+      ["2: 500", "4: 0"],
+    );
+  });
+
   t.test(`X276: in the ${name}, all numbers of a symbol follow the same reports and terms`, async (t) => {
     const { chain, report, index, second } = openFeedChain({ oracles });
     const venue = chain.as("venue");

@@ -1,7 +1,7 @@
 /** `createClient(…).use(venue)`: announces and approves the venue's operations, and acts as its guardian (X64). The methods throw
  *  ClientError. */
 
-import { type Catalog, findAsset, findMarket } from "../../../client/catalog.ts";
+import { findAsset, findMarket } from "../../../client/catalog.ts";
 import { parseId } from "../../../client/keys.ts";
 import { admitAsset, openMarket, setMarketState } from "../../../client/market_operations.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
@@ -27,6 +27,16 @@ import {
 } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { announcedAdmissionsOf } from "../wire/description.ts";
+import {
+  feeAccountChangeOf,
+  feesChangeOf,
+  type IssuerChange,
+  issuerChangeOf,
+  rulesIn,
+  type SpotFeeTier,
+  type TickChange,
+  tickChangeOf,
+} from "./terms.ts";
 import { type AnnouncementView, type EnactedView, READING, readCatalog, readEnacted, readState, type VenueView, viewOf } from "./views.ts";
 
 type Announceable = ModuleOperation | Operation;
@@ -67,6 +77,14 @@ export interface VenueClient {
     signers: { readonly keys: readonly string[]; readonly threshold: number; readonly guardian: string },
     options?: OperationOptions,
   ): Promise<AnnounceResult>;
+  /** All later fees go to this account, which must have opened its spot subaccount 0. */
+  announceFeeAccount(account: string, options?: OperationOptions): Promise<AnnounceResult>;
+  /** The new issuer must have an account in the asset. Its balance there is redeemed. */
+  announceIssuer(change: IssuerChange, options?: OperationOptions): Promise<AnnounceResult>;
+  /** Replaces the fee tiers of all spot markets. Resting orders stay. */
+  announceSpotFees(tiers: readonly SpotFeeTier[], options?: OperationOptions): Promise<AnnounceResult>;
+  /** Ends the orders of a spot market, and gives its symbol a new market number with this tick. */
+  announceTick(change: TickChange, options?: OperationOptions): Promise<AnnounceResult>;
   approve(announcements: number | readonly number[], options?: OperationOptions): Promise<Receipt>;
   /** For the guardian. A key can strike out its own announcement while that is below the threshold. */
   strike(announcements: number | readonly number[] | "all", options?: OperationOptions): Promise<Receipt>;
@@ -90,6 +108,10 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       announceAsset: async (asset, options) => announce(client, [await admissionOf(client, asset)], options),
       announceState: async (change, options) => announce(client, [await stateChangeOf(client, change)], options),
       announceSigners: async (signers, options) => announce(client, [operations.setSigners(signersOf(signers))], options),
+      announceFeeAccount: async (account, options) => announce(client, [await feeAccountChangeOf(client, account)], options),
+      announceIssuer: async (change, options) => announce(client, [await issuerChangeOf(client, change)], options),
+      announceSpotFees: async (tiers, options) => announce(client, [await feesChangeOf(client, tiers)], options),
+      announceTick: async (change, options) => announce(client, [await tickChangeOf(client, change)], options),
       approve: async (given, options) =>
         client.send(
           numbersOf(given).map((announcement) => operations.approve({ announcement })),
@@ -165,11 +187,6 @@ async function admissionOf(client: Client, request: Parameters<VenueClient["anno
   const asset = asInput(() => findAsset(catalog, request.asset));
   if (catalog.traded.some((each) => each.asset === asset.asset)) throw inputError(`${asset.symbol} is admitted already.`);
   return admitAsset(asInput(() => quoteAdmissionOf(asset, decimalOf(request.minimum, "minimum"), rulesIn(catalog))));
-}
-
-function rulesIn({ rules }: Catalog) {
-  if (rules === undefined) throw inputError("This chain has no markets.");
-  return rules;
 }
 
 async function stateChangeOf(client: Client, change: Parameters<VenueClient["announceState"]>[0]): Promise<Operation> {

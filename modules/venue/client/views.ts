@@ -99,6 +99,7 @@ async function namesOf(client: Client, { announcements }: VenueState): Promise<C
       const symbol = catalog.markets.find(({ market }) => market === number)?.symbol;
       return symbol && `${symbol} (${number})`;
     },
+    pair: (number) => catalog.markets.find(({ market }) => market === number),
     feed: (number) => (feeds?.ok === true ? feeds.value?.feeds.find(({ feed }) => feed === number) : undefined),
   };
 }

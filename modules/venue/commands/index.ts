@@ -4,6 +4,8 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { type Fields, type InputOf, integer, required, SIGNER, TRUST } from "../../../node/cli/command_input.ts";
 import { commandsOf } from "../../../node/cli/command_table.ts";
 import type { CommandHelp, ModuleCommands } from "../../../node/cli/commands.ts";
+import { resolveAccount } from "../../../node/cli/testnet_account.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { account } from "../../../node/config/plan_values.ts";
@@ -13,6 +15,7 @@ import { MARKET } from "../../markets/commands/options.ts";
 import { BATCH, stateOf } from "../../markets/commands/venue.ts";
 import { venue as api } from "../api.ts";
 import { type AnnounceResult, type VenueClient, venue } from "../client/index.ts";
+import type { SpotFeeTier } from "../client/terms.ts";
 import { operationOf } from "./operation.ts";
 import { announcedText, announcementText, statusText } from "./text.ts";
 
@@ -22,6 +25,12 @@ const SIGNED = { ...TRUST, ...SIGNER } as const;
 const NO_PROOF = { prove: false } as const;
 
 const numberOf = (text: string): number => integerOf(text, { name: "an announcement's number", min: 1, max: 2 ** 32 - 1, fallback: 0 });
+
+function tierOf(text: string): SpotFeeTier {
+  const [from = "", taker = "", maker, ...more] = text.split(":");
+  if (maker === undefined || more.length > 0) throw usageFailure(`a tier is FROM:TAKER:MAKER, such as 0:0.045%:0.01%, not "${text}"`);
+  return { from, taker, maker };
+}
 
 /** A command that prints the announcements that it made or approved, with what they still wait for. */
 function announce<const Given extends Fields>(
@@ -118,6 +127,37 @@ export const commands: ModuleCommands = {
       },
       examples: ["venue announce signers KEY1 KEY2 KEY3 --threshold 2 --guardian ACCOUNT --seed-file key1.seed"],
       run: (client, { keys, threshold, guardian }) => client.announceSigners({ keys, threshold, guardian }, NO_PROOF),
+    }),
+    "venue announce fee-account": announce({
+      about: "another account for all later fees",
+      input: { "<account>": "it must have opened its subaccount 0, as `spot deposit` does", ...SIGNED },
+      examples: ["venue announce fee-account ACCOUNT --seed-file key1.seed"],
+      run: async (client, { account, node }) =>
+        client.announceFeeAccount(await resolveAccount(account, { name: "the account", node }), NO_PROOF),
+    }),
+    "venue announce issuer": announce({
+      about: "another issuer of an asset",
+      input: { "<asset>": "a symbol or a number", "<account>": "it must be open in the asset; its balance there is redeemed", ...SIGNED },
+      examples: ["venue announce issuer USD ACCOUNT --seed-file key1.seed"],
+      run: async (client, { asset, account, node }) =>
+        client.announceIssuer({ asset, issuer: await resolveAccount(account, { name: "the account", node }) }, NO_PROOF),
+    }),
+    "venue announce spot-fees": announce({
+      about: "other fee tiers for all spot markets; resting orders stay",
+      input: { "<tiers...>": { about: "FROM:TAKER:MAKER for each, by ascending 30-day volume from 0", parse: tierOf }, ...SIGNED },
+      examples: ["venue announce spot-fees 0:0.05%:0.01% 5000000:0.04%:-0.001% --seed-file key1.seed"],
+      run: (client, { tiers }) => client.announceSpotFees(tiers, NO_PROOF),
+    }),
+    "venue announce tick": announce({
+      about: "another tick or lot of a spot market; its orders end, and it gets a new number",
+      input: {
+        ...MARKET,
+        "<tick>": "the new step of prices",
+        ...SIGNED,
+        "--lot <size>": "the new step of sizes; default: the present one",
+      },
+      examples: ["venue announce tick ETH/USD 0.1 --seed-file key1.seed"],
+      run: (client, { market, tick, lot }) => client.announceTick({ market, tick, lot }, NO_PROOF),
     }),
     "venue announce operation": announce({
       about: "any operation of an active module, with its fields as `sealstone module` shows them",

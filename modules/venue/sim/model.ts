@@ -1,18 +1,12 @@
 /** A second implementation of X64 and X86, written from SPEC.md. It reads all announcements for each step, and keeps sets of keys. */
 
-import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 import { venue } from "../api.ts";
+import { type Context, termOperations } from "./terms_model.ts";
 
-/** What the model uses of the markets' service. */
-interface Markets {
-  market(market: number): { readonly state: string } | undefined;
-  setState(market: number, state: number): void;
-  executeAsVenue(words: Uint32Array): number;
-}
-
-type Context = ModuleContext<typeof venue> & { readonly markets: Markets };
 type Signers = Pick<Context["parameters"], "keys" | "threshold" | "guardian">;
 
 const WEEK_MS = 604_800_000;
@@ -78,16 +72,17 @@ function helpersOf({ tables, emit, markets, operations, sender, block, parameter
 
 type Helpers = ReturnType<typeof helpersOf>;
 
-export const model = implement(venue, (context: Context) => {
+const handlers = implement(venue, (context: Context) => {
   const helpers = helpersOf(context);
   const { all, signers, end, find, isGuardian, isApproved, isHalted, replace, run } = helpers;
-  const { sender, block, parameters, tables } = context;
+  const { sender, block, parameters, tables, markets } = context;
   return {
     work: { operation: 2 ** 20, beginBlock: 2 ** 24 },
     service: {
       isApproved: () => isApproved(sender.id),
       isKey: () => helpers.position() >= 0,
       isGuardian,
+      successorOf: (account: AccountId) => (tables.formerFeeAccounts.get({ account }) === undefined ? account : markets.parameters.venue),
       overtake(wouldUndo: (announced: Announced) => boolean): void {
         for (const entry of all().filter(wouldUndo)) end(entry, "overtaken");
       },
@@ -119,6 +114,7 @@ export const model = implement(venue, (context: Context) => {
     operations: {
       ...keyOperations(context, helpers),
       ...guardianOperations(context, helpers),
+      ...termOperations(context, () => isApproved(sender.id)),
       setSigners: decoded(context, "setSigners", (next) => {
         if (!isApproved(sender.id)) return "notApproved";
         if (!isValid(next)) return "badSigners";
@@ -126,9 +122,15 @@ export const model = implement(venue, (context: Context) => {
         return "ok";
       }),
     },
-    queries: { status: () => ({ ...signers(), delayMs: parameters.delayMs, timeMs: block.timeMs, announcements: all() }) },
+    queries: {
+      canTakeFees: ({ account }) => ({ isSo: markets.governing().canTakeFees(account) }),
+      isMarketInUse: ({ market }) => markets.market(market) && { isSo: markets.governing().isInUse(market) },
+      status: () => ({ ...signers(), delayMs: parameters.delayMs, timeMs: block.timeMs, announcements: all() }),
+    },
   };
 });
+
+export const model = { ...handlers, changesIssuers: true };
 
 function keyOperations(context: Context, { all, signers, position, find, approve, isHalted }: Helpers) {
   const { tables, emit, sender, block, operations } = context;
@@ -138,7 +140,7 @@ function keyOperations(context: Context, { all, signers, position, find, approve
       const isKnown =
         module === 1
           ? VENUE_KINDS.includes(operation) && payload.length === 64 && payload[0] === operation && payload[1] === 0
-          : operations.isWellFormed({ module, operation, payload }) && (module !== 5 || operation === 5);
+          : operations.isWellFormed({ module, operation, payload }) && (module !== 5 || operation >= 5);
       if (!isKnown) return "notAnnounceable";
       if (all().filter(({ announcer }) => announcer === position()).length === 64) return "tooManyAnnouncements";
       const announcement = signers().announced + 1;

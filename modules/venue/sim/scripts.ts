@@ -7,6 +7,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
+import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
@@ -20,6 +21,7 @@ const asset = 70_002;
 
 export const scripts = (context: ScriptContext): readonly Script[] => [
   haltMarket(context),
+  changeTerms(context),
   actsAtOnce(context) ? keepSigners(context) : withdrawAnnouncement(context),
 ];
 
@@ -62,6 +64,28 @@ function* haltMarket(context: ScriptContext): Script {
   const reopening = venueAnnouncementOf({ type: "marketSet", market, state: "open" });
   if (actsAtOnce(context)) return yield* asVenue(context, reopening);
   yield send(guardianOf(context), slotsOf(venue, "reopen", yield* approve(context, reopening)));
+}
+
+/** In an asset and a market of its own. The highest fee stays, since other modules' models count with it. */
+function* changeTerms(context: ScriptContext): Script {
+  const [first, second] = context.actors;
+  const own = asset + 100;
+  const marketsNow = () => context.ledger().service("markets") as MarketsReader;
+  yield* waitFor((ledger) => ledger.modules.active.some(({ api }) => api.id === venue.id && api.version > 1));
+  yield send(first, operation("registerAsset", { asset: own }));
+  yield send(first, operation("openAccount", { asset: own, account: second.account }));
+  yield* asVenue(context, announcementOf(venue, "setIssuer", { asset: own, issuer: second.account }));
+  const { venue: account, feeLevels } = marketsNow().parameters;
+  yield* asVenue(context, announcementOf(venue, "setSpotFees", { tiers: encodeFeeLevels(feeLevels.slice(0, 1)) }));
+  yield* asVenue(context, announcementOf(venue, "setFeeAccount", { account }));
+  yield* asVenue(context, venueAnnouncementOf({ type: "assetAdmit", asset: own, grainDigits: 0, unit: 0 }));
+  yield* asVenue(context, venueAnnouncementOf({ type: "marketOpen", market: 0, base: own, quote: FEE_ASSET, lot: 1, tickValue: 1 }));
+  const { market } = yield* waitFor(() =>
+    marketsNow()
+      .markets()
+      .find(({ base }) => base === own),
+  );
+  yield* asVenue(context, announcementOf(venue, "setSpotTick", { market, lot: 1, tickValue: 2 }));
 }
 
 const signersOf = (context: ScriptContext) => firstSignersOf(peopleOf(context).map(({ account }) => account));

@@ -7,6 +7,7 @@ import type { ModuleEvent } from "../../../types/modules/event.ts";
 import type { VenueState } from "../../../types/venue/venue.ts";
 import { venue } from "../api.ts";
 import { model } from "./model.ts";
+import { createTermsCheck } from "./terms_invariants.ts";
 
 type EventFields = Partial<Record<"announcement" | "threshold" | "module", number> & Record<"by", string>>;
 
@@ -16,6 +17,7 @@ export function createTestOracle({ ledger, openLedger }: TestOracleContext): Tes
   const twin = openLedger(model);
   /** By announcement that waits: who has approved it, and when they reached the threshold. */
   const waiting = new Map<number, { readonly approvers: Set<string>; reachedMs: number }>();
+  const findTermsError = createTermsCheck(ledger);
   let threshold = venueStateOf(ledger)?.threshold ?? 0;
 
   function findEventError({ event, payload, transaction }: ModuleEvent, { timeMs, delayMs }: VenueState): string | undefined {
@@ -37,13 +39,14 @@ export function createTestOracle({ ledger, openLedger }: TestOracleContext): Tes
   return {
     follow(block, result) {
       const state = venueStateOf(ledger);
-      for (const event of (result.moduleEvents ?? []).filter(({ module }) => module === venue.id)) {
+      const events = (result.moduleEvents ?? []).filter(({ module }) => module === venue.id);
+      for (const event of events) {
         const error = findEventError(event, state as VenueState);
         if (error !== undefined) return error;
       }
       if (waiting.size !== (state?.announcements.length ?? 0)) return "the venue's events do not add up to its announcements (X64)";
       twin.execute(block);
-      return twin.root === ledger.root ? undefined : "the root or the events differ from those of the venue's model";
+      return twin.root === ledger.root ? findTermsError(events) : "the root or the events differ from those of the venue's model";
     },
   };
 }

@@ -1,30 +1,30 @@
 /** The handlers of the venue module (../SPEC.md). X64: keys approve an operation, which runs after a delay unless the guardian strikes it
  *  out. X86: the bounds that keep stolen keys from using anything up. */
 
-import { decoded, implement, type ModuleContext, type Priority } from "../../../ledger/modules/interface.ts";
+import { decoded, implement, type ModuleState, type Priority } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { areSigners, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
-import type { Governor, MarketsService } from "../../markets/state/service.ts";
+import type { Governor } from "../../markets/state/service.ts";
 import { venue } from "../api.ts";
 import { Announcements, marketSetBy } from "./announcements.ts";
 import type { VenueService } from "./service.ts";
 import { Signers } from "./signers.ts";
-
-type Context = ModuleContext<typeof venue> & { readonly markets: MarketsService };
+import { type Context, termOperations } from "./terms.ts";
 
 /** Enough to end all announcements, each of which has 9 records. */
 const WORK_MAX = 16_384;
 
-export const state = implement(venue, (context: Context) => {
-  const { sender, parameters } = context;
+const handlers = implement(venue, (context: Context) => {
+  const { sender, parameters, markets, tables } = context;
   const signers = new Signers(context);
   const announcements = new Announcements(context);
   const service: VenueService = {
     isApproved: () => signers.isApproved(sender.words, 0),
     isKey: () => signers.positionOf(sender.id) >= 0,
     isGuardian: () => signers.isGuardian(sender.id),
+    successorOf: (account) => (tables.formerFeeAccounts.has({ account }) ? markets.parameters.venue : account),
     overtake(wouldUndo) {
       for (const found of announcements.all()) if (wouldUndo(found)) announcements.drop(found.announcement, "overtaken");
     },
@@ -48,6 +48,7 @@ export const state = implement(venue, (context: Context) => {
     operations: {
       ...keyOperations(context, signers, announcements),
       ...guardianOperations(context, signers, announcements),
+      ...termOperations(context, service),
       setSigners: decoded(context, "setSigners", (next) => {
         if (!service.isApproved()) return "notApproved";
         if (!areSigners(next)) return "badSigners";
@@ -57,6 +58,8 @@ export const state = implement(venue, (context: Context) => {
     },
     urgent: priorityOperations(context, signers),
     queries: {
+      canTakeFees: ({ account }) => ({ isSo: markets.governing().canTakeFees(account) }),
+      isMarketInUse: ({ market }) => markets.market(market) && { isSo: markets.governing().isInUse(market) },
       status: () => ({
         ...signers.stored(),
         timeMs: context.block.timeMs,
@@ -66,6 +69,8 @@ export const state = implement(venue, (context: Context) => {
     },
   };
 });
+
+export const state: typeof handlers & ModuleState = { ...handlers, changesIssuers: true };
 
 /** MK20: a flood must not keep the guardian from acting. */
 function priorityOperations({ sender, markets, tables }: Context, signers: Signers) {
@@ -88,7 +93,7 @@ function keyOperations(context: Context, signers: Signers, announcements: Announ
     announce: decoded(context, "announce", (announced) => {
       const position = signers.positionOf(sender.id);
       if (position < 0) return "notKey";
-      const isOwnOther = announced.module === venue.id && announced.operation !== venue.operations.setSigners.number;
+      const isOwnOther = announced.module === venue.id && announced.operation < venue.operations.setSigners.number;
       if (!isVenueSlot(announced) && (isOwnOther || !operations.isWellFormed(announced))) return "notAnnounceable";
       if (announcements.countOf(position) >= KEY_ANNOUNCEMENTS_MAX) return "tooManyAnnouncements";
       const number = signers.takeNumber();

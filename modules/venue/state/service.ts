@@ -1,5 +1,6 @@
 /** What the venue module offers to later modules (X64). The calls are valid while an operation runs. */
 
+import type { AccountId } from "../../../types/ids.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 
 export interface VenueService {
@@ -10,6 +11,8 @@ export interface VenueService {
   isKey(): boolean;
   /** Is the sender the guardian? A module lets it do at once what only lowers risk, such as lowering a cap. */
   isGuardian(): boolean;
+  /** The fee account if this one has been that before, or else this one (X330). */
+  successorOf(account: AccountId): AccountId;
   /** Ends the waiting announcements that would undo what the guardian has just done. It reads all of them. */
   overtake(wouldUndo: (announced: Announced) => boolean): void;
 }

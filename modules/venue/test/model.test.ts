@@ -42,6 +42,7 @@ t.test("X64, X86: the module equals its model over random steps that reach every
     for (const { event } of result.moduleEvents ?? []) seen.add(Object.keys(venue.events)[event]);
   }
   t.equal(error, undefined, `at height ${ledger.height}`);
-  const missed = [...Object.keys(venue.errors), ...Object.keys(venue.events)].filter((name) => !seen.has(name));
+  // terms.test.ts does the same for what version 2 has added.
+  const missed = [...Object.keys(venue.earlier.errors), ...Object.keys(venue.earlier.events)].filter((name) => !seen.has(name));
   t.same(missed, ["tooManyAnnouncements", "badSigners"], "venue.test.ts has the first, and the second shows only in an event");
 });

@@ -2,8 +2,9 @@
 
 import { formatPercent, formatSteps, formatUnits, type Step, stepOfDecimals, trimZeros } from "../../../types/assets/units.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { decodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { grainOf } from "../../../types/markets/listing.ts";
-import type { Admission } from "../../../types/markets/markets.ts";
+import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { type Call, meaningOf } from "../../margin/earlier/wire.ts";
@@ -22,6 +23,7 @@ export interface ChainNames {
   readonly orderUnitsMin: number;
   asset(asset: number): Named | undefined;
   market(market: number): string | undefined;
+  pair?(market: number): Readonly<Record<"base" | "quote", { readonly asset: number }>> | undefined;
   feed(feed: number): Named | undefined;
 }
 
@@ -53,11 +55,23 @@ function describeCall(operation: string, values: Values, names: ChainNames): Des
   if (duration !== undefined) return { operation, terms: { [duration]: `${values.seconds} s` } };
   const payments = operation === "margin.repayFromFund" ? decodePayments(values.payments as Uint8Array) : undefined;
   if (payments !== undefined) return { operation, terms: repaymentTermsOf(values, payments, names) };
+  const tiers = operation === "venue.setSpotFees" ? decodeFeeLevels(values.tiers as Uint8Array) : undefined;
+  if (tiers !== undefined) return { operation, terms: Object.fromEntries(tiers.map(tierTermOf)) };
+  const pair = operation === "venue.setSpotTick" ? names.pair?.(values.market as number) : undefined;
+  if (pair !== undefined) {
+    const steps = values as Readonly<Record<"market" | "lot" | "tickValue", number>>;
+    return { operation, terms: termsOnMarkets({ type: "marketOpen", ...steps, base: pair.base.asset, quote: pair.quote.asset }, names) };
+  }
   const terms = Object.keys(values).flatMap((field) =>
     field === "sizeDecimals" || field === "priceDecimals" ? [] : [termOf(field, values, names)],
   );
   return { operation, terms: Object.fromEntries(terms) };
 }
+
+const tierTermOf = ({ fromUnits, takerPpm, makerPpm }: FeeLevel, at: number): readonly [string, string] => [
+  `tier${at + 1}`,
+  `from ${fromUnits}: taker ${formatPercent(takerPpm)}, maker ${formatPercent(makerPpm)}`,
+];
 
 /** X283: the keys and the guardian must see who gets what. */
 function repaymentTermsOf({ market, asset }: Values, payments: readonly Payment[], names: ChainNames): Description["terms"] {

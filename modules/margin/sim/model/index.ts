@@ -16,7 +16,7 @@ import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
-import { repayFromFund } from "./repayments.ts";
+import { repayFromFund, withdrawFund } from "./repayments.ts";
 import { narrowed } from "./rows.ts";
 import { type Context, type Input, type KernelContext, type Model, type Result, Store } from "./store.ts";
 import { endBlock } from "./triggers.ts";
@@ -44,6 +44,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   settleContract,
   settleAt: settleContract,
   setTick,
+  withdrawFund,
   collectFees: venue.collectFees,
   repayFromFund,
   setProfitWait,

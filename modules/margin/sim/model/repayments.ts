@@ -1,9 +1,9 @@
-/** The model of repayments from an insurance fund (X283). */
+/** The model of repayments from an insurance fund (X283), and of its withdrawal (X335). */
 
 import { sha256 } from "../../../../crypto/hashes.ts";
 import { decodePayments } from "../../wire/repayments.ts";
 import { divideUp, equityOf, MILLION, notionalOf, openInterestValueOf, sum } from "./amounts.ts";
-import { credit } from "./changes.ts";
+import { addHeld, credit } from "./changes.ts";
 import type { Input, Model, Result } from "./store.ts";
 
 export function repayFromFund(model: Model, { market, asset, payments }: Input<"repayFromFund">): Result {
@@ -40,5 +40,22 @@ export function repayFromFund(model: Model, { market, asset, payments }: Input<"
     credit(model, account, grains);
     context.emit.repaid({ ...account.id, market, grains });
   }
+  return "ok";
+}
+
+export function withdrawFund(model: Model, { feed, asset }: Input<"withdrawFund">): Result {
+  const { store, context } = model;
+  if (!context.venue.isApproved()) return "notApproved";
+  const numbers = context.oracles.numbersOf(feed);
+  const fund = store.funds.find((each) => numbers.includes(each.feed) && each.account.pool.asset === asset)?.account;
+  if (fund === undefined) return "contractNotFound";
+  if (store.contracts.some((contract) => contract.fund === fund)) return "contractExists";
+  const grains = equityOf(fund);
+  if (grains <= 0n || grains > fund.pool.held) return "badAmount";
+  const to = context.markets.parameters.venue;
+  credit(model, fund, -grains);
+  addHeld(model, fund.pool, -grains);
+  context.bank.pay({ to, asset, amount: grains * fund.pool.grain });
+  context.emit.fundWithdrawn({ feed, asset, to, grains });
   return "ok";
 }

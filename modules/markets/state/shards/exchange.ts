@@ -93,6 +93,8 @@ export class Exchange {
         else this.#queues.sendTerms(shard, slot);
       }
     }
+    const feeSubaccount = meta.get(MARKETS_META.feeSubaccount);
+    if (feeSubaccount !== 0) for (const { shard } of links) this.#queues.join(shard, feeSubaccount);
     const { height, timeMs } = this.#side.block.context;
     const { revision } = this.#state;
     // SH9: every shard goes on from the chain's highest sequence number, so a higher one is never from an earlier block.
@@ -101,6 +103,8 @@ export class Exchange {
       height,
       timeMs,
       revision,
+      feeSubaccount,
+      feeLevels: this.#state.fees.changed,
       sequenceNumber,
       work: this.#work.ending,
       lastMs: this.#work.lastMs,
@@ -144,6 +148,7 @@ export class Exchange {
       for (const [index, word] of MIRRORED_WORDS.entries())
         if (markets.get(market, word) !== shown[index]) markets.set(market, word, shown[index] as number);
     for (const subaccount of matched.emptied) this.#queues.setFunded(shard, subaccount, { isFunded: false });
+    if (matched.holdsFees) this.#queues.setFunded(shard, this.#state.feeSubaccount, { isFunded: true });
     halts.push(...matched.halts);
     writeInteger(
       meta.words,

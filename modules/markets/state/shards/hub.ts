@@ -184,6 +184,7 @@ export class Hub implements Router, OtherShards {
       height,
       timeMs,
       revision: this.#state.revision,
+      feeLevels: this.#state.fees.changed,
       work: this.work.ending,
       members: members.take(),
       entries: entries.take(),

@@ -39,6 +39,9 @@ export function createHubReader(own: MarketsReader, sharding: Sharding, { state,
     get version() {
       return own.version;
     },
+    get parameters() {
+      return own.parameters;
+    },
     get sharding() {
       return state.shardCount > 1 ? sharding : undefined;
     },

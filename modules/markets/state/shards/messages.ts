@@ -2,7 +2,7 @@
  *  format has no version. Between them a subaccount is named by its slot on the hub. */
 
 import { asciiBytes } from "../../../../types/bytes.ts";
-import type { MarketHalt, SubaccountId } from "../../../../types/markets/markets.ts";
+import type { FeeLevel, MarketHalt, SubaccountId } from "../../../../types/markets/markets.ts";
 import type { MarketLimits } from "../../limits.ts";
 
 /** An entry of a queue, in words. `run` is first + 2^16 · end of the slots that succeed or fail together in the transaction at `position`,
@@ -37,6 +37,8 @@ export interface Queue {
   readonly timeMs: number;
   /** The chain's revision in this block (RV2). */
   readonly revision: number;
+  /** The spot fees of this block, if the venue has set any (X332). */
+  readonly feeLevels?: readonly FeeLevel[] | undefined;
   /** X142: for ending orders. It is equal in all requests of a block, and is given once. */
   readonly work: number;
   /** MEMBER rows, which apply before the entries. */
@@ -56,6 +58,8 @@ export interface Matched extends Counts {
   readonly credits: readonly Credit[];
   /** The subaccounts that have sent away their last money. */
   readonly emptied: readonly number[];
+  /** Whether `feeSubaccount` has money here. */
+  readonly holdsFees: boolean;
   /** For each market that has changed, its number and its MIRRORED_WORDS. */
   readonly markets: readonly (readonly number[])[];
   readonly halts: readonly MarketHalt[];
@@ -67,6 +71,8 @@ export interface Matched extends Counts {
 
 export interface LastQueue extends Omit<Queue, "entries"> {
   readonly closed: readonly number[];
+  /** The subaccount that takes the fees; 0 until the venue names one (X330). */
+  readonly feeSubaccount: number;
   readonly sequenceNumber: number;
   /** X141, X142: the time of the block before, and more work. */
   readonly lastMs: number;

@@ -144,7 +144,8 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
     const id = readInteger(words, at + ORDER.id);
     const tillMs = readInteger(words, at + ORDER.tillMs);
     const asset = (flags & ORDER_OPTIONS.sell) !== 0 ? baseAsset : quoteAsset;
-    addFree(state, subaccount, { asset, grains: orders.reserveFor(market, flags, price, size) });
+    const feeCap = words[at + ORDER.feeCap] as number;
+    addFree(state, subaccount, { asset, grains: orders.reserveFor(market, flags, price, size, feeCap) });
     if (orders.find(subaccount, id) !== 0 || orders.lists.countOf(subaccount) >= limits.subaccountOrdersMax) {
       words[at + ORDER.subaccount] = subaccount;
       log.goneRecord(words, at, GONE_REASONS.room);
@@ -153,7 +154,7 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
     }
     const base = holdings.open(subaccount, baseAsset);
     const quote = holdings.find(subaccount, quoteAsset);
-    const order = orders.add({ subaccount, id, market, base, quote, flags, price, size, tillMs, status: STATUS.open });
+    const order = orders.add({ subaccount, id, market, base, quote, flags, price, size, tillMs, status: STATUS.open }, feeCap);
     orders.records.setInteger(order, ORDER.sequenceNumber, readInteger(words, at + ORDER.sequenceNumber));
     block.addToBook(order);
   }

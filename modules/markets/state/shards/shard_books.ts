@@ -90,6 +90,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     lastMs,
     isAfterHalt,
     matchingWork,
+    feeSubaccount,
     ...context
   }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
     const { state, block } = this;
@@ -101,6 +102,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       if (subaccounts.get(slot, SUBACCOUNT.status) === STATUS.open) subaccounts.end(slot);
       this.#slots.delete(onHub);
     }
+    meta.words[MARKETS_META.feeSubaccount] = this.slotOf(feeSubaccount);
     writeInteger(meta.words, MARKETS_META.sequenceNumber, sequenceNumber);
     // What its entries have brought and not used is a part of their slots, which the block keeps.
     this.#budget.balance = Math.min(this.#budget.balance, context.work) + matchingWork;
@@ -115,6 +117,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       failures: this.#failures.take(),
       credits: credits.map(({ source: _, ...credit }) => credit),
       emptied: this.#emptiedOf(credits.map(({ source }) => source)),
+      holdsFees: feeSubaccount !== 0 && this.#emptiedOf([state.feeSubaccount]).length === 0,
       markets: changed.map((market) => [market, ...MIRRORED_WORDS.map((word) => markets.get(market, word))]),
       halts: state.halts,
       workLeft: Math.floor(this.#budget.balance),
@@ -146,10 +149,11 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     this.#isInBlock = false;
   }
 
-  #begin({ height, timeMs, work }: Pick<Queue, "height" | "timeMs" | "work">): void {
+  #begin({ height, timeMs, work, feeLevels }: Pick<Queue, "height" | "timeMs" | "work" | "feeLevels">): void {
     if (this.#isInBlock) return;
     this.#isInBlock = true;
     this.#budget.balance = work;
+    this.state.fees.beginBlock(feeLevels);
     this.block.begin({ height, timeMs });
     this.#orders.beginBlock({ height, timeMs });
     this.#orders.forget();

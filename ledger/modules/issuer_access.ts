@@ -1,0 +1,59 @@
+/** Hands an asset to another issuer (X331). Only the venue module finds this in its context, as `issuers`. */
+
+import { assert } from "../../types/assert.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { isKeylessAccountId } from "../../types/modules/table_layout.ts";
+import { AMOUNT_WORDS, readAmount, writeAmount } from "../bank/amounts.ts";
+import { accountKey } from "../genesis_state.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import { ACCOUNT, ACCOUNT_FLAG_ISSUER } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import type { Frame } from "./frame.ts";
+
+interface IssuerChange {
+  readonly asset: number;
+  readonly issuer: AccountId;
+}
+
+export interface IssuerAccess {
+  replace(change: IssuerChange): "ok" | "issuerFixed" | "badIssuer";
+}
+
+const REPLACE_WORK = 8;
+
+export const issuerAccessOf = (state: LedgerState, frame: Frame): IssuerAccess => ({
+  replace(change) {
+    frame.spendToWrite(REPLACE_WORK);
+    try {
+      return replaceIssuer(state, change);
+    } catch (error) {
+      return frame.halt(error);
+    }
+  },
+});
+
+function replaceIssuer({ accounts, assets }: LedgerState, { asset, issuer }: IssuerChange): ReturnType<IssuerAccess["replace"]> {
+  if (!assets.has(asset)) return "badIssuer";
+  const present = assets.describe(asset).issuer;
+  if (isKeylessAccountId(present)) return "issuerFixed";
+  const key = accountKey(issuer, asset);
+  const from = accounts.find(accountKey(present, asset));
+  const to = accounts.find(key);
+  if (to === 0 || to === from || isKeylessAccountId(issuer)) return "badIssuer";
+
+  // Pending transfers stay covered. If they were a reason to refuse, a thief could keep the asset by always having one.
+  const totalOf = (field: number): bigint => readAmount(accounts.table.words(from), recordOffset(from) + field);
+  const debt = new Uint32Array(AMOUNT_WORDS);
+  writeAmount(debt, 0, totalOf(ACCOUNT.debitsPosted) + totalOf(ACCOUNT.debitsPending) - totalOf(ACCOUNT.creditsPosted));
+  if (!accounts.canDebit(to, debt, 0) || !accounts.canCredit(from, debt, 0)) return "badIssuer";
+  for (const slot of [from, to]) accounts.setWord(slot, ACCOUNT.flags, accounts.table.word(slot, ACCOUNT.flags) ^ ACCOUNT_FLAG_ISSUER);
+  const isExact = accounts.move(to, from, debt, 0);
+  assert(isExact, "L7: an amount in range does not carry");
+
+  // The issuer's account names whoever paid the asset's deposit (L23).
+  const depositor = accounts.depositorOf(from);
+  accounts.setWord(from, ACCOUNT.depositor, accounts.depositorOf(to));
+  accounts.setWord(to, ACCOUNT.depositor, depositor);
+  assets.setIssuer(asset, key, to);
+  return "ok";
+}
