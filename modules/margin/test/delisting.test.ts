@@ -189,7 +189,7 @@ t.test("X330, X334, X335: only after the settlement can the feed go, and the fun
   const withdrawal = op("withdrawFund", { feed: 1, asset: USD });
   const removal = slotsOf(oracles, "removeFeed", { symbol: "BTC/USD" });
   const heir = idOf("erin");
-  const balance = () => fixture.ledger.query("account", { account: heir, asset: USD }).creditsPosted;
+  const balance = () => fixture.ledger.query("account", { account: heir, asset: USD }).record.creditsPosted;
   t.same([fixture.send("venue", withdrawal), fixture.send("venue", removal)], ["contractExists", "feedInUse"]);
   fixture.must(["erin", { type: "subaccountOpen", subaccount: 0 }], ["venue", slotsOf(venue, "setFeeAccount", { account: heir })]);
   const { cash } = fixture.contract().fund;

@@ -77,7 +77,7 @@ t.test("X331: the new issuer takes over the supply, and the old one can spend no
   const { must, codeOf, ledger } = open();
   const payment = (kind, amount, more = {}) => operation(kind, { asset: ACME, account: account("bob"), amount, ...more });
   function balanceOf(name) {
-    const { creditsPosted, debitsPosted } = ledger.query("account", { account: account(name), asset: ACME });
+    const { creditsPosted, debitsPosted } = ledger.query("account", { account: account(name), asset: ACME }).record;
     return Number(creditsPosted - debitsPosted);
   }
   must(["issuer", payment("pend", 7n, { reference: 60_000 })]);
