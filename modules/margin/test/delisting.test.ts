@@ -185,7 +185,7 @@ t.test("X274 to X276: the announcements read in symbols and decimals", async (t)
 });
 
 t.test("X330, X334, X335: only after the settlement can the feed go, and the fund and the fees reach the new fee account", async (t) => {
-  const fixture = opened();
+  const fixture = opened({ fees: { takerPpm: 450 } });
   const withdrawal = op("withdrawFund", { feed: 1, asset: USD });
   const removal = slotsOf(oracles, "removeFeed", { symbol: "BTC/USD" });
   const heir = idOf("erin");

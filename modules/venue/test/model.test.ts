@@ -8,6 +8,7 @@ import { createStream } from "../../../simulator/trace/streams.ts";
 import { GENESIS_TIME_MS } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { APPROVAL_WINDOW_MS, VENUE_DELAY_MS_DEFAULT as delayMs } from "../../../types/venue/venue.ts";
 import { marketGenesis, PARAMETERS, TRADERS } from "../../markets/test/market_fixture.ts";
 import { venue } from "../api.ts";
@@ -43,6 +44,7 @@ t.test("X64, X86: the module equals its model over random steps that reach every
   }
   t.equal(error, undefined, `at height ${ledger.height}`);
   // terms.test.ts does the same for what version 2 has added.
-  const missed = [...Object.keys(venue.earlier.errors), ...Object.keys(venue.earlier.events)].filter((name) => !seen.has(name));
+  const first = atVersion(venue, 1);
+  const missed = [...Object.keys(first.errors), ...Object.keys(first.events)].filter((name) => !seen.has(name));
   t.same(missed, ["tooManyAnnouncements", "badSigners"], "venue.test.ts has the first, and the second shows only in an event");
 });
