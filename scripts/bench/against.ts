@@ -18,6 +18,7 @@ export interface ComparisonPlan {
   readonly pairs: number;
   /** Undefined if the row `orders` is not wanted. */
   readonly orders?: OrdersTiming | undefined;
+  readonly cache?: string | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -27,7 +28,7 @@ const HELP_DEADLINE_MS = 120_000;
 export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Comparison> {
   const { seconds, pairs, orders, say } = plan;
   return untilInterrupted((signal) =>
-    withCheckout(wanted, { repository: PROJECT_ROOT, install: INSTALL, say, signal }, async (other) => {
+    withCheckout(wanted, { repository: PROJECT_ROOT, install: INSTALL, say, signal, cache: plan.cache }, async (other) => {
       const own = { name: "this checkout", root: PROJECT_ROOT };
       const rows: ComparedRow[] = [];
       if (plan.rows.length > 0) {

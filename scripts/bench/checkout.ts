@@ -1,7 +1,7 @@
 /** Provides the other side of a comparison: a directory as it is, or a commit as a temporary checkout with its own dependencies. It
  *  changes neither the repository nor its work tree. */
 
-import { existsSync, mkdirSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CommandFailure, messageOf, usageFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
@@ -20,6 +20,8 @@ export interface CheckoutContext {
   readonly repository: string;
   /** The command that installs the dependencies of a checkout. */
   readonly install: readonly [command: string, ...args: string[]];
+  /** A directory that keeps the checkout of a commit for later runs. */
+  readonly cache?: string | undefined;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
 }
@@ -51,8 +53,13 @@ export async function withCheckout<Result>(
       `--against: ${JSON.stringify(wanted)} is neither a directory nor a commit of ${context.repository}; a shallow clone needs git fetch --unshallow`,
     );
   }
+  const { cache } = context;
+  const name = commit.slice(0, NAME_DIGITS);
+  const kept = cache === undefined ? undefined : { name, root: join(cache, commit) };
+  if (kept !== undefined && existsSync(kept.root)) return work(kept);
+  if (cache !== undefined) mkdirSync(cache, { recursive: true });
   return inDirectory(async (directory) => {
-    const checkout = { name: commit.slice(0, NAME_DIGITS), root: join(directory, "checkout") };
+    const checkout = { name, root: join(directory, "checkout") };
     const archive = join(directory, "checkout.tar");
     mkdirSync(checkout.root);
     await runStep(["git", "archive", "--output", archive, commit], context.repository, context);
@@ -60,8 +67,9 @@ export async function withCheckout<Result>(
     if (!existsSync(join(checkout.root, TESTNET_SCRIPT))) throw usageFailure(`--against: commit ${checkout.name} has no ${TESTNET_SCRIPT}`);
     context.say(`installing the dependencies of ${checkout.name} in ${checkout.root}`);
     await runStep(context.install, checkout.root, context);
-    return work(checkout);
-  });
+    if (kept !== undefined) renameSync(checkout.root, kept.root);
+    return work(kept ?? checkout);
+  }, cache);
 }
 
 type Command = CheckoutContext["install"];

@@ -159,14 +159,14 @@ export async function compareRow<Summary>(
 }
 
 export function describeComparison({ against, seconds, rows }: Comparison): string {
+  return `this checkout against ${against}, in alternating runs of ${seconds} s: median (least to greatest)\n\n${describeRows(rows)}`;
+}
+
+export function describeRows(rows: readonly ComparedRow[]): string {
   const width = Math.max(22, ...rows.flatMap(({ figures }) => figures.map(({ name }) => name.length)));
   const line = (name: string, cells: readonly string[]): string =>
     `  ${name.padEnd(width)} ${cells.map((cell) => cell.padEnd(26)).join(" ")}`.trimEnd();
-  const lines = [
-    `this checkout against ${against}, in alternating runs of ${seconds} s: median (least to greatest)`,
-    "",
-    line("", ["this checkout", "the other", "ratio within a pair"]),
-  ];
+  const lines = [line("", ["this checkout", "the other", "ratio within a pair"])];
   for (const { name, about, args, ourArgs, pairs, figures, failure } of rows) {
     const own = ourArgs === undefined ? "" : `, in this checkout with ${ourArgs.join(" ")}`;
     lines.push(`${name}: ${about ?? `testnet ${args.join(" ")}`}${own}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
@@ -179,7 +179,7 @@ export function describeComparison({ against, seconds, rows }: Comparison): stri
   return lines.join("\n");
 }
 
-function compareFigure<Summary>(figure: RowFigure<Summary>, pairs: readonly Pair<Summary>[]): ComparedFigure {
+export function compareFigure<Summary>(figure: RowFigure<Summary>, pairs: readonly Pair<Summary>[]): ComparedFigure {
   const { name, note, read, offered = Number.POSITIVE_INFINITY } = figure;
   const valueIn = (summary: Summary): number => read(summary) ?? Number.NaN;
   const ours = spreadOf(pairs.map((pair) => valueIn(pair.ours)));

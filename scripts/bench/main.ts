@@ -12,8 +12,10 @@ import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
 import { CLOSED_BENCH } from "./closed_bench.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
-import { describeComparison, ROWS } from "./comparison.ts";
+import { type Comparison, describeComparison, describeRows, ROWS } from "./comparison.ts";
 import { figuresOf, listComponentBenches } from "./components.ts";
+import { measureCpuOrders } from "./cpu_orders/index.ts";
+import { CPU_ORDERS, CPU_ORDERS_OPTIONS, type CpuOrdersOptions, readCpuOrdersOptions, userPath } from "./cpu_orders/options.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
@@ -38,8 +40,8 @@ const CLUSTERS = [
   ...FAST_FINALITY_BENCHES,
   SIGNERS_BENCH,
 ];
-const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name)];
-const ROW_NAMES = [...ROWS, ORDERS_BENCH].map(({ name }) => name);
+const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name), CPU_ORDERS];
+const ROW_NAMES = [...ROWS.map(({ name }) => name), ORDERS_BENCH.name, CPU_ORDERS];
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
 const PAIRS_MAX = 100;
@@ -72,6 +74,12 @@ const OPTIONS = {
     about: `alternate the testnet of this checkout with that of a commit, or of an installed checkout, and print the ratios; --only then takes ${ROW_NAMES.join(", ")}`,
   },
   pairs: { type: "string", value: "N", about: `pairs of runs for each row of --against (${PAIRS})` },
+  cache: {
+    type: "string",
+    value: "DIR",
+    about: "keeps the checkout of --against, and the chains and signed orders of cpu-orders, for later runs",
+  },
+  ...CPU_ORDERS_OPTIONS,
   json: { type: "boolean", about: "the report as JSON on standard output, the table on standard error" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
@@ -84,6 +92,7 @@ const USAGE = helpOf(OPTIONS, {
     "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
     "npm run bench -- --against main --only transfers --only median-200",
     "npm run bench -- --against 192e7369 --only orders",
+    "npm run bench -- --against 2da39836 --only cpu-orders --load mix",
     "npm run bench -- --only orders --hold 2000 --minutes 30",
   ],
 });
@@ -97,6 +106,8 @@ interface Options {
   readonly json: boolean;
   /** Undefined if that part is not wanted. */
   readonly orders: OrdersTiming | undefined;
+  readonly cpuOrders: CpuOrdersOptions | undefined;
+  readonly cache: string | undefined;
   readonly hold: HoldPlan | undefined;
 }
 
@@ -107,6 +118,7 @@ async function main(args: readonly string[]): Promise<number> {
     return EXIT_CODES.ok;
   }
   try {
+    if (options.cpuOrders !== undefined) return await compareCpuOrders(options.cpuOrders, options);
     return await (options.against === undefined ? measure(options) : compare(options.against, options));
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
@@ -120,10 +132,20 @@ function wantedOf<Named extends { readonly name: string }>(all: readonly Named[]
 }
 
 async function compare(against: string, options: Options): Promise<number> {
-  const { seconds, pairs, orders, json } = options;
-  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, say });
+  const { seconds, pairs, orders, cache } = options;
+  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, cache, say });
+  return printComparison(comparison, describeComparison(comparison), options);
+}
+
+async function compareCpuOrders(own: CpuOrdersOptions, options: Options): Promise<number> {
+  const comparison = await measureCpuOrders({ ...options, ...own, say });
+  const title = `this checkout with ${own.threads} threads against ${comparison.against}: median (least to greatest)`;
+  return printComparison(comparison, `${title}\n\n${describeRows(comparison.rows)}`, options);
+}
+
+function printComparison(comparison: Comparison, table: string, { json }: Options): number {
   const machine = describeMachine();
-  (json ? process.stderr : process.stdout).write(`${machineLineOf(machine)}\n${describeComparison(comparison)}\n`);
+  (json ? process.stderr : process.stdout).write(`${machineLineOf(machine)}\n${table}\n`);
   if (json) process.stdout.write(`${JSON.stringify({ machine, ...comparison }, null, 2)}\n`);
   return comparison.rows.some(({ failure }) => failure !== undefined) ? 1 : 0;
 }
@@ -193,7 +215,9 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   if (values.help === true) return undefined;
   const { against } = values;
   if (against === "") throw usageFailure("--against needs a commit or a directory");
-  if (against === undefined && values.pairs !== undefined) throw usageFailure("--pairs needs --against");
+  const cpuOrders = readCpuOrdersOptions(values);
+  if (against === undefined && cpuOrders?.otherThreads === undefined && values.pairs !== undefined)
+    throw usageFailure("--pairs needs --against");
   const choice = against === undefined ? { name: "--only", allowed: NAMES } : { name: "with --against, --only", allowed: ROW_NAMES };
   const only = (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name }));
   if (values.validators !== undefined && (against !== undefined || wantedOf(PROCESSOR_PLANS, { only }).length === 0))
@@ -213,6 +237,8 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
     hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
     against,
+    cpuOrders,
+    cache: userPath(values.cache),
     pairs: integerOf(values.pairs, { name: "--pairs", min: 1, max: PAIRS_MAX, fallback: PAIRS }),
     seconds: secondsOr(SECONDS),
     json: values.json === true,

@@ -8,7 +8,7 @@ import { systemCodeOf } from "../../node/command/failure.ts";
 export type ThreadKind = "main" | "workers" | "v8";
 
 /** By thread id: microseconds on a core since the thread began. */
-export type ThreadTimes = ReadonlyMap<string, { readonly kind: ThreadKind; readonly us: number }>;
+export type ThreadTimes = ReadonlyMap<string, { readonly kind: ThreadKind; readonly name: string; readonly us: number }>;
 
 /** Microseconds for each kind of thread, and for the one thread that took the most. */
 export type ThreadUsage = Readonly<Record<ThreadKind | "busiest", number>>;
@@ -19,13 +19,13 @@ const GONE: ReadonlySet<string | undefined> = new Set(["ENOENT", "ESRCH"]);
 /** Undefined on a system that does not show these times. `proc` is where /proc is mounted. */
 export function readThreadTimes(pid: number, proc = "/proc"): ThreadTimes | undefined {
   const tasks = join(proc, String(pid), "task");
-  const times = new Map<string, { readonly kind: ThreadKind; readonly us: number }>();
+  const times = new Map<string, { readonly kind: ThreadKind; readonly name: string; readonly us: number }>();
   for (const id of unlessGone(() => readdirSync(tasks)) ?? []) {
     const [schedstat, name] = ["schedstat", "comm"].map((file) => unlessGone(() => readFileSync(join(tasks, id, file), "utf8")));
     // A thread may end while the others are read.
     if (schedstat === undefined || name === undefined) continue;
     const kind = id === String(pid) ? "main" : V8_THREAD.test(name) ? "v8" : "workers";
-    times.set(id, { kind, us: Number.parseInt(schedstat, 10) / 1_000 });
+    times.set(id, { kind, name: name.trim(), us: Number.parseInt(schedstat, 10) / 1_000 });
   }
   // A kernel without scheduler statistics shows zeros.
   return (times.get(String(pid))?.us ?? 0) > 0 ? times : undefined;

@@ -47,8 +47,21 @@ const GRAINS = 1e13;
 const READY_DEADLINE_MS = 180_000;
 const STOP_DEADLINE_MS = 3_000;
 
+/** The names that release 0.3.0 has for files, and for one export of each. */
+const EARLIER_NAMES: Readonly<Record<string, readonly [path: string, today: string, earlier: string]>> = {
+  "node/machine/bls_backend.ts": ["node/machine/bls_suite.ts", "loadBlsBackend", "loadBlsSuite"],
+  "node/machine/sealing_backend.ts": ["node/machine/sealing_suite.ts", "loadSealingBackend", "loadSealingSuite"],
+  "testnet/sealed_workload.ts": ["testnet/sealed_traffic.ts", "waitForSealingKey", "waitForSealingKey"],
+};
+
+export async function importFrom(root: string, path: string): Promise<unknown> {
+  const renamed = existsSync(join(root, path)) ? undefined : EARLIER_NAMES[path];
+  const loaded = await import(pathToFileURL(join(root, renamed?.[0] ?? path)).href);
+  return renamed === undefined ? loaded : { [renamed[1]]: loaded[renamed[2]] };
+}
+
 async function partsOf(root: string) {
-  const load = (path: string) => import(pathToFileURL(join(root, path)).href);
+  const load = (path: string) => importFrom(root, path);
   return {
     sdk: (await load("client/index.ts")) as Sdk,
     ...((await load("crypto/hashes.ts")) as typeof import("../../../crypto/hashes.ts")),
