@@ -1,5 +1,5 @@
 /** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them.
- *  I7: it gets a twentieth of the main thread, and a quarter while its lag grows. */
+ *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. */
 
 import { messageOf } from "../command/failure.ts";
 
@@ -21,6 +21,16 @@ const LATE_STEP_MS_MAX = 20;
 const FOLLOW_MS = 50;
 /** The delay after a failure, such as a full disk or a missing file. */
 const RETRY_MS = 30_000;
+
+/** Its steps still end, so that reads get their turn. */
+const UNRESTED = { stepMs: 10, restFactor: 0 };
+
+let hasRests = true;
+
+/** For a thread that has no other work. It holds for the calling thread alone. */
+export function workWithoutRests(): void {
+  hasRests = false;
+}
 
 /** Returns a function that plans each step, from the lag in heights and the time since the last step ended. */
 export function createPace(): (now: { readonly lag: number; readonly restedMs: number }) => { stepMs: number; restFactor: number } {
@@ -51,7 +61,7 @@ export function createBackgroundWork(options: {
     timer = undefined;
     const startMs = performance.now();
     try {
-      const { stepMs, restFactor } = pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs });
+      const { stepMs, restFactor } = hasRests ? pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs }) : UNRESTED;
       let isBusy = true;
       while (isBusy && performance.now() - startMs < stepMs) isBusy = proceed();
       endedMs = performance.now();

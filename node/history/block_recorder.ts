@@ -2,10 +2,11 @@
  *  before a read, and before a snapshot, so replaying blocks after a crash restores whatever was lost. */
 
 import type { ExecutionResult } from "../../types/application.ts";
-import type { Height } from "../../types/ids.ts";
+import type { ChainId, Height } from "../../types/ids.ts";
 import { messageOf } from "../command/failure.ts";
 import type { ModuleService, ServiceContext } from "../modules/service.ts";
 import { createBackgroundWork } from "./background.ts";
+import { type Keeper, type KeeperContext, type KeeperKind, openKeeper } from "./keeper.ts";
 
 export interface RowsOfBlock<Row> {
   readonly height: Height;
@@ -22,19 +23,28 @@ export interface RowFile<Row> {
   close(): void;
 }
 
-export interface BlockRecorder<File> extends ModuleService {
-  /** With all executed rows written. Throws if the file cannot be used now. */
-  file(): File;
+export interface BlockRecorder<Reads> extends ModuleService {
+  /** Its reads see all executed rows, and throw if the file cannot be used now. */
+  file(): Reads;
 }
 
-interface Recording<Row, File> extends Pick<ServiceContext, "store" | "log"> {
+interface RowKeeper<Row> extends Keeper {
+  note(block: RowsOfBlock<Row> & { readonly bytes: number }): void;
+  noteFinal(): void;
+  flush(): void;
+}
+
+export type RowKeeperKind<Row, Reads> = KeeperKind<ChainId, RowKeeper<Row> & Reads>;
+
+interface Recording<File, Reads> extends Pick<KeeperContext, "store" | "log"> {
   /** For the log, such as "the entries of namespaces". */
   readonly what: string;
   open(): File;
-  rowsOf(result: ExecutionResult): readonly Row[];
+  /** `file` writes the queue first. */
+  readsOf(file: () => File): Reads;
 }
 
-/** From this size on, execution writes the queue itself. If that fails the queue is dropped, and the file has a gap. */
+/** From this size on, the queue is written at once. If that fails the queue is dropped, and the file has a gap. */
 const QUEUED_BYTES_MAX = 16 * 1024 * 1024;
 /** In one write of the timer. A block is never split. */
 const WRITTEN_BYTES = 128 * 1024;
@@ -42,9 +52,30 @@ const WRITTEN_BYTES = 128 * 1024;
 const ROW_BYTES = 512;
 const FORGOTTEN_AT_ONCE = 64;
 
-export function startBlockRecorder<Row extends { readonly data: Uint8Array }, File extends RowFile<Row>>(
-  recording: Recording<Row, File>,
-): BlockRecorder<File> {
+export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Reads>(
+  kind: RowKeeperKind<Row, Reads>,
+  context: ServiceContext,
+  rowsOf: (result: ExecutionResult) => readonly Row[],
+): BlockRecorder<Reads> {
+  const kept = openKeeper<ChainId, RowKeeper<Row>, KeeperContext>(kind, context.chainId, context);
+  const flush = (): void => kept.call.flush();
+  return {
+    file: () => kept.call as Reads,
+    onExecuted({ height, timeMs }, result) {
+      const entries = rowsOf(result);
+      const bytes = entries.reduce((sum, { data }) => sum + ROW_BYTES + data.length, 0);
+      if (entries.length > 0) kept.tell(bytes).note({ height, timeMs, entries, bytes });
+    },
+    onFinal: () => kept.tell(0).noteFinal(),
+    beforeSnapshot: flush,
+    get bytes() {
+      return kept.bytes;
+    },
+    stop: () => kept.call.stop(),
+  };
+}
+
+export function keepRows<Row, File extends RowFile<Row>, Reads>(recording: Recording<File, Reads>): RowKeeper<Row> & Reads {
   const { store, log, what } = recording;
   let opened: File | undefined;
   const file = (): File => (opened ??= recording.open());
@@ -77,26 +108,23 @@ export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Fi
   }
 
   return {
-    file() {
+    ...recording.readsOf(() => {
       write(Number.POSITIVE_INFINITY);
       return file();
-    },
-    onExecuted(block, result) {
-      const entries = recording.rowsOf(result);
-      if (entries.length === 0) return;
-      const bytes = entries.reduce((sum, { data }) => sum + ROW_BYTES + data.length, 0);
-      queue.push({ height: block.height, timeMs: block.timeMs, entries, bytes });
-      queuedBytes += bytes;
+    }),
+    note(block) {
+      queue.push(block);
+      queuedBytes += block.bytes;
       work.noteMore();
       if (queuedBytes < QUEUED_BYTES_MAX) return;
       flush();
       [queue.length, queuedBytes] = [0, 0];
     },
-    onFinal() {
+    noteFinal() {
       if (store.oldestHeight !== oldestSeen) work.noteMore();
       oldestSeen = store.oldestHeight;
     },
-    beforeSnapshot: flush,
+    flush,
     get bytes() {
       return opened?.bytes ?? 0;
     },

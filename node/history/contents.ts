@@ -24,7 +24,7 @@ import { OPERATION_BYTES, type Operation, operationFromSsz, operationType } from
 
 export interface ExecutedBlock {
   readonly block: Pick<Block, "header" | "transactions" | "bid">;
-  readonly operation: Pick<OperationEntry, "receipts" | "bundleReceipts" | "openings">;
+  readonly operation: Pick<OperationEntry, "bundleReceipts" | "openings"> & { readonly receipts: { readonly length: number } };
 }
 
 export interface TransactionContent {

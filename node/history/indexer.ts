@@ -1,16 +1,16 @@
-/** Indexes the history of accounts behind execution, in steps of a few milliseconds with long rests between them. Blocks that a crash or
+/** Indexes the history of accounts behind execution, in steps of a few milliseconds. Blocks that a crash or
  *  an older release left unindexed are read from the store in the same way, oldest first. I7: blocks that are pruned before their turn are
  *  skipped, since no response can show their transactions. */
 
 import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
-import { Height } from "../../types/ids.ts";
+import { type BlockHash, Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
-import { type BlockContents, type ReadContents, readAccounts } from "./contents.ts";
+import { type BlockContents, type ExecutedBlock, type ReadContents, readAccounts } from "./contents.ts";
 
 export interface HistoryIndexer extends Pick<HistoryRanges, "find" | "bytes"> {
   /** The index is complete up to this height. */
@@ -18,6 +18,12 @@ export interface HistoryIndexer extends Pick<HistoryRanges, "find" | "bytes"> {
   /** Signals that there are more blocks to index. */
   noteFinal(): void;
   stop(): void;
+}
+
+export interface IndexedStore extends Pick<Store, "finalHeight" | "oldestHeight"> {
+  finality(height: Height): { readonly blockHash: BlockHash } | undefined;
+  operation(height: Height): ExecutedBlock["operation"] | undefined;
+  blockAt(height: Height, use: { readonly isForIndex: boolean }): ExecutedBlock["block"] | undefined;
 }
 
 const CHUNK_TRANSACTIONS = 32;
@@ -31,7 +37,7 @@ interface Reading {
 
 export function startHistory(options: {
   readonly directory: string;
-  readonly store: Pick<Store, "finalHeight" | "finality" | "blockAt" | "operation" | "oldestHeight">;
+  readonly store: IndexedStore;
   readonly contents: ReadContents;
   /** The declarations that decode long operations, to find the accounts that they name. */
   readonly declarations?: () => readonly ModuleApi[] | undefined;

@@ -1,10 +1,11 @@
 /** Records the events of declared modules, behind execution: executing a block only queues its events, and a timer writes them. All are
  *  written before a snapshot is taken, so replaying blocks after a crash restores whatever was lost. */
 
+import { join } from "node:path";
 import { sha256 } from "../../crypto/hashes.ts";
-import type { EventsOfBlock, ModuleEvents } from "../../storage/module_events.ts";
+import { type EventsOfBlock, MODULE_EVENTS_FILE, ModuleEvents } from "../../storage/module_events.ts";
 import { assert } from "../../types/assert.ts";
-import type { Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
+import type { ChainId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Layout, ModuleApi } from "../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
 import { indexedFieldsOf } from "../../types/rpc/module_routes.ts";
@@ -13,6 +14,7 @@ import { encodeUtf8 } from "../../types/schema/utf8.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
+import type { KeeperKind } from "./keeper.ts";
 
 export interface EventSelection {
   readonly module: number;
@@ -32,11 +34,8 @@ export interface ModuleEventHistory {
   /** All events from this height to `height` can be found. */
   readonly first: Height;
   readonly height: Height;
-  /** Newest first. */
-  find(
-    selection: EventSelection,
-    range: Parameters<ModuleEvents["find"]>[1],
-  ): (EventPosition & EventJson & { readonly timeMs: TimestampMs })[];
+  /** Newest first. The key is that of `keyOfEvents`. */
+  find(key: Uint8Array, range: Parameters<ModuleEvents["find"]>[1]): (EventPosition & EventJson & { readonly timeMs: TimestampMs })[];
 }
 
 export interface ExecutedEvents {
@@ -60,6 +59,14 @@ const QUEUED_MAX = 65_536;
 /** Events and blocks in one write of the timer. A block is never split. */
 const WRITTEN_AT_ONCE = 256;
 const KEY_BYTES = 16;
+
+export const EVENTS_KEEPER: KeeperKind<ChainId, ModuleEventRecorder> = {
+  name: "events of modules",
+  open(chainId, { dataDirectory, ledger, store, log }) {
+    const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
+    return createModuleEventRecorder({ open, known: ledger.modules.known, oldestHeight: () => store.oldestHeight, log });
+  },
+};
 
 export function createModuleEventRecorder(options: {
   /** Called with the first block, so that a chain without declared modules gets no file. May throw; it is called again. */
@@ -115,9 +122,9 @@ export function createModuleEventRecorder(options: {
     get bytes() {
       return opened?.bytes ?? 0;
     },
-    find: (selection, range) =>
+    find: (key, range) =>
       file()
-        .find(keyOf(selection), range)
+        .find(key, range)
         .map(({ text, ...position }) => ({ ...position, ...(JSON.parse(text) as EventJson) })),
     note(block) {
       queue.push(block);
@@ -148,11 +155,11 @@ function rowOf(
   const json: EventJson = { name: event.name, transaction: transaction ?? null, fields: values ? event.schema.write(values) : null };
   const filters = values === undefined ? [] : Object.keys(indexedFieldsOf(event)).map((field) => ({ field, value: values[field] }));
   const selections = [{ module }, { module, event }, ...filters.map((filter) => ({ module, event, filter }))];
-  return { text: JSON.stringify(json), keys: selections.map(keyOf) };
+  return { text: JSON.stringify(json), keys: selections.map(keyOfEvents) };
 }
 
 /** The key has names and the value's text, so that it stays the same when a later version moves or widens the field. */
-function keyOf({ module, event, filter }: EventSelection): Uint8Array {
+export function keyOfEvents({ module, event, filter }: EventSelection): Uint8Array {
   const value = filter && event?.fields[filter.field]?.format(filter.value);
   return sha256(encodeUtf8(JSON.stringify([module, event?.name, filter?.field, value]))).slice(0, KEY_BYTES);
 }

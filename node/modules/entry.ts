@@ -2,6 +2,7 @@
 
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { KeeperKind } from "../history/keeper.ts";
 import type { NodeModule } from "./interface.ts";
 
 export interface NodeModuleEntry {
@@ -12,6 +13,8 @@ export interface NodeModuleEntry {
   /** For the operator's application: the absolute path from which a thread loads it again. */
   readonly file?: string;
   readonly node?: () => Promise<{ readonly node: NodeModule }>;
+  /** HK1: the keeper that its node part opens. */
+  readonly history?: () => Promise<{ readonly history: KeeperKind }>;
 }
 
 /** The list as `createLedger` takes it. */

@@ -9,6 +9,7 @@ import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
+import type { HistoryThread } from "../history/keeper.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { Logger } from "../operator/logger.ts";
 
@@ -48,6 +49,8 @@ export interface ServiceContext {
   readonly dataDirectory: string;
   /** `rpc.history` of the configuration. False: the operator wants no indexes or histories on this node. */
   readonly keepsHistory: boolean;
+  /** HK1: `openKeeper` uses it. Undefined if history has no thread. */
+  readonly historyThread?: HistoryThread | undefined;
   /** `forecastStepMs` of the configuration. */
   readonly forecastStepMs?: number | undefined;
   /** `blobsGb` of the configuration. */

@@ -22,6 +22,7 @@ import type { Proofs } from "../driver/unproven_blocks.ts";
 import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
+import type { Asked } from "../history/keeper.ts";
 import type { SubmitResult } from "../ingress/refusals.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { WaitOptions } from "../ingress/transaction_tracker.ts";
@@ -30,7 +31,7 @@ import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { OrderLinkHost } from "../orders/interface.ts";
-import type { Threads } from "../threads/threads.ts";
+import type { BusyTimes } from "../threads/busy_time.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { CommitCertificates } from "./readers/commit_certificates.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
@@ -123,7 +124,7 @@ export interface NodeCore {
   /** Decodes the transactions of a block. Undefined where the application has no accounts. */
   readonly contents: ReadContents | undefined;
   /** Undefined if this node keeps no history of accounts. */
-  readonly history: Pick<HistoryIndexer, "find" | "height"> | undefined;
+  readonly history: Asked<Pick<HistoryIndexer, "find" | "height">> | undefined;
   /** Declared modules and upgrade plans; undefined where the application is no ledger. */
   readonly declared: ModulesReader | undefined;
   describeCode(code: number): string;
@@ -139,7 +140,7 @@ export interface NodeCore {
   /** ET5: undefined if this node is configured without tables for busy keys. */
   readonly signatureTables?: SignatureWorkers["tables"];
   readonly checkCounts?: SignatureWorkers["counts"] | undefined;
-  readonly threads?: Pick<Threads, "busySeconds"> | undefined;
+  readonly threads?: BusyTimes | undefined;
   readonly replica: ReplicaStatus;
   /** Undefined with local keys. */
   readonly remoteSigner?: Pick<RemoteSigner, "connection"> | undefined;

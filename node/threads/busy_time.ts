@@ -2,6 +2,10 @@
 
 import process from "node:process";
 
+export interface BusyTimes {
+  busySeconds(): readonly (readonly [thread: string, seconds: number])[];
+}
+
 export const BUSY_NOTE_MS = 500;
 
 export const createBusyCell = (): BigInt64Array => new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));

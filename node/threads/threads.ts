@@ -11,7 +11,7 @@ import { prebuiltWorker, THREAD_PROGRAM } from "../command/prebuild.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
-import { BUSY_NOTE_MS, busySecondsOf, createBusyCell, noteBusyTime } from "./busy_time.ts";
+import { BUSY_NOTE_MS, type BusyTimes, busySecondsOf, createBusyCell, noteBusyTime } from "./busy_time.ts";
 import { defaultThreads, ownCores, THREAD_NAMES, type ThreadName } from "./count.ts";
 import { errorFromData } from "./errors.ts";
 import type { Part, RunningPart, ThreadData, ThreadReport } from "./interface.ts";
@@ -38,14 +38,14 @@ export interface StartedPart<ToPart, FromPart> {
   readonly stop: () => Promise<void>;
 }
 
-export interface Threads {
+export interface Threads extends BusyTimes {
   hasOwn(name: ThreadName): boolean;
   start<Setup, ToPart, FromPart>(options: PartOptions<Setup, ToPart, FromPart>): StartedPart<ToPart, FromPart>;
   /** Resolves with the first failure of any part. The node must stop then. */
   readonly failed: Promise<unknown>;
+  readonly fail: (error: unknown) => void;
   /** TH5: by the name of each thread, the cell in which it notes its processor time. */
   readonly busyCells: Map<string, BigInt64Array>;
-  busySeconds(): readonly (readonly [thread: string, seconds: number])[];
 }
 
 export interface ThreadsOptions {
@@ -109,6 +109,7 @@ export function createThreads(options: ThreadsOptions): Threads {
     hasOwn,
     start,
     failed: failed.promise,
+    fail,
     busyCells,
     busySeconds() {
       noteMain();
@@ -135,7 +136,8 @@ async function startWorker(
   function onFailure(cause: unknown): void {
     const message = `the ${name} thread died: ${messageOf(cause)}; start the node again, and report this message`;
     const error = cause instanceof CommandFailure ? cause : new CommandFailure("crash", message, { cause });
-    if (isStopping) log.warn({ part: name, reason: messageOf(cause) }, "did not stop cleanly");
+    // The node may be ending already, for a reason that is only a consequence of this one.
+    log.error({ thread: name, reason: messageOf(cause) }, "a thread failed");
     started.reject(error);
     options.fail(error);
   }

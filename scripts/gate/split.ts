@@ -10,6 +10,7 @@ import type { Durations, Gate } from "./durations.ts";
 export const ON_DENO: readonly string[] = [
   "modules/hidden/test/range_proof.test.ts",
   "modules/hidden/test/statements.test.ts",
+  "modules/margin/test/history_thread.test.ts",
   "modules/programs/test/hostile.test.ts",
   "modules/programs/test/specification.test.ts",
   "modules/programs/test/vm.test.ts",
@@ -19,6 +20,7 @@ export const ON_DENO: readonly string[] = [
   "test/crypto/",
   "test/ledger/state_root.test.ts",
   "test/node/command/",
+  "test/node/history/thread.test.ts",
   "test/node/ingress/",
   "test/node/ledger/thread.test.ts",
   "test/node/machine/",
@@ -26,6 +28,7 @@ export const ON_DENO: readonly string[] = [
   "test/node/orders/",
   "test/node/rpc/events.test.ts",
   "test/node/signer/",
+  "test/node/threads.test.ts",
   "test/p2p/mixed.test.ts",
   "test/p2p/network.test.ts",
   "test/p2p/two_nodes.test.ts",

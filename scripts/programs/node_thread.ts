@@ -5,6 +5,7 @@ import { runThread } from "../../node/threads/worker.ts";
 runThread({
   parts: {
     ledger: async () => (await import("../../node/ledger/thread.ts")).ledgerPart,
+    history: async () => (await import("../../node/history/thread/part.ts")).runHistory,
   },
   modules: async () => (await import("../../modules/index.ts")).MODULES,
 });

@@ -36,7 +36,7 @@ export interface MarginBlock {
   readonly bookings: readonly Booking[];
   /** The subaccounts of the bookings, by slot. */
   readonly accounts: ReadonlyMap<number, SubaccountId & { readonly bytes: Uint8Array }>;
-  /** Those that have changed. The first block of an hour and the first after `forget` have all. */
+  /** Those that have changed. The first block of an hour and the first after a start have all. */
   readonly samples: readonly ContractSample[];
   /** The markets' events, if it has bookings, and the module's events about triggers. */
   readonly marketEvents: Uint8Array | undefined;
@@ -47,8 +47,6 @@ export interface BlockNotes {
   begin(height: Height): void;
   /** Undefined while the module is not active. */
   end(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events" | "moduleEvents">): MarginBlock | undefined;
-  /** Call it when a block that `end` has returned is not written. */
-  forget(): void;
 }
 
 const { triggerPlaced, triggerOptionsSet, triggerEnded } = margin.events;
@@ -82,7 +80,6 @@ export function createBlockNotes(ledger: Pick<LedgerReader, "service" | "modules
       const marketEvents = bookings.length === 0 ? undefined : events?.bytes;
       return { height, timeMs, isFirst, bookings, accounts, samples: sampler.read(module, timeMs, bookings), marketEvents, triggerEvents };
     },
-    forget: () => sampler.forget(),
   };
 }
 
@@ -93,10 +90,6 @@ class Sampler {
   readonly #last = new Map<number, ContractSample>();
   #timeMs = -1;
   #wasWaiting = false;
-
-  forget(): void {
-    this.#timeMs = -1;
-  }
 
   read(module: ActiveModule, timeMs: number, bookings: readonly Booking[]): readonly ContractSample[] {
     const { marks, listings, clock } = module.tables;

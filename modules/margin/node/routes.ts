@@ -8,21 +8,13 @@ import type { MarketsReader, SubaccountId } from "../../../types/markets/markets
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { margin } from "../api.ts";
-import {
-  allFillsRoute,
-  contractHoursRoute,
-  fundingPaymentsRoute,
-  HOUR_MS,
-  marginFillsRoute,
-  triggerHistoryRoute,
-} from "../wire/history_routes.ts";
+import { allFillsRoute, contractHoursRoute, fundingPaymentsRoute, marginFillsRoute, triggerHistoryRoute } from "../wire/history_routes.ts";
 import { activeMarginOf } from "./block_notes.ts";
-import { type Accrual, firstHourOf } from "./funding_store.ts";
-import type { MarginHistory } from "./history_store.ts";
+import type { Accrual } from "./funding_store.ts";
 import type { MarginNodeService } from "./service.ts";
 
 interface Served {
-  readonly history: MarginHistory;
+  readonly history: MarginNodeService["history"]["ask"];
   readonly ledger: MarginNodeService["ledger"];
   readonly module: ActiveModule;
 }
@@ -34,38 +26,43 @@ const NO_HISTORY = notFound(
 const BEHIND = busy("this node's history of margin accounts is not at the height of its state");
 const NO_CONTRACT = notFound("there is no such perpetual", "see /v1/markets");
 
-/** After a start from a snapshot, the file knows only with the next block from when on it is complete. */
-function servedBy(service: MarginNodeService | undefined): Served | Response {
+function servedBy(service: MarginNodeService | undefined): Served | undefined {
   const module = service && activeMarginOf(service.ledger);
-  if (service === undefined || module === undefined) return failureResponse(NO_HISTORY);
-  const history = service.read();
-  return history.height < service.ledger.height ? failureResponse(BEHIND) : { history, ledger: service.ledger, module };
+  return service && module && { history: service.history.ask, ledger: service.ledger, module };
 }
 
+/** Undefined if the history is behind. After a start from a snapshot, it knows only with the next block from when on it is complete. */
+type Found<R extends Route> = HandlerResult<R> | undefined;
+
 export function marginRoutes(view: { readonly service: MarginNodeService | undefined }): readonly ServedRoute[] {
-  const serveHistory = <R extends Route>(route: R, handler: (input: InputOf<R>, served: Served) => HandlerResult<R>): ServedRoute =>
-    serve(route, (input) => {
+  const serveHistory = <R extends Route>(
+    route: R,
+    handler: (input: InputOf<R>, served: Served) => Found<R> | Promise<Found<R>>,
+  ): ServedRoute =>
+    serve(route, async (input) => {
       const served = servedBy(view.service);
-      return served instanceof Response ? served : handler(input, served);
+      return served === undefined ? failureResponse(NO_HISTORY) : ((await handler(input, served)) ?? failureResponse(BEHIND));
     });
   return [
-    serveHistory(marginFillsRoute, ({ id: owner, subaccount: number, ...filter }, { history }) => history.fills({ owner, number }, filter)),
-    serveHistory(allFillsRoute, (filter, { history }) => history.allFills(filter)),
-    serveHistory(triggerHistoryRoute, ({ id: owner, subaccount: number, ...filter }, { history }) =>
-      history.triggers({ owner, number }, filter),
+    serveHistory(marginFillsRoute, ({ id: owner, subaccount: number, ...filter }, { history, ledger }) =>
+      history.fills(ledger.height, { owner, number }, filter),
     ),
-    serveHistory(fundingPaymentsRoute, ({ id: owner, subaccount: number, ...filter }, { history, ledger, module }) => {
-      // The file and the state add up, so they must be of one height.
-      const open = history.height === ledger.height ? accrualsOf(module, { owner, number }) : undefined;
-      if (open === undefined) return failureResponse(BEHIND);
+    serveHistory(allFillsRoute, (filter, { history, ledger }) => history.allFills(ledger.height, filter)),
+    serveHistory(triggerHistoryRoute, ({ id: owner, subaccount: number, ...filter }, { history, ledger }) =>
+      history.triggers(ledger.height, { owner, number }, filter),
+    ),
+    serveHistory(fundingPaymentsRoute, async ({ id: owner, subaccount: number, ...filter }, { history, ledger, module }) => {
+      const { height } = ledger;
       const timeMs = ledger.query("timeMs");
-      const { knownFromMs } = history;
-      const page = history.funding.payments({ owner, number }, filter, { open, timeMs, knownFromMs });
-      return { ...page, timeMs, toHeight: history.height, knownFromMs: firstHourOf(knownFromMs) * HOUR_MS };
+      const open = accrualsOf(module, { owner, number });
+      const page = open && (await history.payments(height, { owner, number }, filter, { open, timeMs }));
+      // The file and the state add up, so they must be of one height.
+      return page?.toHeight === height ? { ...page, timeMs } : undefined;
     }),
-    serveHistory(contractHoursRoute, ({ market, ...filter }, { history, ledger, module }) => {
+    serveHistory(contractHoursRoute, async ({ market, ...filter }, { history, ledger, module }) => {
       if ((ledger.service("markets") as MarketsReader).market(market)?.clearing !== module.api.id) return failureResponse(NO_CONTRACT);
-      return { market, hours: history.funding.hours(market, filter, ledger.query("timeMs")) };
+      const hours = await history.hours(ledger.height, market, filter, ledger.query("timeMs"));
+      return hours && { market, hours };
     }),
   ];
 }
@@ -73,11 +70,12 @@ export function marginRoutes(view: { readonly service: MarginNodeService | undef
 export const marginTopics: EventTopics<MarginNodeService> = {
   types: ["marginFill"],
   firstHeight(service) {
-    const served = servedBy(service);
-    return served instanceof Response ? served : served.history.first;
+    if (service === undefined || servedBy(service) === undefined) return failureResponse(NO_HISTORY);
+    const { first, height } = service.history.call.heights;
+    return height < service.ledger.height ? failureResponse(BEHIND) : first;
   },
   eventsAt: (service, height) =>
-    (service?.read().fillsAt(height) ?? []).map((fields) => ({ index: fields.index, fields, accounts: [fields.owner] })),
+    (service?.history.call.fillsAt(height) ?? []).map((fields) => ({ index: fields.index, fields, accounts: [fields.owner] })),
 };
 
 /** Undefined if the query fails. */

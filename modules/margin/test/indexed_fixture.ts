@@ -12,11 +12,21 @@ import { type FixtureOptions, MarginFixture } from "../sim/fixture.ts";
 export const HOUR_MS = 3_600_000;
 
 /** Executes blocks on a ledger as a node does. */
-export function startNode(t: Test, { ledger, genesis, folder }) {
+export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
   mkdirSync(folder, { recursive: true });
   const store = { oldestHeight: 1, finality: (height) => ({ blockHash: height.toString(16).padStart(64, "0") }) };
   const log = { info() {}, warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
-  const context = { ledger, genesis, chainId: ledger.chainId, dataDirectory: folder, keepsHistory: true, store, log, certified() {} };
+  const context = {
+    ledger,
+    genesis,
+    chainId: ledger.chainId,
+    dataDirectory: folder,
+    keepsHistory: true,
+    store,
+    log,
+    historyThread,
+    certified() {},
+  };
   const services = { markets: startMarkets(context), margin: startMargin(context) };
   const execute = ledger.execute;
   const replica = Object.defineProperty({ ...fakeCore().replica }, "executedHeight", { get: () => ledger.height });
@@ -70,10 +80,10 @@ export function indexedFixture(t: Test, options: FixtureOptions = {}) {
     }
   })({ revision: 1, ...options });
   /** Another node, from a snapshot or else from genesis. */
-  function join(name: string, snapshot?: ReturnType<Ledger["snapshot"]>) {
+  function join(name: string, snapshot?: ReturnType<Ledger["snapshot"]>, historyThread?) {
     const ledger = fixture.create();
     if (snapshot !== undefined && !ledger.restore(snapshot)) throw new Error("the snapshot is refused");
-    const joined = startNode(t, { ledger, genesis: fixture.genesis, folder: `${folder}/${name}` });
+    const joined = startNode(t, { ledger, genesis: fixture.genesis, folder: `${folder}/${name}`, historyThread });
     const follow = (toHeight = blocks.length): void => {
       for (const block of blocks.slice(ledger.height, toHeight)) joined.execute(block);
     };

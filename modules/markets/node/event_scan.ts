@@ -20,6 +20,12 @@ export function slotsIn(events: Uint8Array): ReadonlySet<number> {
   return slots;
 }
 
+export function namesIn<Name>(events: Uint8Array, nameOf: (slot: number) => Name): ReadonlyMap<number, Name> {
+  const names = new Map<number, Name>();
+  for (const slot of slotsIn(events)) names.set(slot, nameOf(slot));
+  return names;
+}
+
 /** The time priorities of the orders that entered a book in this block. Every shard gives them out in the order of its events, from
  *  the same first one and without a gap (SH9). */
 export function placesIn(events: Uint8Array): { readonly first: number; readonly last: number } | undefined {

@@ -15,10 +15,10 @@ import { type MarketsView, NO_HISTORY, servingMarkets, tickerOf } from "./routes
 export function historyRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(tickersRoute, (_, { reader, timeMs, history }, height) => {
+    serveMarkets(tickersRoute, async (_, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const tickers = reader.markets().map(({ market }) => tickerOf({ reader, timeMs, history }, market));
-      return { height, timeMs, knownFromMs: history.tradesFromMs({ height, timeMs }), tickers };
+      const tickers = await Promise.all(reader.markets().map(({ market }) => tickerOf({ reader, timeMs, history }, market)));
+      return { height, timeMs, knownFromMs: await history.tradesFromMs({ height, timeMs }), tickers };
     }),
     serveMarkets(agentsRoute, ({ id, subaccount }, { reader, timeMs }, height) => {
       const own = reader.agentsOf(id).filter(({ serves }) => serves.number === (subaccount ?? serves.number));

@@ -45,7 +45,7 @@ export const node: NodeModule<MarketsService> = {
     types: ["fill", "rested", "gone", "market", "depth"],
     filters: { market: parameter(marketParameter, { isOptional: true }) },
     firstHeight(service, types) {
-      const { history, depth } = service?.current ?? {};
+      const { streamed: history, depth } = service?.current ?? {};
       const needsHistory = types.some((type) => type in MARKET_EVENT_TYPES);
       if (depth === undefined || (needsHistory && history === undefined)) return failureResponse(NO_HISTORY);
       return Height.of(Math.max(needsHistory ? (history?.first ?? 0) : 0, types.includes("depth") ? depth.first : 0));
@@ -53,7 +53,7 @@ export const node: NodeModule<MarketsService> = {
     eventsAt(service, height, type: MarketEvent["type"] | "depth") {
       if (type === "depth")
         return service?.current?.depth.at(height).map((fields) => ({ index: fields.index, fields, accounts: [] })) ?? [];
-      const events = service?.current?.history?.eventsAt(height, type) ?? [];
+      const events = service?.current?.streamed?.eventsAt(height, type) ?? [];
       return events.map((event) => ({ index: event.index, fields: eventJson(event), accounts: ownersOf(event) }));
     },
   },

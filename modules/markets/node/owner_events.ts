@@ -9,9 +9,9 @@ import { EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../../types/ma
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
 import { PARTY } from "../../../types/rpc/order_link.ts";
 import { slotsIn } from "./event_scan.ts";
-import type { MarketRecorder } from "./recorder.ts";
+import type { MarketsKeeper } from "./keeper.ts";
 
-type History = Pick<MarketRecorder, "first" | "blockAt" | "nameOf">;
+type History = Pick<MarketsKeeper, "first" | "namedBlockAt">;
 
 interface Block {
   readonly height: Height;
@@ -69,9 +69,9 @@ export class OwnerEvents implements OrderEventSource {
     this.#unaskedCount = 0;
     const known = this.#recent.get(height) ?? (this.#lastRead?.height === height ? this.#lastRead : undefined);
     const history = this.#history();
-    if (known !== undefined || history === undefined || height < history.first) return known;
-    const block = history.blockAt(height);
-    this.#lastRead = block && new NamedBlock(block, (slot) => history.nameOf(slot, height));
+    if (known !== undefined || history === undefined) return known;
+    const block = history.namedBlockAt(height);
+    this.#lastRead = block && new NamedBlock(block, (slot) => block.names.get(slot));
     return this.#lastRead;
   }
 }

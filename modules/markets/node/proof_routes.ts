@@ -24,7 +24,7 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   return [
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
     serveStored(view.core, receiptProofRoute, ({ hash, waitMs = 0, fast }, { req }) => {
-      function respond() {
+      async function respond() {
         const receipts = view.service?.receipts;
         return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
       }
@@ -44,20 +44,21 @@ const withHeader = (proof: Uint8Array, { header, certificate }: CertifiedState) 
   certificate,
 });
 
-function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {
+async function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {
   const { history } = markets;
-  const certified = markets.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
-  const event = history.eventAt(place);
-  if (event === undefined) return failureResponse(notFound("this node knows no such event", `it knows heights from ${history.first} on`));
+  const event = await history.eventAt(place);
+  if (event === undefined)
+    return failureResponse(notFound("this node knows no such event", `it knows heights from ${await history.first} on`));
+  const certified = markets.certified(choice);
   if (certified === undefined || certified.frozen.height < place.height) return failureResponse(NOT_YET);
   const { historySiblings: stateSiblings, height } = certified.frozen;
-  const proof = history.prove(place, height + 1);
+  const proof = await history.prove(place, height + 1);
   if (proof === undefined) return failureResponse(NO_HISTORY);
   return { event: typedEventJson(event), ...withHeader(marketEventProofCodec.encode({ ...proof, stateSiblings }), certified) };
 }
 
-function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHistory, choice: FastChoice) {
+async function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHistory, choice: FastChoice) {
   const { history } = receipts;
   const certified = receipts.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
@@ -73,9 +74,9 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHi
   if (receipt === undefined || orders[0]?.includes(receipt) !== true)
     return failureResponse(notFound("the ledger does not execute messages of the protocol", "its block proves that it is final"));
   const { historySiblings: stateSiblings, height } = certified.frozen;
-  const proof = history.proveReceipt({ height: status.height, receipt, orders }, height + 1);
+  const proof = await history.proveReceipt({ height: status.height, receipt, orders }, height + 1);
   if (proof !== undefined) return withHeader(receiptProofCodec.encode({ ...proof, stateSiblings }), certified);
-  return failureResponse(notFound("this node cannot prove receipts of that height", `it can from height ${history.first} on`));
+  return failureResponse(notFound("this node cannot prove receipts of that height", `it can from height ${await history.first} on`));
 }
 
 function proveOrder(name: OrderName, markets: CurrentMarkets, choice: FastChoice) {

@@ -11,6 +11,8 @@ import { eventsOfType, slotsIn } from "./event_scan.ts";
 import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "./event_store.ts";
 import { noteEdge, noteEntry } from "./event_trees.ts";
 
+type Names = Pick<MarketsReader, "subaccountAt">;
+
 export interface MarketRecorder {
   /** All heights from here to `height` are known. */
   readonly first: Height;
@@ -18,7 +20,7 @@ export interface MarketRecorder {
   /** Call it before a block is executed. After a gap it reads `historyEdge`: the state's Merkle nodes that cover the earlier heights. */
   prepare(height: Height, historyEdge: () => readonly Uint8Array[] | undefined): void;
   /** Call it after each executed block, in order. */
-  note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: MarketsReader | undefined): void;
+  note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: Names | undefined): void;
   /** Writes everything now. */
   flush(): void;
   /** Undefined: this node has no events of that height. */
@@ -45,7 +47,7 @@ export function createMarketRecorder(options: {
   const names = new Map<number, SubaccountId>();
   let waitingBytes = 0;
 
-  function newNames(blockEvents: Uint8Array, reader: MarketsReader): readonly SlotName[] {
+  function newNames(blockEvents: Uint8Array, reader: Names): readonly SlotName[] {
     const found: SlotName[] = [];
     for (const slot of slotsIn(blockEvents)) {
       const name = reader.subaccountAt(slot);

@@ -1,5 +1,6 @@
 /** Serves the routes that read the markets: terms, books and candles, a subaccount's holdings and orders, and trades. */
 
+import type { Asked } from "../../../node/history/keeper.ts";
 import type { ModuleView } from "../../../node/modules/interface.ts";
 import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
@@ -42,11 +43,12 @@ const NOT_PROVEN = { proof: null, header: null, certificate: null } as const;
 
 export type MarketsView = ModuleView<MarketsService>;
 
-/** Returns a `serve` whose handlers get the markets and the last executed height, and that responds "notFound" where there are no markets. */
+/** Returns a `serve` whose handlers get the markets and the last executed height, and that responds "notFound" where there are no markets.
+ *  A handler reads the state before its first `await`, since a block may execute then. */
 export function servingMarkets(view: MarketsView) {
   return <R extends Route>(
     route: R,
-    handler: (input: InputOf<R>, markets: CurrentMarkets, height: Height) => HandlerResult<R>,
+    handler: (input: InputOf<R>, markets: CurrentMarkets, height: Height) => HandlerResult<R> | Promise<HandlerResult<R>>,
   ): ServedRoute =>
     serve(route, (input) => {
       const markets = view.service?.current;
@@ -64,38 +66,43 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
       const book = reader.book(input);
       return book === undefined ? failureResponse(NO_MARKET) : { height, timeMs, ...book, shard: reader.sharding?.shardOf(input.market) };
     }),
-    serveMarkets(tickerRoute, ({ market }, { reader, timeMs, history }, height) => {
+    serveMarkets(tickerRoute, async ({ market }, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
       if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
-      return { height, timeMs, ...tickerOf({ reader, timeMs, history }, market), knownFromMs: history.tradesFromMs({ height, timeMs }) };
+      const [ticker, knownFromMs] = await Promise.all([
+        tickerOf({ reader, timeMs, history }, market),
+        history.tradesFromMs({ height, timeMs }),
+      ]);
+      return { height, timeMs, ...ticker, knownFromMs };
     }),
-    serveMarkets(candlesRoute, ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, timeMs, history }, height) => {
+    serveMarkets(candlesRoute, async ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
       if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
       return {
         market,
         span,
-        candles: candlesOf(history, { market, span, beforeMs: before, count }).map(({ market: _, ...candle }) => candle),
-        knownFromMs: history.tradesFromMs({ height, timeMs }),
+        candles: (await candlesOf(history, { market, span, beforeMs: before, count })).map(({ market: _, ...candle }) => candle),
+        knownFromMs: await history.tradesFromMs({ height, timeMs }),
       };
     }),
-    serveMarkets(latestFillsRoute, ({ market, from }, { reader, history }, toHeight) => {
+    serveMarkets(latestFillsRoute, async ({ market, from }, { reader, history }, toHeight) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
       if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
       const fromHeight = Height.of(Math.max(from, toHeight - LATEST_HEIGHTS_MAX + 1));
-      return { toHeight, fills: history.latestFills({ market, fromHeight, toHeight, count: LATEST_FILLS_MAX }).map(fillJson) };
+      return { toHeight, fills: (await history.latestFills({ market, fromHeight, toHeight, count: LATEST_FILLS_MAX })).map(fillJson) };
     }),
   ];
 }
 
 /** A market's figures for the last 24 hours (X62). */
-export function tickerOf(
-  { reader, timeMs, history }: Pick<CurrentMarkets, "reader" | "timeMs"> & { readonly history: MarketHistory },
+export async function tickerOf(
+  { reader, timeMs, history }: Pick<CurrentMarkets, "reader" | "timeMs"> & { readonly history: Asked<MarketHistory> },
   market: number,
 ) {
   const book = reader.book({ market, depth: 1 });
   const best = { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
-  return { market, ...best, ...history.day({ market, timeMs }), conditions: reader.conditions({ market, timeMs }) };
+  const conditions = reader.conditions({ market, timeMs });
+  return { market, ...best, ...(await history.day({ market, timeMs })), conditions };
 }
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
@@ -135,7 +142,7 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const { serves, rights, market, tillMs } = agent;
       return { height, serves, rights, market: market === ALL_MARKETS ? null : market, tillMs };
     }),
-    serveMarkets(subaccountRoute, ({ id: owner, number, fast }, markets, height) => {
+    serveMarkets(subaccountRoute, async ({ id: owner, number, fast }, markets, height) => {
       const { reader, timeMs, history } = markets;
       const subaccount = reader.subaccount({ owner, number });
       if (subaccount === undefined) return failureResponse(NO_SUBACCOUNT);
@@ -144,24 +151,29 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const proven = certified &&
         proof && { proof: subaccountProofCodec.encode(proof), header: certified.header, certificate: certified.certificate };
       const open = reader.openOrders({ owner, number });
-      const times = history?.placedTimes(open.map(({ place }) => place));
-      const orders = open.map((order, index) => ({ ...order, placedMs: times?.[index] ?? null }));
       const shardHoldings = reader.sharding?.holdingsOf({ owner, number }).filter(({ shard }) => shard !== HUB);
+      const times = await history?.placedTimes(open.map(({ place }) => place));
+      const orders = open.map((order, index) => ({ ...order, placedMs: times?.[index] ?? null }));
       return { height, timeMs, ...subaccount, shardHoldings, orders, ...(proven ?? NOT_PROVEN) };
     }),
-    serveMarkets(orderRoute, ({ id: owner, number, order: id, from }, { history, accounts }) => {
+    serveMarkets(orderRoute, async ({ id: owner, number, order: id, from }, { history, accounts }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const outcome = id < SENT_ORDER_ID_FIRST ? history.order({ owner, number, id }, from) : accounts?.sentOrder({ owner, number, id });
+      const name = { owner, number, id };
+      const [indexedHeight, outcome] = await Promise.all([
+        history.indexedHeight,
+        id < SENT_ORDER_ID_FIRST ? history.order(name, from) : accounts?.sentOrder(name),
+      ]);
       if (outcome !== undefined) return { id, ...outcome };
-      const message = `this node knows no such order up to height ${history.indexedHeight}`;
+      const message = `this node knows no such order up to height ${indexedHeight}`;
       return failureResponse(notFound(message, "a new one is found a moment after its block"));
     }),
-    serveMarkets(fillsRoute, ({ id: account, before, count }, { history }) => {
+    serveMarkets(fillsRoute, async ({ id: account, before, count }, { history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const trades = history.trades(account, { before: before === undefined ? undefined : parseEventPosition(before), count });
+      const wanted = { before: before === undefined ? undefined : parseEventPosition(before), count };
+      const [toHeight, trades] = await Promise.all([history.indexedHeight, history.trades(account, wanted)]);
       const last = trades.length < count ? undefined : trades.at(-1);
       const next = last === undefined ? null : `${last.block.height}.${last.index}`;
-      return { account, toHeight: history.indexedHeight, fills: trades.map(fillJson), next };
+      return { account, toHeight, fills: trades.map(fillJson), next };
     }),
   ];
 }

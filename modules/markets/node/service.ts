@@ -1,16 +1,14 @@
 /** What a node knows and keeps of the markets while it runs. The history listens from the first replayed block on. */
 
-import { join } from "node:path";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Activation } from "../../../ledger/modules/legacy.ts";
 import type { ModulesReader } from "../../../ledger/modules/reader.ts";
 import { messageOf } from "../../../node/command/failure.ts";
+import { type Asked, type Kept, openKeeper } from "../../../node/history/keeper.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../node/modules/service.ts";
-import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
-import { HISTORY_LIMITS } from "../../../storage/limits.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
-import type { ChainId, Height } from "../../../types/ids.ts";
+import type { ChainId } from "../../../types/ids.ts";
 import type { MarketParameters, MarketsReader } from "../../../types/markets/markets.ts";
 import type { MarketsPlan } from "../../../types/markets/markets_plan.ts";
 import type { FastChoice } from "../../../types/rpc/values.ts";
@@ -18,18 +16,17 @@ import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
-import { type AccountHistory, createAccountHistory } from "./account_history.ts";
-import { startAccountIndex } from "./account_index.ts";
+import type { AccountHistory } from "./account_history.ts";
 import { DepthLog } from "./depth_log.ts";
-import { MARKETS_FILE, MarketEvents } from "./event_store.ts";
-import { createMarketHistory, type MarketHistory } from "./market_history.ts";
-import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
+import { namesIn } from "./event_scan.ts";
+import { history as keeper, type MarketsKeeper, type NotedBlock } from "./keeper.ts";
+import type { MarketHistory } from "./market_history.ts";
 import { OwnerEvents } from "./owner_events.ts";
 import { createProofWaits, type ProofWaits } from "./proof_waits.ts";
-import { createMarketRecorder } from "./recorder.ts";
 
-/** Some hundred full blocks, or a day of quiet ones. */
-const WAITING_BYTES_MAX = 2 ** 26;
+/** What a block counts in a queue beside its events, and what each name does. */
+const BLOCK_BYTES = 2_048;
+const NAME_BYTES = 128;
 /** X61: enough for a client to read a book and subscribe, or to reconnect. The levels take at most 10 MB, or one block's. */
 const DEPTH_LIMITS = { heightsMax: 4_096, levelsMax: 2 ** 18 };
 
@@ -47,7 +44,7 @@ export interface MarketsService extends ModuleService {
 
 export interface ReceiptHistory {
   /** Undefined: this node keeps none. */
-  readonly history: MarketHistory | undefined;
+  readonly history: Asked<MarketHistory> | undefined;
   readonly certified: (choice: FastChoice) => CertifiedState | undefined;
 }
 
@@ -59,7 +56,9 @@ export interface CurrentMarkets extends ReceiptHistory {
   readonly depth: DepthLog;
   readonly byOwner: OwnerEvents;
   /** Undefined: this node keeps no history. */
-  readonly accounts: AccountHistory | undefined;
+  readonly accounts: Asked<AccountHistory> | undefined;
+  /** The history for event streams, which cannot await it. */
+  readonly streamed: Pick<MarketHistory, "first" | "eventsAt"> | undefined;
   /** Undefined: no header has named a state with markets since the start. */
   readonly certified: (choice: FastChoice) => (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
@@ -87,8 +86,9 @@ export function startMarkets(context: ServiceContext): MarketsService {
   const waits = createProofWaits(context);
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
-  let traders: ReturnType<NonNullable<typeof kept>["openAccounts"]> | null = null;
-  const byOwner = new OwnerEvents(() => kept?.recorder);
+  let traders: CurrentMarkets["accounts"] | null = null;
+  let edge: NotedBlock["edge"];
+  const byOwner = new OwnerEvents(() => kept?.call);
 
   function openIfDue(): typeof kept {
     if (isSettled) return kept;
@@ -99,50 +99,53 @@ export function startMarkets(context: ServiceContext): MarketsService {
 
   /** A chain that only has receipts needs no index of accounts. */
   function accountsIfDue() {
-    if (traders === null && marketsOf(ledger) !== undefined) traders = openIfDue()?.openAccounts();
-    return traders;
+    if (traders === null && marketsOf(ledger) !== undefined) traders = openAccounts(openIfDue());
+    return traders ?? undefined;
   }
 
   openIfDue();
   return {
-    beforeBlock: (height) => openIfDue()?.recorder.prepare(height, () => ledger.query("historyEdge")),
-    onExecuted(block, result) {
+    beforeBlock() {
+      edge = openIfDue() && ledger.query("historyEdge");
+    },
+    onExecuted(block, { events }) {
+      const { height, timeMs } = block;
       const reader = marketsOf(ledger);
-      kept?.recorder.note(block, result, reader);
+      const bytes = events?.bytes ?? new Uint8Array(0);
+      const names = namesIn(bytes, (slot) => reader?.subaccountAt(slot));
+      kept?.tell(BLOCK_BYTES + bytes.length + NAME_BYTES * names.size).note({ height, timeMs, events, names, edge });
       if (reader === undefined) return;
       depth.note(block, reader);
-      if (result.events !== undefined) byOwner.note({ height: block.height, timeMs: block.timeMs, events: result.events.bytes }, reader);
-      for (const halt of reader.halts()) log.warn({ height: block.height, ...halt }, "a check failed, so this market is halted");
+      if (events !== undefined) byOwner.note({ height, timeMs, events: bytes }, { subaccountAt: (slot) => names.get(slot) });
+      for (const halt of reader.halts()) log.warn({ height, ...halt }, "a check failed, so this market is halted");
     },
-    beforeSnapshot: () => kept?.recorder.flush(),
+    beforeSnapshot: () => kept?.call.flush(),
     onFinal() {
-      kept?.index.noteFinal();
-      accountsIfDue()?.index.noteFinal();
+      accountsIfDue();
+      kept?.tell(0).noteFinal();
       waits.noteFinal();
     },
     waitForProof: waits.wait,
     stop() {
       isSettled = true;
       waits.stop();
-      traders?.index.stop();
       traders = undefined;
-      kept?.index.stop();
-      kept?.recorder.stop();
+      kept?.call.stop();
     },
     configuredPlan,
     get plan() {
       return configuredPlan ?? upgradePlanOf(ledger.modules);
     },
     get bytes() {
-      return (kept?.bytes() ?? 0) + (traders?.places.bytes ?? 0);
+      return kept?.bytes ?? 0;
     },
     get receipts() {
-      return ledger.query("historyEdge") && { history: openIfDue()?.history, certified: context.certified };
+      return ledger.query("historyEdge") && { history: openIfDue()?.ask, certified: context.certified };
     },
     get current() {
       const reader = marketsOf(ledger);
       const certified = (choice: FastChoice) => withMarkets(context.certified(choice));
-      const histories = { history: openIfDue()?.history, accounts: accountsIfDue()?.history };
+      const histories = { history: openIfDue()?.ask, accounts: accountsIfDue(), streamed: kept?.call };
       return reader && { reader, timeMs: ledger.query("timeMs"), depth, byOwner, certified, ...histories };
     },
   };
@@ -162,33 +165,19 @@ function upgradePlanOf({ active, upgrades: { pending } }: ModulesReader): Market
 }
 
 /** Returns undefined if the files cannot be made: a validator works without the history. */
-function openHistory({ dataDirectory: directory, store, log }: ServiceContext, chainId: ChainId) {
-  const oldestHeight = () => store.oldestHeight;
-  const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
+function openHistory(context: ServiceContext, chainId: ChainId): Kept<MarketsKeeper> | undefined {
   try {
-    const events = MarketEvents.open({ file: join(directory, MARKETS_FILE), chainId });
-    // The index of orders points into the events, so it starts anew when they do.
-    const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
-    const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };
-    const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
-    const recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: WAITING_BYTES_MAX });
-    const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
-    const openAccounts = () => {
-      try {
-        const own = HistoryRanges.open({ name: "trading", positionsMax: EVENTS_MAX, ...shared });
-        const accounts = startAccountIndex({ places: own, recorder, blockHashAt, oldestHeight, log });
-        return { places: own, index: accounts, history: createAccountHistory({ events, recorder, index, accounts }) };
-      } catch (error) {
-        log.warn({ reason: messageOf(error) }, "the orders of accounts are not listed: their index cannot be made");
-        return undefined;
-      }
-    };
-    const history = createMarketHistory({ events, recorder, index });
-    return { recorder, index, history, openAccounts, bytes: () => events.bytes + places.bytes };
+    return openKeeper(keeper, chainId, context);
   } catch (error) {
-    log.warn({ reason: messageOf(error) }, "no history of the markets is kept: its files cannot be made");
+    context.log.warn({ reason: messageOf(error) }, "no history of the markets is kept: its files cannot be made");
     return undefined;
   }
+}
+
+function openAccounts(kept: Kept<MarketsKeeper> | undefined): CurrentMarkets["accounts"] {
+  if (kept?.call.openAccounts() !== true) return undefined;
+  const { orders, accountTrades: trades, sentOrder } = kept.ask;
+  return { orders, trades, sentOrder };
 }
 
 /** X8: other markets in the configuration make another chain, whose history is not kept. */

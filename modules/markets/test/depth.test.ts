@@ -51,7 +51,7 @@ t.test("X61: BookCopy: under random trading it equals the book, or says that it 
 
 t.test("X61: DepthLog: forgets the oldest blocks, and knows none across a block that it missed", async (t) => {
   const { fixture, log, run } = loggedFixture({ heightsMax: 3, levelsMax: 4 });
-  const firstOf = (types, history?) => node.topics.firstHeight({ current: { depth: log, history } }, types);
+  const firstOf = (types, history?) => node.topics.firstHeight({ current: { depth: log, streamed: history } }, types);
   t.equal(log.first, 3, "before any block");
   for (let count = 0; count < 5; count++) t.same(run(), []);
   t.same(

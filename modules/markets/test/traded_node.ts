@@ -92,7 +92,7 @@ export class TradedNode {
   /** As the RPC sees it, without a certificate. */
   reads(): Omit<CurrentMarkets, "certified"> {
     const { ledger } = this.fixture;
-    return { reader: marketsOf(ledger), timeMs: ledger.query("timeMs"), depth: this.depth, history: this.history };
+    return { reader: marketsOf(ledger), timeMs: ledger.query("timeMs"), depth: this.depth, history: this.history, streamed: this.history };
   }
 
   /** As the RPC sees it, with a certificate over the newest state. */

@@ -1,6 +1,5 @@
 /** Rollups in a node: it keeps their batches and serves them to verifiers (OR21). */
 
-import { join } from "node:path";
 import type { ActiveModule, ModulesReader } from "../../../ledger/modules/interface.ts";
 import { type BlockRecorder, startBlockRecorder } from "../../../node/history/block_recorder.ts";
 import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
@@ -14,23 +13,18 @@ import { rollups } from "../api.ts";
 import { encodeBatch } from "../wire/batch_bytes.ts";
 import type { InboxEntry } from "../wire/entries.ts";
 import { batchesRoute } from "../wire/routes.ts";
-import { BATCH_FILE, BatchFile, type BatchRow } from "./batch_file.ts";
+import { BATCH_FILE, type BatchRow } from "./batch_file.ts";
+import { type BatchReads, history } from "./keeper.ts";
 
-type Recorder = BlockRecorder<BatchFile>;
+type Recorder = BlockRecorder<BatchReads>;
 
 /** In milliseconds of the main thread, which also runs consensus. */
 const READ_TIME = { perSecond: 250, burst: 1_000 };
 
 export const node: NodeModule<Recorder> = {
-  start({ keepsHistory, chainId, dataDirectory, ledger, store, log }) {
-    if (!keepsHistory) return undefined;
-    return startBlockRecorder({
-      store,
-      log,
-      what: "the batches of rollups",
-      open: () => BatchFile.open({ file: join(dataDirectory, BATCH_FILE), chainId }),
-      rowsOf: ({ moduleEvents = [] }) => batchesOf(moduleEvents, ledger.modules),
-    });
+  start(context) {
+    if (!context.keepsHistory) return undefined;
+    return startBlockRecorder(history, context, ({ moduleEvents = [] }) => batchesOf(moduleEvents, context.ledger.modules));
   },
   fileKinds: ["rollups"],
   databases: [BATCH_FILE],

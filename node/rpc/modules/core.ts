@@ -1,6 +1,7 @@
 /** What the routes of declared modules need of the node. */
 
 import type { Budget } from "../../../p2p/rate_limiter.ts";
+import type { Asked } from "../../history/keeper.ts";
 import type { ModuleEventHistory } from "../../history/module_events.ts";
 import type { ModuleService, ServiceContext } from "../../modules/service.ts";
 import type { DroppedPlan } from "./dropped_plan.ts";
@@ -9,7 +10,7 @@ export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainI
   readonly isValidator: boolean;
   readonly droppedPlan: DroppedPlan;
   /** Undefined on a node that keeps no history. */
-  readonly events: ModuleEventHistory | undefined;
+  readonly events: Asked<ModuleEventHistory> | undefined;
   /** NM6: the milliseconds that queries may still take. */
   readonly queryTime: Budget;
   /** Called when a module's query throws. The client sees only "queryFailed". */

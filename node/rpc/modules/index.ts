@@ -1,9 +1,9 @@
 /** The node part that all declared modules share: their routes, and the history of their events. The node hosts it like a module's own part. */
 
-import { join } from "node:path";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
-import { MODULE_EVENTS_FILE, ModuleEvents } from "../../../storage/module_events.ts";
-import { createModuleEventRecorder } from "../../history/module_events.ts";
+import { MODULE_EVENTS_FILE } from "../../../storage/module_events.ts";
+import { openKeeper } from "../../history/keeper.ts";
+import { EVENTS_KEEPER } from "../../history/module_events.ts";
 import type { NodeModule } from "../../modules/interface.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 import type { ModulesCore } from "./core.ts";
@@ -15,6 +15,8 @@ import { ROUTES_WITHOUT_LEDGER } from "./upgrades.ts";
 const QUERY_LOG_MS = 10_000;
 /** NM6, in milliseconds of the main thread. */
 const QUERY_TIME = { perSecond: 250, burst: 1_000 };
+/** What an event takes in memory beside its payload. */
+const EVENT_BYTES = 256;
 
 export const kernelNode: NodeModule<ModulesCore> = {
   databases: [MODULE_EVENTS_FILE],
@@ -22,10 +24,9 @@ export const kernelNode: NodeModule<ModulesCore> = {
   routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
 };
 
-function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, store, log, own }: ServiceContext): ModulesCore {
-  const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
-  const { known } = ledger.modules;
-  const events = keepsHistory ? createModuleEventRecorder({ open, known, oldestHeight: () => store.oldestHeight, log }) : undefined;
+function start(context: ServiceContext): ModulesCore {
+  const { chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, log, own } = context;
+  const events = keepsHistory ? openKeeper(EVENTS_KEEPER, chainId, context) : undefined;
   const droppedPlan = openDroppedPlan({ chainId, dataDirectory, log });
   let quietUntilMs = 0;
   return {
@@ -35,7 +36,7 @@ function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHi
     loadModules,
     isValidator: own !== undefined,
     droppedPlan,
-    events,
+    events: events?.ask,
     queryTime: createBudget({ ...QUERY_TIME, nowMs: performance.now() }),
     onQueryFailure(failure) {
       if (performance.now() < quietUntilMs) return;
@@ -44,12 +45,14 @@ function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHi
     },
     onExecuted({ height, timeMs }, { moduleEvents = [], moduleFailures }) {
       if (moduleFailures !== undefined) droppedPlan.note(height, moduleFailures);
-      if (ledger.modules.active.some(({ api }) => api.legacy === undefined)) events?.note({ height, timeMs, events: moduleEvents });
+      if (events === undefined || ledger.modules.active.every(({ api }) => api.legacy !== undefined)) return;
+      const bare = moduleEvents.map(({ attachment: _, ...event }) => event);
+      events.tell(bare.reduce((sum, { payload }) => sum + EVENT_BYTES + payload.length, 0)).note({ height, timeMs, events: bare });
     },
-    beforeSnapshot: () => events?.flush(),
+    beforeSnapshot: () => events?.call.flush(),
     get bytes() {
       return events?.bytes ?? 0;
     },
-    stop: () => events?.stop(),
+    stop: () => events?.call.stop(),
   };
 }

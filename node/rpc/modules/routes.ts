@@ -5,6 +5,7 @@ import { Height } from "../../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
 import { messageOf } from "../../command/failure.ts";
+import { keyOfEvents } from "../../history/module_events.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
@@ -128,25 +129,25 @@ function findOutputError(query: QueryApi, output: Values | undefined): string | 
 }
 
 function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {
-  return serve(eventsRouteOf(api, event), ({ height, before, count, ...filters }) => {
+  return serve(eventsRouteOf(api, event), async ({ height, before, count, ...filters }) => {
     if (history === undefined)
       return failureResponse(notFound("this node keeps no events", 'ask a node whose "rpc.history" is on in its configuration'));
     const [filter, ...more] = Object.entries(filters).map(([name, value]) => ({ field: name.slice(FILTER_PREFIX.length), value }));
     if (more.length > 0) return failureResponse(badRequest("events are found by one indexed field at a time", "leave the others out"));
-    const { first: fromHeight } = history;
+    const [fromHeight, toHeight] = await Promise.all([history.first, history.height]);
     if (height !== undefined && height < fromHeight) {
       const failure = notFound(`this node has the events of modules from height ${fromHeight} on`, "ask a node with a longer history");
       return failureResponse({ ...failure, code: "pruned" });
     }
-    const end = { height: height === undefined ? Height.next(history.height) : Height.next(height), index: 0 };
+    const end = { height: Height.next(height ?? toHeight), index: 0 };
     const [beforeHeight = end.height, index = 0] = before?.split("-").map(Number) ?? [];
     const range = {
       fromHeight: height ?? fromHeight,
       before: beforeHeight < end.height ? { height: Height.of(beforeHeight), index } : end,
       count,
     };
-    const events = history.find({ module: api.id, event, filter }, range);
+    const events = await history.find(keyOfEvents({ module: api.id, event, filter }), range);
     const last = events.length < count ? undefined : events.at(-1);
-    return { fromHeight, height: history.height, events, next: last === undefined ? null : `${last.height}-${last.index}` };
+    return { fromHeight, height: toHeight, events, next: last === undefined ? null : `${last.height}-${last.index}` };
   });
 }

@@ -27,7 +27,8 @@ export const historyRoutes = (core: NodeCore): ServedRoute[] => [
       const advice = 'ask another node; its operator may have switched it off ("rpc.history" of the configuration)';
       return failureResponse(notFound("this node keeps no history of accounts", advice));
     }
-    const locations = history.find(account, { before: before === undefined ? undefined : locationOf(before), count });
+    const wanted = { before: before === undefined ? undefined : locationOf(before), count };
+    const [toHeight, locations] = await Promise.all([history.height, history.find(account, wanted)]);
     const transactions: Contents[] = [];
     for (const [at, location] of locations.entries()) {
       const shown = contentsOf(core, { location, account });
@@ -35,7 +36,7 @@ export const historyRoutes = (core: NodeCore): ServedRoute[] => [
       if (at % SLICE === SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
     }
     const last = locations.length < count ? undefined : locations.at(-1);
-    return { account, toHeight: history.height, transactions, next: last === undefined ? null : `${last.height}-${last.index}` };
+    return { account, toHeight, transactions, next: last === undefined ? null : `${last.height}-${last.index}` };
   }),
 ];
 

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { createModuleEventRecorder } from "../../../node/history/module_events.ts";
+import { createModuleEventRecorder, keyOfEvents } from "../../../node/history/module_events.ts";
 import { ModuleEvents } from "../../../storage/module_events.ts";
 import { type ChainId, Height, TimestampMs } from "../../../types/ids.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
@@ -44,7 +44,7 @@ function recorderOn(t: Test, file: string, { isBroken = () => false, chain = cha
   const positionsOf = (value: number): string => {
     recorder.flush();
     const range = { fromHeight: Height.ZERO, before: { height: Height.of(1e9), index: 0 }, count: 100 };
-    const found = recorder.find({ module: 9, event: second.events.counted, filter: { field: "number", value } }, range);
+    const found = recorder.find(keyOfEvents({ module: 9, event: second.events.counted, filter: { field: "number", value } }), range);
     return found.map(({ height, index }) => `${height}-${index}`).join();
   };
   return { recorder, note, positionsOf, stop, warnings, file: () => events as ModuleEvents };

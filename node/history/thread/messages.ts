@@ -1,0 +1,25 @@
+/** What the history thread is started with, and what it exchanges with the ledger's thread. */
+
+import type { ChainId } from "../../../types/ids.ts";
+import type { Outcome, ReadsEnd } from "./reads.ts";
+
+export interface HistorySetup {
+  readonly dataDirectory: string;
+  readonly chainId: ChainId;
+  readonly hasSealing: boolean;
+  readonly storeEnd: ReadsEnd;
+  readonly ledgerEnd: ReadsEnd;
+}
+
+export interface KeeperRequest {
+  /** Left out if no response is wanted. */
+  readonly id?: number;
+  readonly keeper: string;
+  /** A method or property. Undefined: opens the keeper, whose setup is the one argument, and responds with its `Members`. */
+  readonly member: string | undefined;
+  readonly args: readonly unknown[];
+}
+
+export type Members = readonly { readonly name: string; readonly isMethod: boolean }[];
+
+export type KeeperResponse = ({ readonly id: number } & Outcome) | { readonly bytesByKeeper: ReadonlyMap<string, number> };
