@@ -26,6 +26,8 @@ export const PATCHES: readonly (readonly [file: string, found: RegExp, replaceme
   ["node/driver/effects.ts", /broadcast\(\{ type: "vote", vote \}\);/, "probe.noteVote(effect.ballot); $&"],
   ["node/driver/effects.ts", /broadcast\(\{ type: "proposal", proposal \}\);/, "probe.noteProposal(effect.header); $&"],
   ["node/machine/application.ts", /const result = ledger\.execute\(block\);/, "$& probe.noteExecution(block);"],
+  // Bundling the commands would take longer than a short run.
+  ["scripts/package/prebuild.ts", /await bundle\(others,/, 'await bundle(["node/ingress/signature_worker.ts"],'],
   // Every thread imports this file, and so the probe.
   ["node/machine/native_bytes.ts", /$/, "void probe.PROBE;"],
 ];
