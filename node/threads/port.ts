@@ -3,6 +3,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Transferable } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
+import { OWN_RUNTIME } from "../command/paths.ts";
 
 export interface SendOptions {
   /** About what the message holds. It counts against the bound until the other end has handled it. */
@@ -39,10 +40,13 @@ export interface PortEnd<Out, In> {
   /** The waiting bytes of each side, and whether the channel is closed. */
   readonly cells: Int32Array;
   readonly wire: MessagePort | { readonly outbox: Mailbox<Out>; readonly inbox: Mailbox<In> };
+  /** Deno takes a message for a listener before that can run, and `poll` would miss it. So there the wire has no listener, and each
+   *  message is announced on this port. */
+  readonly announcements: MessagePort | undefined;
 }
 
 /** Without content, it says that there is room again. */
-type Envelope<Message> = readonly [bytes: number, message: Message, sequence: number] | readonly [];
+type Envelope<Message> = readonly [bytes: number, message: Message] | readonly [];
 
 interface Mailbox<Message> {
   readonly envelopes: Envelope<Message>[];
@@ -65,13 +69,15 @@ export function createChannel<Out, In>(options: {
   const there: Mailbox<Out> = { envelopes: [] };
   const back: Mailbox<In> = { envelopes: [] };
   const channel = isLocal ? undefined : new MessageChannel();
+  const second = isLocal || OWN_RUNTIME !== "deno" ? undefined : new MessageChannel();
   return [
-    { name, bytesMax, cells, side: 0, wire: channel?.port1 ?? { outbox: there, inbox: back } },
-    { name, bytesMax, cells, side: 1, wire: channel?.port2 ?? { outbox: back, inbox: there } },
+    { name, bytesMax, cells, side: 0, announcements: second?.port1, wire: channel?.port1 ?? { outbox: there, inbox: back } },
+    { name, bytesMax, cells, side: 1, announcements: second?.port2, wire: channel?.port2 ?? { outbox: back, inbox: there } },
   ];
 }
 
-export const transferOf = ({ wire }: PortEnd<unknown, unknown>): Transferable[] => ("inbox" in wire ? [] : [wire]);
+export const transferOf = ({ wire, announcements }: PortEnd<unknown, unknown>): Transferable[] =>
+  "inbox" in wire ? [] : [wire, announcements ?? []].flat();
 
 /** `onError` gets what the handler throws. The channel is closed before. */
 export const openPort = <Out, In>(end: PortEnd<Out, In>, onError: (error: unknown) => void): Port<Out, In> => new OpenPort(end, onError);
@@ -81,10 +87,6 @@ class OpenPort<Out, In> implements Port<Out, In> {
   readonly #onError: (error: unknown) => void;
   #handle: ((message: In) => void) | undefined;
   #isHandling = false;
-  #sentCount = 0;
-  #handledCount = 0;
-  /** On Deno, `poll` can get a message while an earlier one is on its way to the listener. */
-  readonly #early = new Map<number, readonly [bytes: number, message: In, sequence: number]>();
   #room: PromiseWithResolvers<void> | undefined;
 
   constructor(end: PortEnd<Out, In>, onError: (error: unknown) => void) {
@@ -106,7 +108,7 @@ class OpenPort<Out, In> implements Port<Out, In> {
     if (!this.hasRoom) return false;
     const counted = MESSAGE_BYTES + Math.ceil(bytes);
     Atomics.add(this.#end.cells, this.#end.side, counted);
-    this.#post([counted, message, this.#sentCount++], transfer);
+    this.#post([counted, message], transfer);
     return true;
   }
 
@@ -136,21 +138,24 @@ class OpenPort<Out, In> implements Port<Out, In> {
   listen(handle: (message: In) => void): void {
     assert(this.#handle === undefined, "a port has one handler");
     this.#handle = handle;
-    const { wire } = this.#end;
+    const { wire, announcements } = this.#end;
     if ("inbox" in wire) {
       wire.inbox.deliver = () => this.poll();
       queueMicrotask(wire.inbox.deliver);
-    } else wire.on("message", (envelope: Envelope<In>) => this.#receive(envelope));
+    } else if (announcements !== undefined) announcements.on("message", () => this.#receiveNext());
+    else wire.on("message", (envelope: Envelope<In>) => this.#receive(envelope));
   }
 
   poll(): void {
     if (this.#handle === undefined || this.#isHandling) return;
+    while (this.#receiveNext());
+  }
+
+  #receiveNext(): boolean {
     const { wire } = this.#end;
-    for (;;) {
-      const envelope = "inbox" in wire ? wire.inbox.envelopes.shift() : (receiveMessageOnPort(wire)?.message as Envelope<In> | undefined);
-      if (envelope === undefined) return;
-      this.#receive(envelope);
-    }
+    const envelope = "inbox" in wire ? wire.inbox.envelopes.shift() : (receiveMessageOnPort(wire)?.message as Envelope<In> | undefined);
+    if (envelope !== undefined) this.#receive(envelope);
+    return envelope !== undefined;
   }
 
   close(): void {
@@ -161,12 +166,14 @@ class OpenPort<Out, In> implements Port<Out, In> {
     Atomics.notify(cells, 1 - side);
     this.#room?.resolve();
     if (!("inbox" in wire)) wire.close();
+    this.#end.announcements?.close();
   }
 
   #post(envelope: Envelope<Out>, transfer: readonly Transferable[] = []): void {
     const { wire } = this.#end;
     if (!("inbox" in wire)) wire.postMessage(envelope, [...transfer]);
     else if (wire.outbox.envelopes.push(envelope) === 1) queueMicrotask(() => wire.outbox.deliver?.());
+    this.#end.announcements?.postMessage(0);
   }
 
   #receive(envelope: Envelope<In>): void {
@@ -175,14 +182,7 @@ class OpenPort<Out, In> implements Port<Out, In> {
       this.#room = undefined;
       return;
     }
-    const early = this.#early.set(envelope[2], envelope);
-    for (let next = early.get(this.#handledCount); next !== undefined && !this.isClosed; next = early.get(this.#handledCount)) {
-      early.delete(this.#handledCount++);
-      this.#deliver(next[1], next[0]);
-    }
-  }
-
-  #deliver(message: In, bytes: number): void {
+    const [bytes, message] = envelope;
     const { cells, side, bytesMax } = this.#end;
     this.#isHandling = true;
     try {

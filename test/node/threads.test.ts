@@ -23,7 +23,7 @@ function open(t, { count = 3, setup = "plain", modules = [] } = {}) {
     while (received.length < length) await new Promise((resolve) => setTimeout(resolve, 5));
     return received.splice(0);
   }
-  return { ...part, threads, lines, receive };
+  return { ...part, threads, lines, receive, received };
 }
 
 t.test("TH1: the defaults follow the cores", async (t) => {
@@ -72,6 +72,22 @@ for (const count of [0, 3]) {
     t.ok(fullDiskOf(await threads.failed));
   });
 }
+
+t.test("TH2: a thread that waits finds every response by polling, also in the turn in which an earlier one arrives", async (t) => {
+  const { port, started, received } = open(t);
+  await started;
+  const missed = [];
+  for (let round = 0; round < 300; round++) {
+    port.send("earlier");
+    port.blockUntil("handled", 60_000);
+    await (round % 2 === 0 ? Promise.resolve() : new Promise(setImmediate));
+    port.send(round);
+    port.blockUntil("handled", 60_000);
+    port.poll();
+    if (received.splice(0).join() !== `earlier,${round}`) missed.push(round);
+  }
+  t.same(missed, []);
+});
 
 for (const how of ["throw", "reject", "exit"]) {
   t.test(`TH3: a thread that dies by ${how} is named`, async (t) => {
