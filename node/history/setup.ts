@@ -7,13 +7,16 @@ import type { ChainAccess } from "../ledger/interface.ts";
 import type { NodeApplication } from "../machine/application.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import type { Logger } from "../operator/logger.ts";
+import { ACCOUNTS_KEEPER, type AccountsKeeper } from "./accounts_keeper.ts";
 import { createContents, type ReadContents, withAccounts } from "./contents.ts";
-import { type HistoryIndexer, startHistory } from "./indexer.ts";
+import { type HistoryThread, type Kept, openKeeper } from "./keeper.ts";
 
 export interface NodeHistory {
   /** Undefined where the application has no accounts. */
   readonly contents: ReadContents | undefined;
-  readonly indexer: HistoryIndexer | undefined;
+  readonly indexer: Kept<AccountsKeeper> | undefined;
+  /** Call it when more blocks are stored. */
+  readonly noteFinal?: () => void;
 }
 
 export function startNodeHistory(options: {
@@ -21,18 +24,20 @@ export function startNodeHistory(options: {
   readonly application: Pick<NodeApplication, "ledger">;
   readonly access: ChainAccess;
   readonly suite: SealingBackend | undefined;
+  readonly historyThread: HistoryThread | undefined;
   readonly log: Logger;
 }): NodeHistory {
-  const { config, access, suite, log } = options;
+  const { config, access, suite, historyThread, log } = options;
   const { ledger } = options.application;
   if (ledger === undefined) return { contents: undefined, indexer: undefined };
   const decode = createContents({ chainId: ledger.chainId, sealing: suite && { suite, publicKey: access.sealingPublicKey } });
   const contents = withAccounts(decode, (key) => ledger.query("accountOfKey", key));
   if (!config.rpc.history) return { contents, indexer: undefined };
-  const { store } = access;
-  const declarations = () => declarationsOf(ledger.modules);
+  const context = { dataDirectory: config.dataDirectory, store: access.store, contents, ledger, historyThread, log };
+  const declarations = () => declarationsOf(ledger.modules)?.map(({ id, version }) => ({ id, version }));
   try {
-    return { contents, indexer: startHistory({ directory: config.dataDirectory, store, contents, declarations, log }) };
+    const indexer = openKeeper(ACCOUNTS_KEEPER, declarations(), context);
+    return { contents, indexer, noteFinal: () => indexer.tell(0).noteFinal(declarations()) };
   } catch (error) {
     // A validator can run without this history.
     log.warn({ reason: messageOf(error) }, "no history of accounts is kept: its file cannot be made");

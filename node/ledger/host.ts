@@ -5,7 +5,11 @@ import { assert } from "../../types/assert.ts";
 import { fees } from "../../types/fees/fees.ts";
 import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
+import type { HistoryThread } from "../history/keeper.ts";
 import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
+import type { ReadsEnd } from "../history/thread/reads.ts";
+import { HISTORY_THREAD_LIMITS, startHistoryThread } from "../history/thread/start.ts";
+import { createStoreReads } from "../history/thread/store_reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { createMeters } from "../machine/meters.ts";
@@ -23,6 +27,8 @@ import type { ChainAccess, LedgerFacts, LedgerHost, LedgerOptions, ModuleProtoco
 export interface HostOptions extends LedgerOptions {
   readonly onProofsVerified: () => void;
   readonly beforeRequest?: () => void;
+  /** HK4: where the history thread reads the store, if that is on another thread than this one. */
+  readonly storeEnd?: ReadsEnd;
   /** Ends the node. */
   readonly fail: (error: unknown) => void;
 }
@@ -75,6 +81,7 @@ export class Host implements LedgerHost, LedgerFacts {
   readonly #meters = createMeters(() => performance.now());
   readonly #proofConditions: (() => boolean)[];
   #running: { readonly access: ChainAccess; readonly modules: ModuleHost } | undefined;
+  #historyThread: HistoryThread | undefined;
   #history: NodeHistory | undefined;
   #builder: BuilderParts | undefined;
   #orderLinks: OrderLinks | undefined;
@@ -119,7 +126,9 @@ export class Host implements LedgerHost, LedgerFacts {
     const { genesis, chainId, switches } = chain;
     const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
     const { store, own } = access;
+    this.#historyThread = await this.#startHistoryThread(access);
     const shared = {
+      historyThread: this.#historyThread,
       genesis,
       chainId,
       certified,
@@ -136,6 +145,23 @@ export class Host implements LedgerHost, LedgerFacts {
     application.listen(modules);
     this.#running = { access, modules };
     this.#cleanups.push({ name: "modules", run: async () => modules.stop() });
+  }
+
+  async #startHistoryThread(access: ChainAccess): Promise<HistoryThread | undefined> {
+    const { config, threads, suite, storeEnd } = this.#options;
+    const { ledger } = this.started.application;
+    if (ledger === undefined || !config.rpc.history || !threads.hasOwn("history")) return undefined;
+    const thread = await startHistoryThread({
+      threads,
+      dataDirectory: config.dataDirectory,
+      chainId: ledger.chainId,
+      hasSealing: suite !== undefined,
+      store: storeEnd ?? createStoreReads(access.store, access.sealingPublicKey),
+      ledger: { accountsOfKeys: (keys) => keys.map((key) => ledger.query("accountOfKey", key)) },
+      limits: HISTORY_THREAD_LIMITS,
+    });
+    this.#cleanups.push({ name: "history thread", run: thread.stop });
+    return thread;
   }
 
   async endReplay(): Promise<ModuleProtocols> {
@@ -159,9 +185,9 @@ export class Host implements LedgerHost, LedgerFacts {
     const { access, modules } = this.#running;
     const { config, genesis, suite, log } = this.#options;
     const { application } = this.started;
-    const history = startNodeHistory({ config, application, access, suite, log });
+    const history = startNodeHistory({ config, application, access, suite, historyThread: this.#historyThread, log });
     this.#history = history;
-    this.#cleanups.push({ name: "history", run: async () => history.indexer?.stop() });
+    this.#cleanups.push({ name: "history", run: async () => history.indexer?.call.stop() });
     this.#cleanupBefore.set("serve", this.#cleanups.at(-1)?.name);
     const builder =
       builderAccess && config.builder && createBuilderParts({ genesis, application, config: config.builder, access: builderAccess });
@@ -205,7 +231,7 @@ export class Host implements LedgerHost, LedgerFacts {
 
   onFinal(blocks: Parameters<LedgerHost["onFinal"]>[0]): void {
     this.started.application.noteFinal(blocks, performance.now());
-    this.#history?.indexer?.noteFinal();
+    this.#history?.noteFinal?.();
     this.#modules.onFinal();
   }
 }

@@ -42,7 +42,7 @@ export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore
     },
     proofs: { whenStored: engine.whenStored, checkEachWhile: parts.checkEachWhile },
     contents: parts.history.contents,
-    history: parts.history.indexer,
+    history: parts.history.indexer?.ask,
     builder: parts.builder,
     declared: ledger?.modules,
     describeCode: (code) => application.describeCode(code),

@@ -90,7 +90,7 @@ function addBidMetrics({ counter, histogram }: MetricKinds, core: NodeCore): voi
   histogram("late_bid", "Time from our proposal without a bid to the next bid for that block.", lateness);
 }
 
-function readingsOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => number | undefined])[] {
+function readingsOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => number | undefined | Promise<number>])[] {
   const { replica } = core;
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);

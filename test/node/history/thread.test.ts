@@ -33,12 +33,12 @@ async function historiesOf(url, account) {
 t.test("HK1, HK4: the thread indexes open and sealed transactions, proves results, and has all again after a kill", async (t) => {
   const { directory, configFile, chainId, accounts, node, start } = await startShopChain(t);
   const [alice, bob] = accounts;
-  const clientOf = (url) => createClient({ urls: [url], chainId, account: alice, deadlineMs: DEADLINE_MS });
+  const clientOf = (url) => createClient({ urls: [url], chainId, account: alice, deadlineMs: DEADLINE_MS, requestDeadlineMs: DEADLINE_MS });
   const give = (url, options) =>
     clientOf(url)
       .use(shop)
       .shop.give({ to: bob.id, tag: new Uint8Array(4), noWrap: false }, options);
-  await give(node.rpcUrl);
+  await give(node.rpcUrl, { sealed: false });
   await node.stop();
 
   addToJson(configFile, { threads: 2 });
@@ -53,7 +53,7 @@ t.test("HK1, HK4: the thread indexes open and sealed transactions, proves result
   const { rpc } = await supervisor.start(0, DEADLINE_MS);
   t.match(await (await fetch(`${rpc}/metrics`)).text(), /sealstone_thread_busy_seconds_total\{.*thread="history"/);
   await give(rpc, { sealed: true });
-  t.match(await clientOf(rpc).pay({ to: bob.id, amount: 5n }), { proven: "result" });
+  t.match(await clientOf(rpc).pay({ to: bob.id, amount: 5n, sealed: false }), { proven: "result" });
   const before = await historiesOf(rpc, bob.id);
   t.same(
     before.transactions.map(({ lane }) => lane),
