@@ -23,9 +23,11 @@ export interface Tally {
   failed: number;
   retried: number;
   height: number;
+  /** How often each error and refusal came. */
+  readonly reasons: Record<string, number>;
 }
 
-export const createTally = (): Tally => ({ latenciesMs: [], failed: 0, retried: 0, height: 0 });
+export const createTally = (): Tally => ({ latenciesMs: [], failed: 0, retried: 0, height: 0, reasons: {} });
 
 interface Sent {
   readonly bytes: Uint8Array;
@@ -69,6 +71,13 @@ export class Link {
     if (transactions.length > 0) this.#socket.send(transactionsMessageOf(transactions.map(({ bytes }) => bytes)));
   }
 
+  #noteError({ code, canRetry }: { readonly code: string; readonly canRetry: boolean }, sent: Sent): void {
+    const { reasons } = this.#tally;
+    reasons[code] = (reasons[code] ?? 0) + 1;
+    this.#tally[canRetry ? "retried" : "failed"] += 1;
+    if (canRetry && this.#refused.push(sent) === 1) setTimeout(() => this.#write(this.#refused.splice(0)), RETRY_MS);
+  }
+
   #receive(message: Buffer): void {
     const view = new DataView(message.buffer, message.byteOffset, message.length);
     const nowMs = performance.now();
@@ -81,11 +90,9 @@ export class Link {
       if (type === RECORD_TYPES.result) {
         tally.latenciesMs.push(nowMs - sent.atMs);
         tally.height = Math.max(tally.height, getLong(view, start + RESULT.height));
-        if (message[start + RESULT.code] !== 0) tally.failed += 1;
-      } else if (JSON.parse(message.toString("utf8", start + NUMBER_BYTES, end)).canRetry === true) {
-        tally.retried += 1;
-        if (this.#refused.push(sent) === 1) setTimeout(() => this.#write(this.#refused.splice(0)), RETRY_MS);
-      } else tally.failed += 1;
+        const code = message[start + RESULT.code];
+        if (code !== 0) this.#noteError({ code: `result ${code}/${message[start + RESULT.operationCodes]}`, canRetry: false }, sent);
+      } else this.#noteError(JSON.parse(message.toString("utf8", start + NUMBER_BYTES, end)), sent);
     }
     this.onMessage?.();
   }

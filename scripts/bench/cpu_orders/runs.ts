@@ -65,7 +65,8 @@ export async function runAtBestRate(cluster: Cluster, plan: RunPlan): Promise<Ru
     "failed, %": 100 * failedShare,
     "sent again, %": (100 * (to.retried - from.retried)) / count,
   };
-  return { figures, failure: findRunFailure({ healths: last, failedShare, hasHistoryThread: us.has("history") }) };
+  const remark = `errors and refusals: ${JSON.stringify(tally.reasons)}`;
+  return { figures, remark, failure: findRunFailure({ healths: last, failedShare, hasHistoryThread: us.has("history") }) };
 }
 
 /** SP20: work that is left undone makes an order look cheap. */

@@ -40,12 +40,13 @@ export async function startTraders(cluster: Cluster, chain: PreparedChain, order
   const signed = signedLoad(chain, await (links[0] as Link).chainId, orderCount);
   const stocks = Map.groupBy(signed, (_, at) => links[at % length]);
   const below = createRandom();
+  const isIdle = (): boolean => links.every(({ openCount }) => openCount === 0);
   let turn = 0;
 
   function send(link: Link, count: number): void {
     const taken = stocks.get(link)?.splice(0, count) ?? [];
-    if (taken.length < count) cluster.fail(new Error("a link has used up the orders that were signed for it"));
     link.send(taken);
+    if (taken.length < count && isIdle()) cluster.fail(new Error(`the signed orders are used up: ${JSON.stringify(tally.reasons)}`));
   }
 
   function setWindow(window: number): void {
@@ -57,14 +58,14 @@ export async function startTraders(cluster: Cluster, chain: PreparedChain, order
 
   function drain(): Promise<void> {
     setWindow(0);
-    return cluster.until("the last results", () => links.every(({ openCount }) => openCount === 0), POLL_MS);
+    return cluster.until("the last results", isIdle, POLL_MS);
   }
 
   const sendNext = (): void => send(links[turn++ % length] as Link, 1);
   for (const link of links) send(link, accounts / length);
   if (chain.load === "mix") await reportPrices(cluster);
   await drain();
-  if (tally.failed > 0) throw new Error(`${tally.failed} deposits failed`);
+  if (tally.failed > 0) throw new Error(`${tally.failed} deposits failed: ${JSON.stringify(tally.reasons)}`);
   return {
     tally,
     setWindow,
