@@ -3,6 +3,7 @@
 
 import type { LedgerReply, LedgerUpdate } from "../../engine/replica/ledger/messages.ts";
 import type { BuilderAccess } from "../builder/interface.ts";
+import type { ReadsEnd } from "../history/thread/reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
 import type { BlockingEnd } from "../threads/calls.ts";
@@ -16,6 +17,7 @@ export const LEDGER_QUEUE_LIMITS = { bytesMax: 512 * 1024 * 1024, openBytesMax: 
 
 export interface LedgerSetup extends Pick<LedgerOptions, "config" | "genesis" | "connectionsMax"> {
   readonly blocking: BlockingEnd;
+  readonly storeEnd: ReadsEnd;
   /** That of the main thread's monotonic clock. */
   readonly timeOrigin: number;
 }

@@ -7,9 +7,12 @@ import { createLedgerView, type LedgerView } from "../../engine/replica/ledger/v
 import type { ChunkSource } from "../../storage/interface.ts";
 import { bytesOfChunk, type Chunk } from "../../types/sync/chunk.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
+import { offerReads, type ServedReads } from "../history/thread/reads.ts";
+import { createStoreReads, type StoreReads } from "../history/thread/store_reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { Cleanup } from "../shutdown.ts";
 import { type CallMessage, Calls, createBlockingEnds } from "../threads/calls.ts";
+import { transferOf } from "../threads/port.ts";
 import { extend, share, stubOf } from "../threads/stubs.ts";
 import { clientCallsOf } from "./client_calls.ts";
 import {
@@ -32,7 +35,7 @@ import { replyOf, sentRequestOf } from "./sent_messages.ts";
 
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
   const held = new HeldCalls(() => view.height);
-  const { calls, port, failed } = await startThread(options, held, cleanups);
+  const { calls, port, failed, storeReads } = await startThread(options, held, cleanups);
   let submit: ((input: ReplicaInput) => void) | undefined;
   let restored: readonly Chunk[] = [];
   const sourceOf = (height: number): ChunkSource => ({
@@ -51,7 +54,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
   const end = stubOf(calls, opened.end);
   const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
   return {
-    host: hostOf(end, calls),
+    host: hostOf(end, calls, storeReads),
     client: new LedgerClient(view, (request) => void end.onRequest(sentRequestOf(request))),
     async replay(request) {
       if (request.type === "restore") restored = request.snapshot.chunks;
@@ -74,10 +77,12 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
 async function startThread(options: LedgerOptions, { schedule }: HeldCalls, cleanups: Cleanup[]) {
   const { config, genesis, connectionsMax, threads } = options;
   const [near, blocking] = createBlockingEnds();
+  const storeReads = offerReads<StoreReads>(threads.fail);
+  cleanups.push({ name: "reads for history", run: storeReads.close });
   const { port, started, stop } = threads.start<LedgerSetup, CallMessage, CallMessage>({
     name: "ledger",
-    setup: { config, genesis, connectionsMax, blocking, timeOrigin: performance.timeOrigin },
-    transfer: [blocking.wire],
+    setup: { config, genesis, connectionsMax, blocking, storeEnd: storeReads.end, timeOrigin: performance.timeOrigin },
+    transfer: [blocking.wire, ...transferOf(storeReads.end)],
     bytesMax: LEDGER_QUEUE_LIMITS.bytesMax,
   });
   const failed = Promise.withResolvers<unknown>();
@@ -92,13 +97,16 @@ async function startThread(options: LedgerOptions, { schedule }: HeldCalls, clea
   const calls = new Calls({ ...LEDGER_QUEUE_LIMITS, port, blocking: near, schedule, fail, ended: threads.failed });
   cleanups.push({ name: "ledger", run: () => stop().finally(() => calls.close()) });
   await started;
-  return { calls, port, failed: failed.promise };
+  return { calls, port, storeReads, failed: failed.promise };
 }
 
-function hostOf(end: LedgerEnd, calls: Calls): LedgerHost {
+function hostOf(end: LedgerEnd, calls: Calls, storeReads: ServedReads<StoreReads>): LedgerHost {
   return {
     ...end,
-    startModules: (access) => end.startModules(share(calls, "chain", access, CHAIN_ACCESS)),
+    startModules(access) {
+      storeReads.serve(createStoreReads(access.store, access.sealingPublicKey));
+      return end.startModules(share(calls, "chain", access, CHAIN_ACCESS));
+    },
     serve: (core, builder) =>
       end.serve(
         share<SharedCore>(calls, "core", extend(core, clientCallsOf(core)), SHARED_CORE),

@@ -9,9 +9,11 @@ type Methods<Reads> = Record<keyof Reads, (...args: never) => unknown>;
 
 export type ReadsEnd = PortEnd<Request, Outcome>;
 
-export interface ServedReads extends Pick<Port<Outcome, Request>, "poll" | "close"> {
+export interface ServedReads<Reads> extends Pick<Port<Outcome, Request>, "poll" | "close"> {
   /** For the history thread. */
   readonly end: ReadsEnd;
+  /** Call it once. Earlier reads wait for it. */
+  readonly serve: (reads: Reads) => void;
 }
 
 export type Read<Reads extends Methods<Reads>> = <Name extends keyof Reads & string>(
@@ -35,11 +37,12 @@ export function unwrap(outcome: Outcome): unknown {
   return outcome.value;
 }
 
-export function serveReads<Reads extends Methods<Reads>>(reads: Reads, fail: (error: unknown) => void): ServedReads {
+export function offerReads<Reads extends Methods<Reads>>(fail: (error: unknown) => void): ServedReads<Reads> {
   const [own, end] = createChannel<Outcome, Request>({ name: "reads for history", bytesMax: QUEUE_BYTES_MAX, isLocal: false });
   const port = openPort(own, fail);
-  port.listen(({ name, args }) => port.send(outcomeOf(() => Reflect.apply(reads[name as keyof Reads], reads, args))));
-  return { end, poll: () => port.poll(), close: () => port.close() };
+  const serve = (reads: Reads): void =>
+    port.listen(({ name, args }) => port.send(outcomeOf(() => Reflect.apply(reads[name as keyof Reads], reads, args))));
+  return { end, serve, poll: () => port.poll(), close: () => port.close() };
 }
 
 /** A read throws what it threw on the other thread. */

@@ -5,8 +5,7 @@ import { type Port, transferOf } from "../../threads/port.ts";
 import type { Threads } from "../../threads/threads.ts";
 import type { HistoryThread, Keeper, Kept, LedgerReads } from "../keeper.ts";
 import type { HistorySetup, KeeperRequest, KeeperResponse, Members } from "./messages.ts";
-import { runHistory } from "./part.ts";
-import { type Outcome, type ReadsEnd, type ServedReads, serveReads, unwrap } from "./reads.ts";
+import { type Outcome, offerReads, type ReadsEnd, type ServedReads, unwrap } from "./reads.ts";
 import type { StoreReads } from "./store_reads.ts";
 
 export interface HistoryLimits {
@@ -32,15 +31,21 @@ const WAIT_MS = 1;
 /** Stop it after its keepers. */
 export async function startHistoryThread(options: HistoryThreadOptions): Promise<HistoryThread & { stop(): Promise<void> }> {
   const { threads, ledger, limits, store, ...given } = options;
-  const served: ServedReads[] = [];
-  const keep = (reads: ServedReads): ReadsEnd => {
-    served.push(reads);
-    return reads.end;
+  const served: ServedReads<never>[] = [];
+  const serveHere = <Reads>(offer: ServedReads<Reads>, reads: Reads): ReadsEnd => {
+    served.push(offer);
+    offer.serve(reads);
+    return offer.end;
   };
-  const storeEnd = "wire" in store ? store : keep(serveReads(store, threads.fail));
-  const setup = { ...given, storeEnd, ledgerEnd: keep(serveReads(ledger, threads.fail)) };
+  const storeEnd = "wire" in store ? store : serveHere(offerReads<StoreReads>(threads.fail), store);
+  const setup = { ...given, storeEnd, ledgerEnd: serveHere(offerReads<LedgerReads>(threads.fail), ledger) };
   const transfer = [...transferOf(setup.storeEnd), ...transferOf(setup.ledgerEnd)];
-  const part = threads.start({ name: "history", part: runHistory, setup, transfer, bytesMax: limits.queueBytesMax });
+  const part = threads.start<HistorySetup, KeeperRequest, KeeperResponse>({
+    name: "history",
+    setup,
+    transfer,
+    bytesMax: limits.queueBytesMax,
+  });
   const serve = (): void => {
     for (const reads of served) reads.poll();
   };

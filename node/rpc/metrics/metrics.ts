@@ -135,7 +135,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
 }
 
 /** Counters since the process started. */
-function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
+function totalsOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => number | undefined])[] {
   const fast = () => core.replica.fastFinality;
   const executed = [
     ["transactions", "Transactions executed here, not counting those in bundles.", () => core.views.transactionCount],

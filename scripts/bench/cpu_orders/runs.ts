@@ -122,10 +122,11 @@ interface Health {
 }
 
 async function healthOf(validator: Validator): Promise<Health> {
+  const { executedHeight, memoryBytes } = await validator.get<Health>("/v1/status");
   const asked = ["fills", "history", "orders"].map((list) =>
     validator.get<{ toHeight: number }>(`/v1/accounts/${accountOf(0)}/${list}?count=1`),
   );
-  const [{ executedHeight, memoryBytes }, ...lists] = await Promise.all([validator.get<Health>("/v1/status"), ...asked]);
+  const lists = await Promise.all(asked);
   return { executedHeight, memoryBytes, indexLag: Math.max(0, ...lists.map(({ toHeight }) => executedHeight - toHeight)) };
 }
 
