@@ -7,6 +7,7 @@ import { orderHistoryRoute } from "../../../types/markets/history_routes.ts";
 import { orderRoute } from "../../../types/markets/routes.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { margin } from "../api.ts";
+import { MARGIN_FILE, MarginHistory } from "../node/history_store.ts";
 import { marginTopics } from "../node/routes.ts";
 import { activeOf, BTC, DOLLAR, ETH, idOf, op, order, type Plan, START_MS } from "../sim/fixture.ts";
 import { contractHoursRoute, fundingPaymentsRoute, marginFillsRoute, triggerHistoryRoute } from "../wire/history_routes.ts";
@@ -197,7 +198,7 @@ t.test("X233: a node that replays blocks from a snapshot has each entry once", a
 });
 
 t.test("X233, X234: after state sync and after pruning, a node has whole hours and says from when on", async (t) => {
-  const { node, join, snapshots } = threeHours(t);
+  const { node, join, snapshots, fixture, folder } = threeHours(t);
   const whole = await everything(node);
   const early = join("synced");
   early.follow(14);
@@ -212,12 +213,15 @@ t.test("X233, X234: after state sync and after pruning, a node has whole hours a
   t.match(triggers.triggers, [{ why: "cancelled", terms: null }]);
   t.same([hours.hours.map(({ isComplete }) => isComplete), hours.hours[2]], [[false, false, false], whole.hours.hours[2]]);
 
-  const history = node.services.margin.read();
+  node.stop();
+  const history = MarginHistory.open({ file: `${folder}/first/${MARGIN_FILE}`, chainId: fixture.ledger.chainId });
   while (history.forgetSome(20));
-  const pruned = await everything(node);
+  const restarted = join("first", fixture.ledger.snapshot());
+  const pruned = await everything(restarted);
   t.same([pruned.fills.fills, pruned.funding.payments], [whole.fills.fills.slice(0, 1), whole.funding.payments.slice(0, 2)]);
   t.same([pruned.fills.knownFromMs, history.timeAt(19), pruned.hours], [history.timeAt(20), undefined, whole.hours]);
-  for (const each of [node, synced]) each.stop();
+  history.close();
+  for (const each of [restarted, synced]) each.stop();
 });
 
 t.test("X233, X260: the fills of a short that trades with itself name their own orders", async (t) => {

@@ -8,7 +8,7 @@ import t from "tap";
 import { createClient } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { readConfig } from "../../../node/config/config.ts";
-import { TESTNET_PASSPHRASE } from "../../../testnet/network_files.ts";
+import { TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
 import { createSupervisor } from "../../../testnet/processes.ts";
 import { addToJson } from "../../released/local_nodes.ts";
 import { shop } from "../../support/shop_application.ts";
