@@ -1,14 +1,18 @@
 /** TH7: holds the ledger's calls back while a block's result waits in the driver's queue. Otherwise a response could show the ledger at
- *  one height, and the transactions of that height as pending. */
+ *  one height, and the transactions of that height as pending. It also lets the sockets be read between long runs of calls. */
 
 /** A driver whose write hangs, or that has stopped, must not silence the RPC. */
 const HOLD_MS_MAX = 250;
+/** A route may make its next call as soon as the last has returned, and the port would then never be empty. */
+const SLICE_MS = 4;
 
 export class HeldCalls {
   readonly #takenHeight: () => number;
   /** The other thread bounds its open calls. */
   readonly #held: (() => void)[] = [];
   #awaitedHeight = 0;
+  /** Spent on calls in this turn of the event loop. Undefined before the first. */
+  #spentMs: number | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(takenHeight: () => number) {
@@ -20,9 +24,8 @@ export class HeldCalls {
   }
 
   readonly schedule = (respond: () => void): void => {
-    if (this.#awaitedHeight === 0) return respond();
     this.#held.push(respond);
-    this.#timer ??= setTimeout(() => this.#release(), HOLD_MS_MAX);
+    this.#serve();
   };
 
   /** Call it when the effects of all steps so far are performed. */
@@ -34,6 +37,26 @@ export class HeldCalls {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#awaitedHeight = 0;
-    for (const respond of this.#held.splice(0)) respond();
+    this.#serve();
+  }
+
+  #serve(): void {
+    if (this.#held.length === 0) return;
+    if (this.#awaitedHeight > 0) {
+      this.#timer ??= setTimeout(() => this.#release(), HOLD_MS_MAX);
+      return;
+    }
+    if (this.#spentMs === undefined) setImmediate(() => this.#nextTurn());
+    this.#spentMs ??= 0;
+    while (this.#held.length > 0 && this.#spentMs < SLICE_MS) {
+      const startMs = performance.now();
+      this.#held.shift()?.();
+      this.#spentMs += performance.now() - startMs;
+    }
+  }
+
+  #nextTurn(): void {
+    this.#spentMs = undefined;
+    this.#serve();
   }
 }

@@ -17,6 +17,9 @@ import { type Host, startLedgerHost } from "./host.ts";
 import type { ChainAccess } from "./interface.ts";
 import { requestOf, sentReplyOf } from "./sent_messages.ts";
 
+/** While a node catches up, the engine's messages may never end. */
+const MESSAGES_BEFORE_REQUEST = 16;
+
 export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ setup, port, log, loadModules, fail }) => {
   const { config, genesis, blocking } = setup;
   useClockOf(setup.timeOrigin);
@@ -30,8 +33,8 @@ export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ 
   calls.functions.set(OPEN, async (shared): Promise<Opened> => {
     const engine = stubOf(calls, shared as Shared<EngineEnd>);
     const { onProofsVerified } = engine;
-    // A block waits for one request of a client at most, however many have arrived.
-    const beforeRequest = (): void => port.poll();
+    // A block does not wait for all the requests that have arrived together.
+    const beforeRequest = (): void => port.poll(MESSAGES_BEFORE_REQUEST);
     const host = await startLedgerHost({ ...setup, modules, bls, suite, threads, log, fail, onProofsVerified, beforeRequest }, cleanups);
     const end = share(calls, "ledger", ledgerEndOf(host, { engine, calls, threads }), LEDGER_END);
     return { end, first: host.server.firstUpdate(), takesCandidates: host.started.application.application.takesCandidates };
@@ -44,6 +47,15 @@ function useClockOf(timeOrigin: number): void {
   const offsetMs = performance.timeOrigin - timeOrigin;
   const now = performance.now.bind(performance);
   if (offsetMs !== 0) performance.now = () => now() + offsetMs;
+}
+
+/** Routes ask once for each sealed transaction, and a key never changes under its id. */
+function withLastKey(read: ChainAccess["sealingPublicKey"]): ChainAccess["sealingPublicKey"] {
+  let last: { readonly keyId: string; readonly key: Uint8Array | undefined } | undefined;
+  return (keyId) => {
+    if (last?.keyId !== keyId || last.key === undefined) last = { keyId, key: read(keyId) };
+    return last.key;
+  };
 }
 
 function ledgerEndOf(
@@ -60,7 +72,7 @@ function ledgerEndOf(
   return {
     startModules(shared) {
       access = stubOf(calls, shared);
-      return host.startModules(access);
+      return host.startModules({ ...access, sealingPublicKey: withLastKey(access.sealingPublicKey) });
     },
     replay: (request) => replay(requestOf(request, application, engine.chunkAt)),
     endReplay: () => host.endReplay(),

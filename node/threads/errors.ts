@@ -1,6 +1,7 @@
 /** TH3: errors as plain data. The runtimes' own copies lose the exit code, and the fields that show a full disk. */
 
-import { CommandFailure, type FailureCode } from "../command/failure.ts";
+import { MissingModulesError } from "../../types/modules/missing_modules.ts";
+import { CommandFailure, type FailureCode, failureOf } from "../command/failure.ts";
 
 export interface ErrorData {
   readonly message: string;
@@ -17,7 +18,7 @@ export function errorToData(error: unknown, depth = 0): ErrorData {
   return {
     message: error.message,
     fields: { ...Object.fromEntries(plain), name: error.name, stack: error.stack },
-    failureCode: error instanceof CommandFailure ? error.code : undefined,
+    failureCode: error instanceof CommandFailure || error instanceof MissingModulesError ? failureOf(error).code : undefined,
     cause: error.cause === undefined || depth === CAUSES_MAX ? undefined : errorToData(error.cause, depth + 1),
   };
 }

@@ -27,7 +27,7 @@ export interface Port<Out, In> {
   /** Call it once. Messages come in order, also those sent earlier, and never from within a `send`. */
   listen(handle: (message: In) => void): void;
   /** Handles the waiting messages now, without a turn of the event loop. */
-  poll(): void;
+  poll(countMax?: number): void;
   /** Closes both directions. What waits or is sent later is dropped. */
   close(): void;
 }
@@ -146,9 +146,9 @@ class OpenPort<Out, In> implements Port<Out, In> {
     else wire.on("message", (envelope: Envelope<In>) => this.#receive(envelope));
   }
 
-  poll(): void {
+  poll(countMax = Number.POSITIVE_INFINITY): void {
     if (this.#handle === undefined || this.#isHandling) return;
-    while (this.#receiveNext());
+    for (let count = 0; count < countMax && this.#receiveNext(); count++);
   }
 
   #receiveNext(): boolean {

@@ -2,6 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
+import { exitCodeOf } from "../../../node/command/failure.ts";
 import { createSnapshotSaver } from "../../../node/driver/effects.ts";
 import { clientCallsOf, clientCoreOf } from "../../../node/ledger/client_calls.ts";
 import { HeldCalls } from "../../../node/ledger/held_calls.ts";
@@ -11,6 +12,7 @@ import { fromPlain, toPlain } from "../../../node/threads/plain.ts";
 import { createChannel, openPort } from "../../../node/threads/port.ts";
 import { share, stubOf } from "../../../node/threads/stubs.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
+import { MissingModulesError } from "../../../types/modules/missing_modules.ts";
 import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 
@@ -98,6 +100,21 @@ t.test("TH7: a call waits until the engine has taken the result before it, but n
   t.same(seen, [5]);
   held.noteResult(6);
   t.equal(await new Promise((resolve) => held.schedule(() => resolve(takenHeight))), 5);
+});
+
+t.test("TH7: slow calls leave the event loop a turn between them", async (t) => {
+  const held = new HeldCalls(() => 0);
+  const done = [];
+  for (const call of [1, 2]) held.schedule(() => done.push(call) && Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10));
+  t.same(done, [1]);
+  await setImmediate();
+  t.same(done, [1, 2]);
+});
+
+t.test("TH3, UP7: a module that a thread's replay lacks is still the operator's mistake", async (t) => {
+  const error = new MissingModulesError({ height: 1, message: "install another release" });
+  const { stub } = connect(t, { replay: () => Promise.reject(error) }, { replay: "question" });
+  t.equal(await stub.replay().catch(exitCodeOf), 1);
 });
 
 t.test("TH8: each snapshot is released once, after it is written, has failed or was passed over", async (t) => {
