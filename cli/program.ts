@@ -31,6 +31,7 @@ import { addInit } from "./init.ts";
 import { addInstall } from "./install.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
+import { MAKER_COMMANDS } from "./maker.ts";
 import { addModule } from "./module.ts";
 import { addNetwork } from "./network.ts";
 import { addPay } from "./pay.ts";
@@ -89,12 +90,17 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     add?.(program, ending);
   }
   addTable(program, INDEX_COMMANDS, ending);
+  addTable(program, MAKER_COMMANDS, ending);
   addFix(program, ending);
   addTable(program, HYPERLIQUID_COMMANDS, ending);
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(
     program,
-    Object.assign({}, EXAMPLES, ...[...modules, { table: HYPERLIQUID_COMMANDS }, { table: INDEX_COMMANDS }].map(examplesOf)),
+    Object.assign(
+      {},
+      EXAMPLES,
+      ...[...modules, { table: MAKER_COMMANDS }, { table: HYPERLIQUID_COMMANDS }, { table: INDEX_COMMANDS }].map(examplesOf),
+    ),
   );
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).

@@ -7,7 +7,6 @@ import { ACCOUNT_COMMANDS, SETTING_COMMANDS } from "./account.ts";
 import { FEE_COMMANDS } from "./fees.ts";
 import { HISTORY_COMMANDS } from "./history.ts";
 import { LIQUIDATION_COMMANDS } from "./liquidation.ts";
-import { MAKER_COMMANDS } from "./maker/command.ts";
 import { read } from "./options.ts";
 import { planForm } from "./plan_form.ts";
 import { REPAYMENT_COMMANDS } from "./repayments.ts";
@@ -60,6 +59,5 @@ export const commands: ModuleCommands = {
     }),
     ...LIQUIDATION_COMMANDS,
     ...REPAYMENT_COMMANDS,
-    ...MAKER_COMMANDS,
   },
 };

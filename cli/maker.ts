@@ -1,10 +1,10 @@
 /** `sealstone maker`. Every command loads this file, so it imports the service lazily. */
 
-import { duration, KEY } from "../../../../node/cli/command_input.ts";
-import { command } from "../../../../node/cli/command_table.ts";
-import type { CommandTable } from "../../../../node/cli/commands.ts";
-import { METRICS } from "../../../../node/cli/fee_funds/watch.ts";
-import { baseUrlOf } from "../../../../node/cli/node_option.ts";
+import { duration, KEY } from "../node/cli/command_input.ts";
+import { command } from "../node/cli/command_table.ts";
+import type { CommandTable } from "../node/cli/commands.ts";
+import { METRICS } from "../node/cli/fee_funds/watch.ts";
+import { baseUrlOf } from "../node/cli/node_option.ts";
 
 export const MAKER_COMMANDS: CommandTable = {
   maker: command({
@@ -20,6 +20,6 @@ export const MAKER_COMMANDS: CommandTable = {
       ...METRICS,
     },
     examples: ["maker maker.yaml --from 5", "maker market-maker/maker.yaml --seed-file market-maker/account.seed --metrics 9460"],
-    run: async (input) => (await import("./run.ts")).runMaker(input),
+    run: async (input) => (await import("../modules/margin/commands/maker/run.ts")).runMaker(input),
   }),
 };
