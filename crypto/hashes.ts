@@ -111,6 +111,14 @@ export function hashEach(transactions: readonly Uint8Array[]): HashColumn {
   return hashes;
 }
 
+/** Gives `hashEach` the result that another thread has computed for this list. */
+export function noteHashes(transactions: readonly Uint8Array[], hashes: HashColumn): void {
+  listHashes.set(transactions, hashes);
+}
+
+/** Whether `hashEach` has its result for this list already. */
+export const isHashed = (transactions: readonly Uint8Array[]): boolean => listHashes.has(transactions);
+
 /** D5: SHA-256(tag ‖ the hashes of a batch's transactions). So the id binds their order and every byte, signatures included. */
 export function batchIdOf(hashes: HashColumn): BatchId {
   return hashTagged(TAGS.batch, hashes.bytes);

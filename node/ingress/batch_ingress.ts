@@ -5,17 +5,19 @@
  *  SP2: plain transactions are read in place. The validity of the others, such as sealed ones, depends on a node's state, so they are
  *  validated one by one, like gossip, and never on attestations. */
 
-import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
+import { batchIdOf, hashEach, noteHashes } from "../../crypto/hashes.ts";
 import type { SharedChecks, UncheckedBatch } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
-import type { HashColumn } from "../../types/collections/hash_column.ts";
+import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { Epoch } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
-import type { PriorityChecks } from "./priority_checks.ts";
+import type { PeerChecks, PriorityChecks, Signed } from "./priority_checks.ts";
+import type { SignatureWorkers } from "./signature_workers.ts";
 import { type CheckSource, checkSourceOf } from "./source_windows.ts";
+import type { OnBatch } from "./verifiers.ts";
 
 export interface BatchIngressOptions {
   /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
@@ -31,6 +33,7 @@ export interface BatchIngressOptions {
     done: (results: readonly { readonly isValid: boolean }[]) => void,
     source?: CheckSource,
   ) => boolean;
+  readonly verifyBatch?: SignatureWorkers["verifyBatch"];
   /** Handles what is not plain. */
   readonly fromGossip: FromBatch;
   readonly submit: (input: ReplicaInput) => void;
@@ -41,12 +44,15 @@ export interface BatchIngressOptions {
  *  passed on, so one that is merely attested is not. */
 export type FromBatch = (sender: Sender, transactions: readonly Uint8Array[], done: (isRight: boolean) => void) => void;
 
-interface Sorted {
-  readonly open: HashedTransactions;
-  readonly checks: readonly SignatureCheck[];
+/** W16: `open` and `hashes` may be known only once `verify` has its result. */
+interface Sorted extends PeerChecks {
+  open: HashedTransactions;
+  hashes: HashColumn;
   readonly others: readonly Uint8Array[];
-  readonly hashes: HashColumn;
 }
+
+const NO_HASHES = columnOf([]);
+const KEY_BYTES = 32;
 
 export function createBatchIngress(options: BatchIngressOptions): FromBatch {
   const { plain, sharedChecks, urgent } = options;
@@ -69,14 +75,42 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       else return undefined;
     }
     const open = others.size === 0 ? { transactions, hashes } : pickFrom({ transactions, hashes }, (position) => !others.has(position));
-    return { open, checks, others: [...others.values()], hashes };
+    const verify: Sorted["verify"] = (done, source) => {
+      if (checks.length > 0) return options.verify(checks, (results) => done(results.every(({ isValid }) => isValid)), source);
+      done(true);
+      return true;
+    };
+    return { transactions, signed: checks, verify, open, others: [...others.values()], hashes };
+  }
+
+  /** W16: leaves hashes and signatures to the admission thread, if all transactions are plain. Shared checks need the hashes first. */
+  function sortForThread(transactions: readonly Uint8Array[]): Sorted | undefined {
+    const { verifyBatch } = options;
+    if (verifyBatch === undefined || sharedChecks !== undefined) return undefined;
+    const signed: Signed[] = [];
+    for (const bytes of transactions) {
+      if (!plain.read(bytes, 0, bytes.length, fields)) return undefined;
+      if (fields.senderAt >= 0) signed.push({ publicKey: bytes.subarray(fields.senderAt, fields.senderAt + KEY_BYTES) });
+    }
+    const verify: Sorted["verify"] = (done, source) => {
+      const conclude: OnBatch = ({ hashes, isValid }) => {
+        noteHashes(transactions, hashes);
+        sorted.hashes = hashes;
+        sorted.open = { transactions, hashes };
+        done(isValid);
+      };
+      return verifyBatch({ transactions, isSigned: signed.length > 0 }, conclude, source);
+    };
+    const sorted: Sorted = { transactions, signed, verify, open: { transactions: [], hashes: NO_HASHES }, others: [], hashes: NO_HASHES };
+    return sorted;
   }
 
   function checkInTurn(author: Sender, sorted: Sorted, done: (isRight: boolean) => void): void {
-    const { open, checks, others } = sorted;
-    const endTracking = urgent?.track(checks);
+    const { signed, others } = sorted;
+    const endTracking = urgent?.track(signed);
     function accept(attestedIn: Epoch | undefined): void {
       endTracking?.();
+      const { open } = sorted;
       if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open, attestedIn });
       const conclude = (isRight: boolean): void => done(isRight && attestedIn === undefined);
       if (others.length === 0) conclude(true);
@@ -84,13 +118,11 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     }
     const batch: Pick<UncheckedBatch, "check" | "accept" | "drop"> = {
       check(onResult) {
-        if (checks.length === 0) return onResult("valid");
-        const conclude = (results: readonly { readonly isValid: boolean }[]): void => {
-          const isValid = results.every(({ isValid }) => isValid);
+        const conclude = (isValid: boolean): void => {
           if (!isValid) options.penalize(author, "invalidTransaction");
           onResult(isValid ? "valid" : "forged");
         };
-        if (!options.verify(checks, conclude, checkSourceOf(author))) onResult("busy");
+        if (!sorted.verify(conclude, checkSourceOf(author))) onResult("busy");
       },
       accept: (attestedIn) =>
         sharedChecks === undefined || urgent === undefined ? accept(attestedIn) : urgent.afterUrgent(() => accept(attestedIn)),
@@ -104,18 +136,18 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
   }
 
   return (author, transactions, done) => {
-    const sorted = sort(transactions);
+    const sorted = sortForThread(transactions) ?? sort(transactions);
     if (sorted === undefined) {
       options.penalize(author, "invalidTransaction");
       return done(false);
     }
-    const { open, checks, others } = sorted;
+    const { signed, others } = sorted;
     // SP11: what is merely attested cannot gain priority, so with shared checks every validator checks a priority batch.
-    const wouldWait = checks.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
+    const wouldWait = signed.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
     if (!wouldWait || author.type === "self" || urgent === undefined) return checkInTurn(author, sorted, done);
-    urgent.tryFirst(author.peer, transactions, checks, (hasPassed) => {
+    urgent.tryFirst(author.peer, sorted, (hasPassed) => {
       if (!hasPassed) return checkInTurn(author, sorted, done);
-      options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
+      options.submit({ type: "batch", source: { type: "peer", sender: author }, ...sorted.open });
       // Others may wait for our attestation.
       sharedChecks?.take({
         ...namesOf(author, sorted),
@@ -128,4 +160,4 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
   };
 }
 
-const namesOf = (author: Sender, { hashes, checks }: Sorted) => ({ id: batchIdOf(hashes), author, hashes, signatureCount: checks.length });
+const namesOf = (author: Sender, { hashes, signed }: Sorted) => ({ id: batchIdOf(hashes), author, hashes, signatureCount: signed.length });

@@ -8,7 +8,7 @@ import type { PeerKey } from "../../types/sender.ts";
 import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 import type { CheckOutcome } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
-import { URGENT } from "./source_windows.ts";
+import { type CheckSource, URGENT } from "./source_windows.ts";
 
 export interface PriorityChecksOptions {
   readonly verify: SignatureWorkers["verify"];
@@ -18,6 +18,17 @@ export interface PriorityChecksOptions {
   readonly hookSignatureCount: () => number;
   readonly validatorCount: () => number;
   readonly nowMs: () => number;
+}
+
+export type Signed = Pick<SignatureCheck, "publicKey">;
+
+/** Transactions that a peer has sent together. */
+export interface PeerChecks {
+  readonly transactions: readonly Uint8Array[];
+  /** One for each signature to check. */
+  readonly signed: readonly Signed[];
+  /** `done` gets whether all are valid. Returns false if the queue is full. */
+  readonly verify: (done: (isValid: boolean) => void, source: CheckSource | undefined) => boolean;
 }
 
 /** Behind fewer checks than this, going first gains nothing. */
@@ -52,14 +63,14 @@ export class PriorityChecks {
   }
 
   /** The transactions of these checks are on their way to the replica until the result is called, once. */
-  track(checks: readonly SignatureCheck[]): () => void {
+  track(checks: readonly Signed[]): () => void {
     const signers = checks.map(({ publicKey }) => signerOf(publicKey));
     this.#tally(signers, 1);
     return () => this.#tally(signers, -1);
   }
 
   /** Whether a transaction of one of these signers is on its way. */
-  isBehind(checks: readonly SignatureCheck[]): boolean {
+  isBehind(checks: readonly Signed[]): boolean {
     return checks.some(({ publicKey }) => this.#underWay.has(signerOf(publicKey)));
   }
 
@@ -70,20 +81,16 @@ export class PriorityChecks {
 
   /** `done` gets true if a peer's transactions have priority, may overtake, and are validly signed. Otherwise they take the ordinary way,
    *  which also deals with a forgery. */
-  tryFirst(
-    peer: PeerKey | "relays",
-    transactions: readonly Uint8Array[],
-    checks: readonly SignatureCheck[],
-    done: (hasPassed: boolean) => void,
-  ): void {
-    if (!this.#mayPass(peer, transactions, checks)) return done(false);
+  tryFirst(peer: PeerKey | "relays", { transactions, signed, verify }: PeerChecks, done: (hasPassed: boolean) => void): void {
+    if (!this.#mayPass(peer, transactions, signed)) return done(false);
     const followers: (() => void)[] = [];
-    this.#followers.push(followers);
-    this.verify(checks, (verdicts) => {
-      done(verdicts?.every(({ isValid }) => isValid) === true);
+    const conclude = (hasPassed: boolean): void => {
+      done(hasPassed);
       for (const act of followers) act();
       this.#followers.splice(this.#followers.indexOf(followers), 1);
-    });
+    };
+    this.#followers.push(followers);
+    if (!verify(conclude, URGENT)) conclude(false);
   }
 
   /** FE6: calls `act` once the peers' batches that are in `tryFirst` now have ended. A batch that needs no check would overtake them. */
@@ -100,7 +107,7 @@ export class PriorityChecks {
     }
   }
 
-  #mayPass(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly SignatureCheck[]): boolean {
+  #mayPass(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly Signed[]): boolean {
     const { isPriorityBatch, validatorCount, nowMs } = this.#options;
     const budget = this.#budgets.get(peer) ?? createBudget({ perSecond: CHECKS_PER_SECOND, burst: CHECKS_BURST, nowMs: nowMs() });
     this.#budgets.set(peer, budget);

@@ -29,8 +29,9 @@ import { joinAdmissionControls } from "./lane_admission.ts";
 import { PriorityAdmission, type Quoter } from "./priority_admission.ts";
 import { PriorityChecks } from "./priority_checks.ts";
 import { startSharedChecks } from "./shared_checks.ts";
-import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
+import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers, type SignatureWorkersOptions } from "./signature_workers.ts";
 import { submissionOf } from "./submission.ts";
+import { startRemotePool } from "./thread/remote_pool.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
 import { weightShareOf } from "./work_rate.ts";
@@ -43,7 +44,7 @@ export function startSignatureWorkers(
   const count = config.signatureWorkers ?? defaultVerifiers(ownCores());
   const busyCells = Array.from({ length: count }, createBusyCell);
   for (const [index, cell] of busyCells.entries()) threads.busyCells.set(`verifier-${index}`, cell);
-  return createSignatureWorkers({
+  const options: SignatureWorkersOptions = {
     ...SIGNATURE_QUEUE_LIMITS,
     count,
     busyCells,
@@ -57,7 +58,8 @@ export function startSignatureWorkers(
       else if (code === "died") log.warn(detail);
       else log.debug(detail);
     },
-  });
+  };
+  return createSignatureWorkers(options, threads.hasOwn("admission") ? startRemotePool(threads, options) : undefined);
 }
 
 const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>
@@ -211,6 +213,7 @@ export function createNodeBatchIngress(parts: {
     plain: plainReaderOf(machine.application),
     isPending: (hashes, position) => machine.replica.isPendingAt(hashes, position),
     verify: workers.verify,
+    verifyBatch: workers.verifyBatch,
     fromGossip: (sender, transactions, done) => void ingress.fromGossip(sender, transactions).then(done),
     submit,
     penalize: (sender, reason) => network.penalize(sender, reason),

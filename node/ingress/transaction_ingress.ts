@@ -11,6 +11,7 @@ import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type ClientIngress, type ClientIngressOptions, createClientIngress } from "./client_ingress.ts";
 import { isPeersFault, type PeerCheck, type PeerContext, type PeerValidationResult, together } from "./peer_validation.ts";
 import type { PriorityAdmission } from "./priority_admission.ts";
+import type { PeerChecks } from "./priority_checks.ts";
 import { BUSY, UNFORWARDED_CODES } from "./refusals.ts";
 import { createSeedFinder, type SeedFinder } from "./seed_finder.ts";
 import { checkSourceOf } from "./source_windows.ts";
@@ -39,6 +40,8 @@ export interface TransactionIngress extends ClientIngress {
   /** SP15: the workers that check seals also find seeds. */
   readonly findSeeds: SeedFinder;
 }
+
+const QUOTE_WAIT_MS = 10;
 
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
   const { parse, workers, urgent } = options;
@@ -88,7 +91,10 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       };
       if (urgent?.checks.isBacklogged !== true || candidates.some(({ seal }) => seal !== undefined)) return checkRest(false);
       const encoded = candidates.map(({ transaction }) => transaction.bytes);
-      urgent.checks.tryFirst("relays", encoded, signaturesOf(candidates), checkRest);
+      const signed = signaturesOf(candidates);
+      const verify: PeerChecks["verify"] = (done, queue) =>
+        workers.verify(signed, (all) => done(all.every(({ isValid }) => isValid)), queue);
+      urgent.checks.tryFirst("relays", { transactions: encoded, signed, verify }, checkRest);
     });
   }
 
@@ -107,7 +113,14 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         all.flatMap((each) => (each.ok && each.seal !== undefined ? [each.transaction] : [])),
         "relayed",
       );
-      if (quoted !== undefined) await quoted;
+      if (quoted !== undefined) {
+        // M10: a proposal may name what a validator sends, and no vote waits for the ledger. W11 bounds these checks.
+        const checkNow = (): void =>
+          void fromPeer({ type: "peer", sender }, all, ({ hash }) => (isPendingChecked(hash) ? "known" : undefined));
+        const timer = sender.type === "validator" ? setTimeout(checkNow, QUOTE_WAIT_MS) : undefined;
+        await quoted;
+        clearTimeout(timer);
+      }
       return fromPeer({ type: "peer", sender }, all, (transaction) => {
         const { hash } = transaction;
         // A verified transaction that is not pending was rejected by a full pool, or superseded. If it arrives again, it must reach the

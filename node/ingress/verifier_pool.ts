@@ -6,6 +6,7 @@
  *  It takes every job: signature_workers.ts bounds them. A worker whose batch misses its deadline counts as dead.
  *
  *  ET4: a signature goes to the worker that owns its key, and jobs get their results in the order in which they were started.
+ *  W16: with an admission thread, this file runs there, and that is its "main thread".
  *  W7: urgent jobs have a ring of their own, and overtake the others. */
 
 import { Worker } from "node:worker_threads";
@@ -85,7 +86,7 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 48, maxYoungGenerationSizeMb: 
 
 export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
   const threads = new Set<Thread>();
-  const tables = options.hasTables === true && options.count > 0 ? new TableState(createTableSetup(options.count)) : undefined;
+  const tables = tablesOf(options);
   /** Started jobs whose callers have no results yet, oldest first. */
   const jobs: Record<Urgency, Job[]> = { urgent: [], ordinary: [] };
   const queues: Record<Urgency, Item[]> = { urgent: [], ordinary: [] };
@@ -308,6 +309,11 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
 function isValidInline(check: WorkerCheck, { checkSeal, verifyEd25519 }: VerifierPoolOptions): boolean {
   if (isSeedTask(check)) return false;
   return isSealCheck(check) ? checkSeal?.(check) === true : verifyEd25519(check.publicKey, check.message, check.signature);
+}
+
+function tablesOf({ tableSetup, hasTables, count }: VerifierPoolOptions): TableState | undefined {
+  if (tableSetup !== undefined) return new TableState(tableSetup);
+  return hasTables === true && count > 0 ? new TableState(createTableSetup(count)) : undefined;
 }
 
 function stopThread({ watchdog, worker }: Thread): Promise<number> {

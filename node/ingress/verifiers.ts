@@ -1,15 +1,18 @@
 /** What the queue of signature checks (signature_workers.ts) needs of the workers behind it. */
 
 import type { VerifyEd25519 } from "../../types/backends.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { CheckOutcome, SealedPartCheck, WorkerCheck } from "./signature_ring.ts";
 import type { Load } from "./source_windows.ts";
-import type { TableState } from "./table_state.ts";
+import type { TableSetup, TableState } from "./table_state.ts";
 
 export interface VerifierPoolOptions {
   /** Threads; 0 checks everything on the main thread. */
   readonly count: number;
   /** Whether the threads keep tables for busy keys (ET1 to ET5); left out: they do not. */
   readonly hasTables?: boolean;
+  /** In place of `hasTables`, where another thread reads the counters. */
+  readonly tableSetup?: TableSetup | undefined;
   readonly batchDeadlineMs: number;
   /** Used on the main thread while no worker is ready. */
   readonly verifyEd25519: VerifyEd25519;
@@ -19,7 +22,7 @@ export interface VerifierPoolOptions {
   /** The thread's entry file. */
   readonly workerFile: URL;
   /** TH5: by index, where each thread notes its processor time. */
-  readonly busyCells?: readonly BigInt64Array[];
+  readonly busyCells?: readonly BigInt64Array[] | undefined;
 }
 
 export interface SignatureWorkerEvent {
@@ -36,9 +39,19 @@ export interface CheckCounts {
 export type Urgency = "urgent" | "ordinary";
 export type OnVerdicts = (verdicts: readonly CheckOutcome[]) => void;
 
+/** Plain transactions that have passed `read`: those of the ledger, or payloads without a signature. */
+export interface PlainBatch {
+  readonly transactions: readonly Uint8Array[];
+  readonly isSigned: boolean;
+}
+
+export type OnBatch = (result: { readonly hashes: HashColumn; readonly isValid: boolean }) => void;
+
 export interface VerifierPool {
   /** Calls `done` once with the results, in the order of `checks`. */
   enqueue(checks: readonly WorkerCheck[], done: OnVerdicts, urgency: Urgency): void;
+  /** W16: hashes a batch and checks its signatures. Only the admission thread offers it. */
+  readonly enqueueBatch?: (batch: PlainBatch, done: OnBatch, urgency: Urgency) => void;
   /** V11: delivers the results that threads have ready, and starts the checks that wait, without a turn of the event loop. */
   poll(): void;
   /** The checks that no worker has yet. */

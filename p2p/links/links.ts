@@ -8,7 +8,6 @@
 
 import { setTimeout } from "node:timers";
 import type { Connection, Stream } from "@libp2p/interface";
-import { hashEach } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -124,7 +123,7 @@ export function createLinks(options: LinksOptions): Links {
           if (!decoded.ok) return refuseMalformed(peer, `batch does not decode: ${decoded.reason}`);
           if (!options.isRead(peer, { bytes: 1, isConsensus: false })) return;
           options.onTransactions(peer, decoded.value);
-          if (peer.sender.type === "validator") runs.noteBatch(peer.sender.validator, hashEach(decoded.value));
+          if (peer.sender.type === "validator") runs.noteTransactions(peer.sender.validator, decoded.value);
         },
         onRuns(body) {
           if (peer.linkRole !== "peerValidator" || peer.sender.type !== "validator") refuseMalformed(peer, "runs are for validators");

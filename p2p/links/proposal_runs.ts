@@ -9,6 +9,7 @@
  *  | bytes made from runs        | `expandedBytesPerSecond`   | the proposal is asked for whole        |
  *  | our proposals to send whole | KEPT_MAX, once to each peer| the request is ignored                 | */
 
+import { hashEach, isHashed } from "../../crypto/hashes.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import { transactionsOffsetIn } from "../../types/blocks/block_parts.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
@@ -35,6 +36,8 @@ export interface ProposalRunsOptions {
 export interface ProposalRuns {
   /** A batch that went over the links, from a peer or from us. */
   noteBatch(author: ValidatorIndex | "self", hashes: HashColumn): void;
+  /** W16: the same for a peer's batch that the admission thread may be hashing. It is hashed here only if a proposal needs it first. */
+  noteTransactions(author: ValidatorIndex, transactions: readonly Uint8Array[]): void;
   /** The frame of runs for our proposal; undefined if it has no runs. `encode` gives its whole frame. */
   shorten(proposal: Proposal, encode: () => Uint8Array): Uint8Array | undefined;
   /** False for a peer that lately lacked a batch. */
@@ -47,6 +50,8 @@ export interface ProposalRuns {
 const KEPT_MAX = 4;
 /** After its request a peer gets so many of them whole. */
 const WHOLE_COUNT = 8;
+/** So many batches may wait for the admission thread to hash them. */
+const UNNOTED_MAX = 128;
 const SERIALS = 2 ** 32;
 
 interface Waiting {
@@ -63,6 +68,7 @@ export function createProposalRuns(options: ProposalRunsOptions): ProposalRuns {
   /** The peers whose timer runs. One that sends incomplete proposals in quick succession gets no timer for each. */
   const timed = new Set<ValidatorIndex>();
   const rates = new Map<ValidatorIndex, RateLimiter>();
+  const unnoted = new Map<readonly Uint8Array[], ValidatorIndex>();
   let shortened = 0;
 
   function askForWhole(from: ValidatorIndex, { serial }: RunsFrame): void {
@@ -86,11 +92,27 @@ export function createProposalRuns(options: ProposalRunsOptions): ProposalRuns {
     else options.onWhole(from, whole);
   }
 
+  function noteBatch(author: ValidatorIndex | "self", hashes: HashColumn): void {
+    const id = directory.add(author, hashes);
+    if (id === undefined) return;
+    for (const [from, { frame, missing }] of waiting) if (missing.delete(id) && missing.size === 0) expand(from, frame);
+  }
+
+  function noteUnnoted(which: "all" | "hashed"): void {
+    for (const [transactions, author] of unnoted) {
+      if (which === "hashed" && !isHashed(transactions)) continue;
+      unnoted.delete(transactions);
+      noteBatch(author, hashEach(transactions));
+    }
+  }
+
   function onRuns(from: ValidatorIndex, body: Uint8Array): void {
     const frame = decodeRuns(body);
     if (frame === undefined) return options.onMalformed(from);
     const older = waiting.get(from);
     if (older !== undefined) askForWhole(from, older.frame);
+    noteUnnoted("hashed");
+    if (unnoted.size > 0 && missingOf(frame).size > 0) noteUnnoted("all");
     const missing = missingOf(frame);
     if (missing.size === 0) return expand(from, frame);
     if (timed.has(from)) return askForWhole(from, frame);
@@ -113,12 +135,13 @@ export function createProposalRuns(options: ProposalRunsOptions): ProposalRuns {
   }
 
   return {
-    noteBatch(author, hashes) {
-      const id = directory.add(author, hashes);
-      if (id === undefined) return;
-      for (const [from, { frame, missing }] of waiting) if (missing.delete(id) && missing.size === 0) expand(from, frame);
+    noteBatch,
+    noteTransactions(author, transactions) {
+      unnoted.set(transactions, author);
+      noteUnnoted(waiting.size > 0 || unnoted.size > UNNOTED_MAX ? "all" : "hashed");
     },
     shorten(proposal, encode) {
+      noteUnnoted("hashed");
       const runs = directory.runsIn(columnOf(proposal.transactionHashes));
       if (runs.length === 0) return undefined;
       const whole = encode();

@@ -6,6 +6,7 @@ runThread({
   parts: {
     ledger: async () => (await import("../../node/ledger/thread.ts")).ledgerPart,
     history: async () => (await import("../../node/history/thread/part.ts")).runHistory,
+    admission: async () => (await import("../../node/ingress/thread/part.ts")).admissionPart,
   },
   modules: async () => (await import("../../modules/index.ts")).MODULES,
 });

@@ -8,6 +8,7 @@ import { createBatchIngress } from "../../../node/ingress/batch_ingress.ts";
 import { PriorityAdmission } from "../../../node/ingress/priority_admission.ts";
 import { PriorityChecks } from "../../../node/ingress/priority_checks.ts";
 import { BUSY } from "../../../node/ingress/refusals.ts";
+import { URGENT } from "../../../node/ingress/source_windows.ts";
 import { ADMISSION_LIMITS } from "../../../node/limits.ts";
 import { createTransactionBatcher } from "../../../p2p/gossip/transaction_batcher.ts";
 import { NETWORK_LIMITS } from "../../../p2p/limits.ts";
@@ -31,22 +32,19 @@ function node({ validatorCount = 4, ...change } = {}) {
     return number >= 100;
   };
   const checks = new PriorityChecks({
-    verify(all, done) {
-      state.checkedFirst += all.length;
-      const respond = () => done(all.map(({ message }) => ({ isValid: message[0] < 200 })));
-      if (state.heldUrgent?.push(respond) === undefined) respond();
-      return true;
-    },
+    verify: (...given) => verify(...given),
     isPriorityBatch: (transactions) => transactions.some(isPriority),
     hookSignatureCount: () => state.checkedByHooks,
     validatorCount: () => validatorCount,
     nowMs: () => 0,
   });
   const urgent = new PriorityAdmission(checks, ({ bytes }) => (isPriority(bytes) ? { group: "all", ofGroup: 3, ofSender: 2 } : undefined));
-  const verify = (all, done) => {
+  const verify = (all, done, source) => {
     const respond = () => done(all.map(({ message }) => ({ isValid: message[0] < 200 })));
-    if (all.length === 0) respond();
-    else state.jobs.push(respond);
+    if (source === URGENT) state.checkedFirst += all.length;
+    const held = source === URGENT ? state.heldUrgent : state.jobs;
+    if (all.length === 0 || held === undefined) respond();
+    else held.push(respond);
     return true;
   };
   function submit({ type, transactions }) {
@@ -90,7 +88,8 @@ t.test("W7: signatures that hooks check in vain end a request's checks, and use 
   state.isClosed = true;
   const vain = Array.from({ length: 50 }, (_, index) => bytesOf(50 + index));
   t.same([new Set(await codesOf(...vain)), state.checkedByHooks], [new Set(["busy"]), 2]);
-  for (let round = 0; round < 20; round++) urgent.checks.tryFirst("relays", vain, vain.map(signatureOf), () => undefined);
+  for (let round = 0; round < 20; round++)
+    urgent.checks.tryFirst("relays", { transactions: vain, signed: vain.map(signatureOf) }, () => undefined);
   t.equal(state.checkedByHooks, 2 + 3 * 100, "three batches exceed the burst of 256");
 });
 
