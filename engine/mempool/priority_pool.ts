@@ -48,6 +48,11 @@ interface Entry extends PriorityEntry {
   claims: readonly PriorityClaim[];
 }
 
+interface GroupCounts {
+  all: number;
+  readonly bySender: Map<string, number>;
+}
+
 interface Holder {
   readonly entry: Entry;
   readonly rank: number;
@@ -60,8 +65,7 @@ export class PriorityPool {
   /** In order of arrival. */
   readonly #entries = new Map<TransactionHash, Entry>();
   readonly #holders = new Map<string, Holder[]>();
-  /** By part and group, and by part, group and sender. */
-  readonly #counts = new Map<string, number>();
+  readonly #counts = new Map<PriorityPart, Map<string, GroupCounts>>();
   readonly #bySender = new Map<string, Set<Entry>>();
   #count = 0;
   #entering: ParsedTransaction | undefined;
@@ -96,7 +100,7 @@ export class PriorityPool {
     if (known !== undefined && !this.#options.isPooled(known.transaction)) this.#remove(known);
     const hasRoom = this.roomFor(arrived.transaction, claims, arrived.part) !== undefined;
     const added = hasRoom ? this.asEntering(arrived.transaction, addToPool) : addToPool();
-    if (added.ok) this.#insert(arrived, claims);
+    if (added.ok) this.#insert(arrived, claims, { hasKeys: hasRoom });
     return added;
   }
 
@@ -108,20 +112,20 @@ export class PriorityPool {
     return result;
   }
 
-  #insert(arrived: PriorityEntry, claims: readonly PriorityClaim[]): void {
-    const { transaction, part } = arrived;
+  #insert(arrived: PriorityEntry, claims: readonly PriorityClaim[], { hasKeys }: { readonly hasKeys: boolean }): void {
+    const { transaction, part, sinceMs } = arrived;
     const { hash, sender } = transaction;
     const group = groupOf(claims);
-    if (this.#roomOf(sender, group, part).ofSender <= 0) return;
-    const hasKeys = this.roomFor(transaction, claims, part) !== undefined;
-    const entry: Entry = { ...arrived, group, claims: hasKeys ? claims : [] };
+    if (!hasKeys && this.#roomOf(sender, group, part).ofSender <= 0) return;
+    const entry: Entry = { transaction, part, sinceMs, group, claims: hasKeys ? claims : [] };
     this.#entries.set(hash, entry);
     this.#bySender.set(sender, (this.#bySender.get(sender) ?? new Set<Entry>()).add(entry));
     this.#tally(entry, 1);
     for (const claim of entry.claims) {
       const displaced = this.#displacedBy(claim, sender);
       if (typeof displaced === "object") this.#demote(displaced);
-      this.#holders.set(claim.key, [...(this.#holders.get(claim.key) ?? []), { entry, rank: claim.rank }]);
+      const holder = { entry, rank: claim.rank };
+      if (this.#holders.get(claim.key)?.push(holder) === undefined) this.#holders.set(claim.key, [holder]);
     }
     if (!hasKeys) return;
     this.#count++;
@@ -186,21 +190,24 @@ export class PriorityPool {
   }
 
   #firstOrdinaryNonceOf(sender: string): number {
-    const known = new Set([...(this.#bySender.get(sender) ?? [])].map(({ transaction }) => transaction.nonce));
+    const known = new Set<number>();
+    for (const { transaction } of this.#bySender.get(sender) ?? []) known.add(transaction.nonce);
     let first = Number.POSITIVE_INFINITY;
     for (const nonce of this.#options.noncesOf(sender)) if (nonce < first && !known.has(nonce)) first = nonce;
     return first;
   }
 
   #roomOf(sender: string, group: string, part: PriorityPart): PriorityCapacity {
-    const ofGroup = GROUP_TRANSACTIONS_MAX - (this.#counts.get(`${part}/${group}`) ?? 0);
-    const own = this.#counts.get(`${part}/${group}/${sender}`) ?? 0;
+    const { all, bySender } = this.#countsOf(part, group);
+    const ofGroup = GROUP_TRANSACTIONS_MAX - all;
+    const own = bySender.get(sender) ?? 0;
     return { group, ofGroup, ofSender: Math.min(SENDER_TRANSACTIONS_MAX, Math.ceil(ofGroup / FREE_PARTS)) - own };
   }
 
   /** The holder that a new claim would displace: the sender's own, or else the lowest of a full key. */
   #displacedBy({ key, rank }: PriorityClaim, sender: string): Entry | "free" | "taken" {
-    const holders = this.#holders.get(key) ?? [];
+    const holders = this.#holders.get(key);
+    if (holders === undefined) return "free";
     const own = holders.find(({ entry }) => entry.transaction.sender === sender);
     if (own === undefined && holders.length < KEY_HOLDERS_MAX) return "free";
     const displaced = own ?? holders.reduce((lowest, holder) => (holder.rank <= lowest.rank ? holder : lowest));
@@ -232,12 +239,21 @@ export class PriorityPool {
     if (own?.size === 0) this.#bySender.delete(sender);
   }
 
-  #tally({ part, group, transaction }: Entry, change: 1 | -1): void {
-    for (const name of [`${part}/${group}`, `${part}/${group}/${transaction.sender}`]) {
-      const count = (this.#counts.get(name) ?? 0) + change;
-      if (count === 0) this.#counts.delete(name);
-      else this.#counts.set(name, count);
-    }
+  #tally({ part, group, transaction: { sender } }: Entry, change: 1 | -1): void {
+    const counts = this.#countsOf(part, group);
+    const own = (counts.bySender.get(sender) ?? 0) + change;
+    counts.all += change;
+    if (own === 0) counts.bySender.delete(sender);
+    else counts.bySender.set(sender, own);
+  }
+
+  /** Parts and groups are few, so their counts stay. */
+  #countsOf(part: PriorityPart, group: string): GroupCounts {
+    const known = this.#counts.get(part)?.get(group);
+    if (known !== undefined) return known;
+    const counts: GroupCounts = { all: 0, bySender: new Map() };
+    this.#counts.set(part, (this.#counts.get(part) ?? new Map<string, GroupCounts>()).set(group, counts));
+    return counts;
   }
 }
 
