@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
+import { batchIdOf, hashEach, isHashed } from "../../crypto/hashes.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { BatchDirectory } from "../../p2p/links/batch_directory.ts";
 import { createProposalRuns } from "../../p2p/links/proposal_runs.ts";
@@ -82,6 +82,26 @@ t.test("SP6: a proposal that overtook a batch waits for it, and nothing is asked
   receiver.noteBatch(2, B);
   receiver.seen.timers[0]();
   t.same([receiver.seen.whole, receiver.seen.asked], [[whole], []]);
+});
+
+t.test("W16: a batch that the admission thread has not hashed yet is hashed only for a proposal that lacks one", async (t) => {
+  for (const isProposalFirst of [false, true]) {
+    const { proposer, receiver } = pair(A);
+    const batch = range(0, 20).map((byte) => Uint8Array.of(byte));
+    const transactionHashes = hashEach([...batch]);
+    const proposal = { ...sample, header: { ...sample.header, transactionCount: batch.length }, transactionHashes };
+    const whole = encodeMessage({ type: "proposal", proposal });
+    proposer.noteBatch(2, transactionHashes);
+    if (!isProposalFirst) receiver.noteTransactions(2, batch);
+    receiver.onFrame(0, propose(proposer, range(0, 100)).short);
+    t.notOk(isHashed(batch));
+    receiver.onFrame(
+      0,
+      proposer.shorten(proposal, () => whole),
+    );
+    if (isProposalFirst) receiver.noteTransactions(2, batch);
+    t.same([receiver.seen.whole[1], receiver.seen.asked], [whole, []]);
+  }
 });
 
 t.test("SP6: an author withholds a batch: after the wait the proposer sends the whole, once, and the next eight too", async (t) => {

@@ -73,3 +73,19 @@ t.test("M13: as rows and as objects, the same transactions are admitted, refused
   for (const code of refused) t.ok(seen.has(`admitted ${code}`), code);
   for (const code of ["evicted", "insufficientForFee", "nonceReplayed", "nonceTooOld"]) t.ok(seen.has(`dropped ${code}`), code);
 });
+
+t.test("M13, M6: rows promise their fees, also against a sealed transaction", async (t) => {
+  const cluster = createBuiltCluster({ count: 4, seed: 1 });
+  cluster.generateKey();
+  const [node] = cluster.nodes;
+  const parse = (bytes) => node.replica.parse(bytes).transaction;
+  const { fee } = node.application.query("fees", parse(cluster.transfer(0)));
+  cluster.submit(0, cluster.transfer(1, { amount: cluster.balanceOf(node, 1) - 11n * fee }));
+  cluster.run({ forMs: 1_000 });
+  const transactions = [...Array.from({ length: 11 }, () => cluster.transfer(1)), cluster.seal(1, { nonce: 99 })].map(parse);
+  const from = node.effects.length;
+  cluster.inject(node, { type: "transactions", source: { type: "client" }, transactions });
+  cluster.run({ forMs: 5 });
+  const codes = node.effects.slice(from).flatMap(({ type, refusal }) => (type === "admitted" ? [refusal?.code] : []));
+  t.same(codes, [...new Array(10).fill(undefined), "insufficientForFee", "insufficientForFee"]);
+});
