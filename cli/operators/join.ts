@@ -73,12 +73,13 @@ async function findOwn({ operators }: Founding, folder: string): Promise<Operato
   const given = operators.find(({ roles }) => roles.some(({ name }) => names.includes(name)));
   const remedy = `Do not start this chain. Send ${kept.file} to the others again, and make a new genesis`;
   if (given === undefined) throw usageFailure(`none of the public files has the keys of ${folder}. ${remedy}`);
-  const partsOf = ({ node, validator, roles }: typeof actual): object => ({
+  const partsOf = ({ createdAtMs, node, validator, roles }: Operator): object => ({
+    "the time": createdAtMs,
     "the host or port": node,
     "the validator": validator,
     ...Object.fromEntries(roles.map((role) => [role.name, role])),
   });
-  const differing = differingKeysOf(partsOf(actual), partsOf(given));
+  const differing = differingKeysOf(partsOf({ ...kept, ...actual }), partsOf(given));
   if (differing.length > 0) throw usageFailure(`${given.file} differs from your keys in ${folder}: ${differing.join(", ")}. ${remedy}`);
   return given;
 }

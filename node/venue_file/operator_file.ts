@@ -8,13 +8,19 @@ import { usageFailure } from "../command/failure.ts";
 import { hex, integer, timeMs } from "../config/genesis_file.ts";
 import { readJsonFile } from "../config/json_file.ts";
 import { readTextFile } from "../config/text_file.ts";
-import { keys, NAME } from "./fields.ts";
+import { NAME } from "./fields.ts";
 
 export const OPERATOR_FORMAT = "sealstone-operator-1";
 export const ROLES_MAX = 256;
 
 const text = z.string({ error: "must be a text" }).trim().toLowerCase();
 const key = (bytes: number) => text.pipe(hex(bytes));
+
+const keys = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.strictObject(shape, {
+    error: (issue) =>
+      issue.code === "unrecognized_keys" ? `unknown key ${JSON.stringify(issue.keys[0])}` : `must have ${Object.keys(shape).join(", ")}`,
+  });
 
 const role = keys({
   name: text.refine(NAME.isValid, { error: `must be ${NAME.expected}` }),

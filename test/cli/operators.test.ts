@@ -98,7 +98,7 @@ t.test("VF8: files that do not fit each other or the venue are refused", async (
     [withRole("venue"), "both have the role venue"],
     [withRole("vneue"), 'which the venue file lacks (did you mean "venue"?)'],
     [withRole("witness-9"), "a witness has account and evmAddress"],
-    [changed((json) => Object.assign(json.validator, { weight: 9 })), "validator: unknown key"],
+    [changed((json) => Object.assign(json.validator, { weight: 9 })), 'validator: unknown key "weight"'],
     [changed((json) => Object.assign(json.validator, made.a.validator, { operator: 2 })), "both have the key"],
     [changed((json) => Object.assign(json.validator, { blsPossession: made.a.validator.blsPossession })), "does not prove possession"],
     [changed((json) => Object.assign(json.roles[1], { evmAddress: `0x${"3".repeat(40)}` })), "the venue file gives witness-2 the address"],
@@ -121,6 +121,8 @@ t.test("VF9: an operator refuses a replaced key, and a genesis with other terms"
   await writeGenesis(options.genesis, (await assemble(forged, { venue })).genesis);
   await t.rejects(joined("b", options, forged), /differs from your keys in .*: guardian\./);
   await t.rejects(joined("a", options), /does not follow from .* it differs in plan\./);
+  const backdated = changed((json) => Object.assign(json, { createdAtMs: 0 }));
+  await t.rejects(joined("b", {}, backdated), /differs from your keys in .*: the time\./);
   t.notOk(existsSync(at(`net${count}`)));
 });
 
