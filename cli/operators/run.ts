@@ -76,10 +76,12 @@ async function keepRunning(program: Service, supervision: Supervision): Promise<
 /** A node's only line on stdout says that it is ready. */
 function runOnce(service: Service, { directory, signal, commandOf, log }: Supervision, onReady?: () => void): Promise<number> {
   const { command, args, env } = commandOf(service.arguments);
+  // In a session of its own it gets one signal on Ctrl-C, and Linux schedules it like a separate service.
   const child = spawn(command, args, {
     cwd: directory,
     env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", "pipe"],
+    detached: true,
   });
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", (line) => log(`${service.name} | ${line}`));
   if (onReady !== undefined) child.stdout.once("data", onReady);
