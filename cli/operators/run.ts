@@ -24,11 +24,14 @@ export interface Supervision {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly restartMs: number;
+  /** How long the node goes on at most while the programs stop. */
+  readonly graceMs: number;
   readonly commandOf: (words: readonly string[]) => CommandLine;
   readonly log: (line: string) => void;
 }
 
 const RESTART_MS = 5_000;
+const GRACE_MS = 3_000;
 const STOP_MS_MAX = 30_000;
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -39,12 +42,11 @@ export async function runServices(directory: string): Promise<number> {
   const services = await readJsonFile(file, "the list of services", servicesSchema);
   const stopping = new AbortController();
   for (const name of STOP_SIGNALS) process.on(name, () => stopping.abort());
-  // No process is left behind if this one ends for another reason, such as a closed pipe.
-  process.once("exit", () => stopping.abort());
   return supervise(services, {
     directory,
     signal: stopping.signal,
     restartMs: RESTART_MS,
+    graceMs: GRACE_MS,
     commandOf: (words) => commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", words),
     log: (line) => void process.stdout.write(`${line}\n`),
   });
@@ -52,14 +54,22 @@ export async function runServices(directory: string): Promise<number> {
 
 /** The programs start once the node is ready, and end with it. The node is never restarted, since its exit code may forbid that. */
 export async function supervise({ node, programs }: Services, supervision: Supervision): Promise<number> {
-  const nodeEnded = new AbortController();
+  const nodeEnd = new AbortController();
+  const endNode = (): void => nodeEnd.abort();
   let running: readonly Promise<void>[] | undefined;
-  const code = await runOnce(node, supervision, () => {
-    running ??= programs.map((each) =>
-      keepRunning(each, { ...supervision, signal: AbortSignal.any([supervision.signal, nodeEnded.signal]) }),
-    );
+  function startPrograms(): void {
+    const signal = AbortSignal.any([supervision.signal, nodeEnd.signal]);
+    running ??= programs.map((each) => keepRunning(each, { ...supervision, signal }));
+  }
+  // A maker needs its node to cancel its orders.
+  supervision.signal.addEventListener("abort", () => {
+    Promise.race([Promise.all(running ?? []), pause(supervision.graceMs, nodeEnd.signal)]).then(endNode, endNode);
   });
-  nodeEnded.abort();
+  // No process is left behind if this one ends for another reason, such as a closed pipe.
+  process.once("exit", endNode);
+  const code = await runOnce(node, { ...supervision, signal: nodeEnd.signal }, startPrograms);
+  endNode();
+  process.off("exit", endNode);
   await Promise.all(running ?? []);
   return code;
 }

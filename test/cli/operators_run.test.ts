@@ -19,7 +19,7 @@ async function run(t, { node, program, stopAt }) {
   }
   const services = { node: { name: "v0", arguments: [node] }, programs: [{ name: "p", arguments: [program] }] };
   const commandOf = (words) => ({ command: "sh", args: ["-c", ...words], env: {} });
-  return { code: await supervise(services, { directory, signal: stopping.signal, restartMs: 1, commandOf, log }), lines };
+  return { code: await supervise(services, { directory, signal: stopping.signal, restartMs: 1, graceMs: 600_000, commandOf, log }), lines };
 }
 
 t.test("VF10: a program is restarted, the node is not, and its end stops the programs", async (t) => {
@@ -34,7 +34,7 @@ t.test("VF10: no program starts if the node does not", async (t) => {
   t.same(await run(t, { node: "echo wrong >&2; exit 1", program: IDLE }), { code: 1, lines: ["v0 | wrong"] });
 });
 
-t.test("VF10: a signal stops all", async (t) => {
-  const { code, lines } = await run(t, { node: IDLE, program: IDLE, stopAt: "p | up" });
-  t.same([code, lines.slice(2).sort()], [0, ["p | stopped", "v0 | stopped"]]);
+t.test("VF10: a signal stops the programs, and then the node", async (t) => {
+  const { code, lines } = await run(t, { node: IDLE, program: IDLE.replace("echo stopped", "sleep 0.2; echo stopped"), stopAt: "p | up" });
+  t.same([code, lines.slice(2)], [0, ["p | stopped", "v0 | stopped"]]);
 });
