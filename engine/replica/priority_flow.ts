@@ -28,7 +28,7 @@ export function priorityRowsOf({ batches: { rows } }: Context, held: readonly Ro
   for (const [position, row] of held.entries()) {
     const sender = rows.senderOf(row);
     let isBehind = withRows.has(sender);
-    for (const nonce of rows.noncesOf(sender) ?? []) isBehind ||= nonce < rows.nonceOf(row);
+    if (hasClaims[position] === true) for (const nonce of rows.noncesOf(sender) ?? []) isBehind ||= nonce < rows.nonceOf(row);
     if (isBehind || hasClaims[position] !== true) withRows.add(sender);
     else urgent.add(row);
   }

@@ -2,6 +2,7 @@
  *  a result. Neither blocks the ledger. */
 
 import type { Refusal } from "../../types/application.ts";
+import { copyToSlab } from "../../types/collections/slab.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -39,7 +40,7 @@ export function clientCallsOf(core: ClientCore & Pick<NodeCore, "transaction" | 
       const startMs = performance.now();
       // Y3: a pooled transaction must not keep the whole message in memory.
       const results = await core.submit(
-        transactions.map((bytes) => bytes.slice()),
+        transactions.map(copyToSlab),
         connection,
       );
       const known = new Set<number>();

@@ -17,3 +17,12 @@ export function createSlabs(): (length: number) => Uint8Array {
     return new Uint8Array(slab, used - length, length);
   };
 }
+
+const allocate = createSlabs();
+
+/** Like `slice`, which gives all but tiny copies a buffer of their own, and takes several times as long. */
+export function copyToSlab(bytes: Uint8Array): Uint8Array {
+  const copy = allocate(bytes.length);
+  copy.set(bytes);
+  return copy;
+}
