@@ -2,10 +2,10 @@
  *  a result. Neither blocks the ledger. */
 
 import type { Refusal } from "../../types/application.ts";
-import { copyToSlab } from "../../types/collections/slab.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
+import { copyToSlab } from "../../types/collections/slab.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
 import { BatchResults } from "../ingress/client_batches.ts";
@@ -39,10 +39,7 @@ export function clientCallsOf(core: ClientCore & Pick<NodeCore, "transaction" | 
     async admit(transactions, connection) {
       const startMs = performance.now();
       // Y3: a pooled transaction must not keep the whole message in memory.
-      const results = await core.submit(
-        transactions.map(copyToSlab),
-        connection,
-      );
+      const results = await core.submit(transactions.map(copyToSlab), connection);
       const known = new Set<number>();
       for (const [position, { hash, refusal }] of results.entries()) {
         if (refusal === undefined && (core.acceptedAtMs(hash) ?? Number.NEGATIVE_INFINITY) < startMs) known.add(position);

@@ -272,9 +272,10 @@ t.test("M11: over random blocks, an old quote and the table of senders give the 
     const waiting = [];
     function compare(transaction) {
       const spare = ledger.query("feeBalance", transaction.sender) - ledger.query("fees", transaction).fee;
-      for (const promised of spare > 0n && spare < 2n ** 127n ? [0n, spare, spare + 1n] : [0n, 1n]) {
+      for (const promised of spare > 0n && spare < 2n ** 127n ? [0n, spare, spare + 1n] : [0n, 1n, 2n ** 127n, 2n ** 128n - 2n ** 20n]) {
         const expected = ledger.check(transaction, promised);
-        // M12: only a new quote shows that a sum has reached 2^128.
+        deepStrictEqual(book.check(transaction, promised).ok, expected.ok);
+        // The table counts a sum that would reach 2^128 as a lack of funds.
         if (expected.refusal?.code !== "feeOverflow") deepStrictEqual(book.check(transaction, promised), expected);
       }
     }

@@ -22,7 +22,7 @@ export const NONCE_WORDS = 8;
 
 /** What `check` reads of a sender. */
 export interface SenderState {
-  /** What it can pay as fees. Infinity: the issuer of the fee asset. */
+  /** What it can pay as fees. */
   readonly funds: Amount;
   readonly nonceBase: number;
   /** Bit n mod 256 is set if nonce n of the window is used. Valid until the next query. */

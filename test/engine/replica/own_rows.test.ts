@@ -54,7 +54,7 @@ function run(seed, ownRowsMin) {
   return log;
 }
 
-t.test("M13: as rows and as objects, the same transactions are admitted, refused and dropped, and as many evicted", async (t) => {
+t.test("M13, M2: as rows and as objects, the same transactions are admitted, refused and dropped, and as many evicted", async (t) => {
   const { moveOut } = BatchRows.prototype;
   t.teardown(() => Object.assign(BatchRows.prototype, { moveOut }));
   let movedCount = 0;
