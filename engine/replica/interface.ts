@@ -382,8 +382,7 @@ export interface Replica extends QuoteQueries {
   waitingNoncesOf(sender: string): readonly number[];
   /** Decodes a transaction of any kind. Never touches state. */
   parse(bytes: Uint8Array): ParseResult;
-  /** Would a sealed transaction or a key generation message be refused whatever its signature and seal are? Cheap; asked before they are
-   *  checked. Undefined for open transactions. */
+  /** Would it be refused whatever its signature and seal are? Asked before they are checked. Of an open one, only M8 is asked. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   /** FE7: undefined unless a client's transaction would be admitted with priority now. Asked before its signature is checked. */
   priorityCapacityFor(transaction: ParsedTransaction): PriorityCapacity | undefined;
