@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { MODULES } from "../modules/index.ts";
+import { warn } from "../node/cli/outcome.ts";
 import { readTextFile } from "../node/config/text_file.ts";
 import { withApplication } from "../node/modules/application_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
@@ -35,7 +36,7 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     seeds.set(name, seed);
     return toHex<AccountId>(ed25519PublicKeyOf(seed));
   }
-  const venue = await readVenue(file, { modules, accountOf });
+  const venue = await readVenue(file, { modules, accountOf, warn });
   const files = [{ path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) }];
   const accounts = venue.accounts.map(({ name, id, seedFile }) => {
     const seed = seeds.get(name);

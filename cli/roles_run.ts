@@ -13,6 +13,7 @@ import { usageFailure } from "../node/command/failure.ts";
 import { formatTable, printResult } from "../node/command/result.ts";
 import { ACCOUNT_NAMES_FILE, readAccountNames } from "../node/venue_file/account_names.ts";
 import { readVenue } from "../node/venue_file/read.ts";
+import { ALL_LISTED } from "../node/venue_file/review.ts";
 import { formatUnits, InputError, parseUnits } from "../types/assets/units.ts";
 import { meantHint } from "../types/near.ts";
 
@@ -90,7 +91,7 @@ async function capitalOf(client: Client, names: Names, file: string): Promise<Ta
     if (id === undefined) throw new InputError(`${ACCOUNT_NAMES_FILE} has no account ${name}; give its id under "accounts"`);
     return id;
   }
-  const venue = await readVenue(file, { modules: MODULES, accountOf });
+  const venue = await readVenue(file, { modules: MODULES, accountOf, listings: ALL_LISTED });
   const maker = makerOf(venue);
   const account = venue.accounts.find(({ name }) => name === maker?.account)?.id;
   if (maker === undefined || account === undefined) return undefined;

@@ -1,5 +1,6 @@
 /** VF8: assembles a genesis from a venue file and the operators' public files. It makes no key, and the result depends on no clock. */
 
+import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
@@ -84,7 +85,7 @@ async function readVenueOf(operators: readonly Operator[], file: string, modules
     unheld.push(name);
     return `${unheld.length}`.padStart(64, "f") as AccountId;
   }
-  return { venue: await readVenue(file, { modules, accountOf }), unheld };
+  return { venue: await readVenue(file, { modules, accountOf, warn }), unheld };
 }
 
 function timeMsOf(operators: readonly Operator[]): number {

@@ -14,6 +14,7 @@ import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
+import { ALL_LISTED } from "../../node/venue_file/review.ts";
 import { isLocal, type SiteSettings, siteSchema } from "../../node/venue_file/site_schema.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { membersRoute } from "../../types/members/routes.ts";
@@ -57,7 +58,8 @@ type Settings = SiteSettings & { readonly url: string; readonly nodes: readonly 
 async function settingsOf(options: SiteOptions): Promise<Settings> {
   // Only the section `site` matters here, so any ids will do for the accounts.
   const accountOf = (account: string) => createHash("sha256").update(account).digest("hex") as AccountId;
-  const file = options.venue === undefined ? {} : (await readVenue(options.venue, { modules: MODULES, accountOf })).site;
+  const file =
+    options.venue === undefined ? {} : (await readVenue(options.venue, { modules: MODULES, accountOf, listings: ALL_LISTED })).site;
   const { name = file.name, colour = file.colour, darkColour = file.darkColour } = options;
   const url = options.url ?? file.url ?? (options.serve === true ? LOCAL_URL : undefined);
   if (url === undefined)

@@ -48,6 +48,8 @@ async function compareBalance({ name, id, balances }: VenueAccount, own: VenueAs
   const { asset, symbol, decimals, issuer } = own;
   const key = `accounts.${name}.balances.${symbol}`;
   const wanted = formatUnits(balances.find((each) => each.asset === asset)?.amount ?? 0n, decimals);
+  // An account that has become the issuer may have begun with a balance (X331).
+  if (id === issuer) return [];
   const first = chain.genesis.balances.find((each) => each.account === id && each.asset === asset);
   const why = 'it is the balance in the genesis; use "sealstone pay" for more';
   if (first !== undefined) return changedOf("", { [key]: [formatUnits(first.amount, decimals), wanted] }, fixed(why));

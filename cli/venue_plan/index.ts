@@ -111,12 +111,15 @@ async function compareFiles(compared: readonly ModuleChanges[], { options, folde
   const all: Difference[] = [];
   for (const { module, differences } of compared) {
     const outdated = module === undefined ? [] : await outdatedFilesOf(module, { folder, file: options.venue });
-    const isDue = !differences.some(({ sign }) => sign === "+");
+    // Reporters must go on reporting a feed that is still in use.
+    const isDue = !differences.some(({ sign, remedy }) => sign === "+" || (sign === "-" && remedy.type === "later"));
     if (isDue && options.writeFiles === true) {
       for (const file of outdated) replaceFile(file);
       continue;
     }
-    const remedy: Remedy = isDue ? { type: "commands", commands: [] } : later("the chain must have all that the files name first");
+    const remedy: Remedy = isDue
+      ? { type: "commands", commands: [] }
+      : later("the chain must have all that the files name first, and need nothing else");
     const caution = isDue ? "Afterwards, copy these files to their hosts and restart their programs." : undefined;
     for (const { path, isNew } of outdated)
       all.push({ sign: isNew ? "+" : "~", key: path, text: `follows from "${module?.service?.key ?? module?.key}"`, remedy, caution });

@@ -1,12 +1,15 @@
 /** Reads a chain, and a venue file with that chain's accounts and asset numbers. */
 
+import { contractsOf, feedsOf } from "../../modules/oracles/commands/venue_changes.ts";
 import { readState } from "../../modules/venue/client/views.ts";
 import { clientOf } from "../../node/cli/client.ts";
 import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
+import { warn } from "../../node/cli/outcome.ts";
 import { type RunningChain, versionOf } from "../../node/cli/venue_changes.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
+import { ALL_LISTED, type Listings } from "../../node/venue_file/review.ts";
 import type { Venue, VenueModuleEntry } from "../../node/venue_file/venue.ts";
-import { InputError } from "../../types/assets/units.ts";
+import { formatUnits, InputError } from "../../types/assets/units.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { type VenueState, venue as venueApi } from "../../types/venue/venue.ts";
 import { fetchModules } from "../module.ts";
@@ -48,8 +51,24 @@ export async function readVenueOf(file: string, { modules, chain, folder }: Read
       throw new InputError(`the id of ${name} is not known; name the network's directory with --network, or ${byId}`);
     throw new InputError(`${name} is a new account; make its key with "sealstone account create", and ${byId}`);
   }
-  const { assets } = await readVenue(file, { modules, accountOf });
-  return readVenue(file, { modules, accountOf, assetNumbers: assetNumbersOf(assets, chain) });
+  const { assets } = await readVenue(file, { modules, accountOf, listings: ALL_LISTED });
+  return readVenue(file, { modules, accountOf, assetNumbers: assetNumbersOf(assets, chain), listings: await listingsOf(chain), warn });
+}
+
+async function listingsOf(chain: RunningChain): Promise<Listings> {
+  const feeds = await feedsOf(chain);
+  const listed: Readonly<Record<string, readonly { readonly symbol: string }[]>> = {
+    feeds,
+    perpetuals: await contractsOf(chain),
+    spot: chain.catalog.markets,
+  };
+  return {
+    isListed: (section, pair) => listed[section]?.some(({ symbol }) => symbol === pair) === true,
+    priceOf(pair) {
+      const feed = feeds.find(({ symbol, price }) => symbol === pair && price > 0);
+      return feed && formatUnits(feed.price, feed.decimals);
+    },
+  };
 }
 
 /** Anybody can register a number, so an asset without a symbol that is not in the genesis must have the file's issuer and decimals. */

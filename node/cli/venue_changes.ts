@@ -85,6 +85,10 @@ export const announcing = (words: readonly string[], ...announces: readonly Anno
 export const versionOf = ({ list }: Pick<RunningChain, "list">, { id }: Pick<ModuleApi, "id">): number =>
   [...list.modules, ...list.configured].find((each) => each.id === id)?.version ?? 0;
 
+/** For an operation that a module has from its second version on. */
+export const fromVersion2 = (chain: RunningChain, api: ModuleApi, remedy: Remedy): Remedy =>
+  versionOf(chain, api) >= 2 ? remedy : later(`it needs version 2 of ${api.name}: sealstone upgrade plan --latest`);
+
 /** Those of the plan that activated the module. Undefined if no plan has. */
 export function presentParametersOf({ list }: Pick<RunningChain, "list">, api: ModuleApi): Values | undefined {
   return api.parameters.schema.read(list.modules.find(({ id }) => id === api.id)?.parameters);

@@ -21,6 +21,7 @@ import { type CORE_SHAPE, ISSUER, VALIDATORS_DEFAULT } from "./core_schema.ts";
 import { unitsOf } from "./fields.ts";
 import { fileSchemaOf, type KnownModule, knownModulesOf } from "./file_schema.ts";
 import { at, failureOf, KeyError, refuse } from "./mistakes.ts";
+import { type Listings, review } from "./review.ts";
 import {
   detailsOf,
   type SectionScope,
@@ -36,6 +37,8 @@ export interface VenueOptions {
   readonly accountOf: AccountOf;
   /** The numbers that a running chain has given to symbols. Other assets get the numbers after them, in the order of the file. */
   readonly assetNumbers?: ReadonlyMap<string, number>;
+  readonly listings?: Listings;
+  readonly warn?: (text: string) => void;
 }
 
 type Given = z.output<z.ZodObject<typeof CORE_SHAPE>> & { readonly modules: Readonly<Record<string, unknown>> } & Readonly<
@@ -64,7 +67,12 @@ export async function parseVenue(text: string, options: VenueOptions & { readonl
   const known = await knownModulesOf(options.modules);
   try {
     const parsed = fileSchemaOf(known).safeParse(withEmptyObjects(yaml.value));
-    if (parsed.success) return resolve(parsed.data as Given, known, options);
+    if (parsed.success) {
+      const venue = resolve(parsed.data as Given, known, options);
+      for (const { path, message } of review(venue.modules, options.listings))
+        options.warn?.(`Warning: ${file}, ${path.join(".")}: ${message}.`);
+      return venue;
+    }
     const mistakes = parsed.error.issues.map((issue) => {
       const path = [...issue.path, ...(issue.code === "unrecognized_keys" ? issue.keys.slice(0, 1) : [])];
       return { line: yaml.lineOf(path), path, message: issue.message };

@@ -7,6 +7,7 @@ import type { NamedAsset } from "../../types/markets/listing.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { PlannableEntry } from "../config/named_modules.ts";
+import type { Reviewed } from "./review.ts";
 import type { SiteSettings } from "./site_schema.ts";
 
 export interface Venue {
@@ -68,7 +69,7 @@ export interface ServiceSection<Given = unknown, Details = unknown> extends Pick
   resolve(given: Given, scope: SectionScope): Required<Pick<SectionResult<Details>, "details" | "programs" | "steps">>;
 }
 
-export interface SectionResult<Details = unknown> {
+export interface SectionResult<Details = unknown> extends Reviewed {
   /** What later sections, the testnet and a comparison with a chain need to know. */
   readonly details: Details;
   /** Encoded as in a plan. */

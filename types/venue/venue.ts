@@ -128,7 +128,7 @@ export const venue = defineModule({
     badIssuer: "Name another account than the present issuer. It must be open in this asset, and be no module's.",
     badFees: "The tiers must begin at 0 and ascend to a volume that the markets can count. The lowest taker fee must cover every rebate.",
     badTick: "Give another tick or lot, of 1 to 2^52 - 1 scaled base units. The chain must have room for one more market.",
-    marketInUse: "Collateral, a hidden pool, a dividend or another shard relies on this market. Open a second market of the pair instead.",
+    marketInUse: "Collateral, a hidden pool, a dividend or another shard relies on this market. Its tick stays while that lasts.",
   },
 });
 

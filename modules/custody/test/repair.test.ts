@@ -261,3 +261,16 @@ t.test("CU72: a wind-down during a repair needs a height, since the last state h
   await t.rejects(draftWindDown(fixture.chain.ledger, evm), new RegExp(`--height ${fixture.state.sinceHeight - 1},`));
   await t.rejects(draftWindDown(fixture.chain.ledger, evm, { isHeightChosen: true }), /the contract was asked/);
 });
+
+t.test("X330, X331: withdrawal fees follow the venue's fee account, and nobody else becomes the issuer", async (t) => {
+  const exchange = new Exchange([ANN, BOB, THIEF]);
+  const { chain } = exchange;
+  t.equal(chain.send(VENUE, slotsOf(venue, "setIssuer", { asset: FEE_ASSET, issuer: THIEF })), "issuerFixed");
+  for (const account of [ANN, BOB]) {
+    exchange.inMarkets(account, { type: "subaccountOpen", subaccount: 0 });
+    t.equal(chain.send(VENUE, slotsOf(venue, "setFeeAccount", { account })), "ok");
+    const before = chain.balanceOf(account);
+    exchange.withdraw(THIEF, 10n * DOLLAR);
+    t.same([chain.balanceOf(account) - before, exchange.state.feeAccount], [DOLLAR, account]);
+  }
+});

@@ -1,7 +1,10 @@
 /** Hidden auctions at the oracle's mid, on the real ledger. The model checks every block too. */
 
 import t from "tap";
-import { BTC, DOLLAR, ETH, SPOT } from "../../margin/sim/fixture.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { BTC, DOLLAR, ETH, op, SPOT } from "../../margin/sim/fixture.ts";
+import { oracles } from "../../oracles/api.ts";
+import { venue } from "../../venue/api.ts";
 import { slotsOfAction } from "../sim/actions.ts";
 import { AUCTION_POOL, HiddenFixture, MIDPOINT_POOL as pool, WITH_MIDPOINT } from "../sim/fixture.ts";
 import { query } from "../sim/views.ts";
@@ -48,6 +51,17 @@ t.test("HO30: only the venue opens a midpoint pool, on a spot market and a feed,
     [fixture.send("alice", ["order", order]), fixture.send("alice", ["orderAtMid", { ...order, pool: AUCTION_POOL, version }])],
     ["wrongKind", "wrongKind"],
   );
+});
+
+t.test("X333, X334: a midpoint pool keeps its market and its feed, also without a contract on that", async (t) => {
+  const { chain } = funded();
+  const removal = slotsOf(oracles, "removeFeed", { symbol: "ETH/USD" });
+  chain.must(["venue", { type: "marketSet", market: ETH, state: "cancelsOnly" }, op("settleContract", { market: ETH })]);
+  chain.second();
+  t.equal(chain.send("venue", slotsOf(venue, "setSpotTick", { market: SPOT, lot: 1, tickValue: 7 })), "marketInUse");
+  t.equal(chain.send("venue", removal), "feedInUse");
+  chain.must(["venue", slotsOfAction(["retirePool", { pool }])]);
+  t.equal(chain.send("venue", removal), "ok");
 });
 
 t.test("HO30, HO31: all trade at an index from after the close, the larger side in proportion, and two sums are opened", async (t) => {

@@ -350,3 +350,7 @@ t.test("X114: nobody collects the fees that cover a loss beyond the pool, which 
   fixture.seconds(5);
   t.strictSame([fixture.lender("erin").redemptions, dollars(fixture.lender("dave").value)], [[], 1_000], "who left took nothing of his");
 });
+
+t.test("X335: the venue cannot take a lending pool out as if it were an insurance fund", async (t) => {
+  t.equal(lent(1_000).send("venue", marginOp("withdrawFund", { feed: 0, asset: USD })), "contractNotFound");
+});

@@ -1,9 +1,13 @@
 /** `sealstone perp contract`: the list of perpetuals, and what the venue does with them (X29, X160, X161). */
 
 import type { ContractTerms } from "../../../client/index.ts";
+import { clientOf } from "../../../node/cli/client.ts";
+import { warnOf, warnOfCoarseTick } from "../../../node/cli/coarse_tick.ts";
 import { duration, required } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
+import { coarseTickWarningOf } from "../../../types/markets/price_steps.ts";
+import { oracles } from "../../oracles/client/index.ts";
 import { governedText } from "../../venue/commands/governed.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { MARKET, read, send } from "./options.ts";
@@ -38,7 +42,11 @@ export const CONTRACT_COMMANDS: CommandTable = {
       ...termFields((listed) => `; default: ${listed}`),
     },
     examples: ["perp contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
-    run: (client, { feed, tick, lot, asset, ...terms }) => client.openContract({ feed, tick, lot, asset, ...termsIn(terms) }),
+    async run(client, { feed, tick, lot, asset, ...terms }) {
+      const index = await clientOf(terms).use(oracles).oracles.index(feed, { prove: false });
+      warnOf(coarseTickWarningOf(tick, index.price));
+      return client.openContract({ feed, tick, lot, asset, ...termsIn(terms) });
+    },
     text: (result, { feed }) => governedText(result, ["listed", "the listing of"], `a perpetual on ${feed}`),
   }),
   "perp contract set": send({
@@ -56,7 +64,10 @@ export const CONTRACT_COMMANDS: CommandTable = {
       "--lot <size>": "a multiple of the present lot, if the tick needs a larger one",
     },
     examples: ["perp contract tick BTC-PERP 0.1 --from 0"],
-    run: (client, { market, tick, lot }) => client.setTick({ market, tick, lot, prove: false }),
+    async run(client, { market, tick, lot, node }) {
+      await warnOfCoarseTick({ name: market, tick, node });
+      return client.setTick({ market, tick, lot, prove: false });
+    },
     text: (result, { market, tick }) => governedText(result, ["changed", "a change of"], `the tick of ${market} to ${tick}`),
   }),
   "perp contract settle": send({

@@ -141,7 +141,7 @@ function removalOf(own: Present, market: MarketInfo | undefined, price: string |
   const key = `perpetuals.contracts.${own.symbol}`;
   if (own.status === "settling")
     return { sign: "-", key, text: "is being settled", remedy: { type: "underWay", why: "its positions are being closed" } };
-  const caution = `Settling closes all positions in it at ${price ?? "the last mark"}.`;
+  const caution = `Settling closes all positions in it at ${price ?? "the last mark"}. Afterwards, "perp contract withdraw-fund" takes out its fund.`;
   if (market?.state !== "cancelsOnly")
     return { sign: "-", key, text: "becomes cancel-only, and is then settled", remedy: settingState(own, "cancelsOnly"), caution };
   const remedy = settling({ market, stored: own }, price);

@@ -3,9 +3,11 @@
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import type { PriceStep } from "../../../node/venue_file/review.ts";
 import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
 import { formatPercent, formatSteps, formatUnits, parseCount, parseDecimal, stepOfDecimals } from "../../../types/assets/units.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
+import { decimalsFor, stepFor } from "../../../types/markets/price_steps.ts";
 import { meantHint } from "../../../types/near.ts";
 import { quoteNamed, section as spot, unitsIn } from "../../markets/commands/venue_section.ts";
 import { section as feedsSection } from "../../oracles/commands/venue_section.ts";
@@ -127,9 +129,24 @@ perpetuals:
     }
     at(["contracts"], () => bounds.parseContractList(list));
     const details: PerpetualsDetails = { contracts, settlements, fees, tiers };
-    return { details, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
+    const priceSteps = kept.map(([feed, { tick }]) => priceStepOf(feed, tick, scope));
+    return { details, priceSteps, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
   },
 });
+
+function priceStepOf(pair: string, tick: string | undefined, scope: SectionScope): PriceStep {
+  const { decimals = 0, mockPrice } = scope.detailsOf(feedsSection).feeds.find(({ symbol }) => symbol === pair) ?? {};
+  const adviceFor = (price: string): string =>
+    `"tick: ${stepFor(price)}"${decimalsFor(price) > decimals ? `, and "decimals: ${decimalsFor(price)}" for its feed` : ""}`;
+  return {
+    path: ["contracts", pair, "tick"],
+    pair,
+    step: tick ?? formatUnits(1, decimals),
+    isDefault: tick === undefined,
+    mockPrice,
+    adviceFor,
+  };
+}
 
 function tiersOf({ takerFee, makerFee, feeTiers }: ReturnType<typeof schema.parse>, scope: SectionScope): readonly FeeLevel[] {
   let before = { fromUnits: 0, takerPpm: takerFee, makerPpm: makerFee };

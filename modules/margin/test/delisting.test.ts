@@ -1,6 +1,8 @@
 /** A change of tick (X274), a named settlement price (X275) and a change of decimals (X276), with open positions. */
 
 import t from "tap";
+import { query } from "../../../simulator/modules/reading.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { encodePrices } from "../../oracles/wire/feeds.ts";
@@ -192,11 +194,11 @@ t.test("X330, X334, X335: only after the settlement can the feed go, and the fun
   const balance = () => fixture.ledger.query("account", { account: heir, asset: USD }).record.creditsPosted;
   t.same([fixture.send("venue", withdrawal), fixture.send("venue", removal)], ["contractExists", "feedInUse"]);
   fixture.must(["erin", { type: "subaccountOpen", subaccount: 0 }], ["venue", slotsOf(venue, "setFeeAccount", { account: heir })]);
-  const { cash } = fixture.contract().fund;
   fixture.must(decimals, halt, ["venue", op("settleContract", { market: BTC })]);
   fixture.second();
   fixture.addTwin();
   t.same([fixture.send("guardian", withdrawal), fixture.send("venue", removal)], ["notApproved", "ok"]);
+  const { cash } = query(fixture.ledger, margin, "health", { owner: moduleAccountOf(margin.id), subaccount: 1 });
   const before = balance();
   t.same([fixture.send("venue", withdrawal), fixture.send("venue", withdrawal)], ["ok", "badAmount"]);
   t.equal(balance() - before, BigInt(cash));

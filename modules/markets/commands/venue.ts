@@ -3,6 +3,7 @@
 import type { MarketView } from "../../../client/index.ts";
 import type { Auctions } from "../../../client/markets/venue.ts";
 import { marketViewOf } from "../../../client/markets/views.ts";
+import { warnOfCoarseTick } from "../../../node/cli/coarse_tick.ts";
 import { type InputOf, integer, required } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { answered, rpcOf } from "../../../node/cli/node_option.ts";
@@ -51,8 +52,10 @@ export const MARKET_COMMANDS: CommandTable = {
       "--state <state>": { about: `${STATES.join(", ")}; default: open`, parse: stateOf, fallback: stateOf("open") },
     },
     examples: ["spot market open ETH/USD --tick 0.01 --lot 0.001 --from 0"],
-    run: async (client, { symbol, tick, lot, minimum, state, ...input }) =>
-      (await direct(client, "market")).open({ symbol, tick, lot, minimum, state, ...auctionsOf(input), prove: false }),
+    async run(client, { symbol, tick, lot, minimum, state, ...input }) {
+      await warnOfCoarseTick({ name: symbol, tick, node: input.node });
+      return (await direct(client, "market")).open({ symbol, tick, lot, minimum, state, ...auctionsOf(input), prove: false });
+    },
     text: (market) => describe("opened", market),
   }),
   "spot market set": send({

@@ -1,13 +1,18 @@
 /** UP15: compares the section `spot` of a venue file with a chain. */
 
 import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
+import { succeeded } from "../../../node/cli/client.ts";
 import { fetchAs } from "../../../node/cli/node_option.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { formatPercent, InputError, trimZeros } from "../../../types/assets/units.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { encodeFeeLevels, formatFeeLevel } from "../../../types/markets/fee_levels.ts";
 import { planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";
 import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
-import { venueAnnouncementOf } from "../../../types/venue/announcement.ts";
+import { announcementOf, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
+import { venue as venueApi } from "../../../types/venue/venue.ts";
+import { findTickObstacle, spotTickInputOf } from "../../venue/client/terms.ts";
 import { announcedAdmissionsOf } from "../../venue/wire/description.ts";
 import { STATE_WORDS } from "./text.ts";
 import type { SpotDetails, SpotMarket } from "./venue_section.ts";
@@ -16,6 +21,7 @@ type Difference = changes.Difference;
 type Rules = Parameters<typeof planListings>[1];
 
 const NEVER = changes.fixed("no plan changes the parameters of the markets");
+const NEW_MARKET = "A new tick or lot ends all orders of the market, and gives it a new number.";
 const AFTER_PLAN = changes.later("the plan must activate the markets first");
 
 export const compare: changes.Compare = async ({ venue, module, chain, version }) => {
@@ -24,17 +30,19 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
   const present = version === 0 ? wanted : { ...wanted, ...(await fetchAs(chain, "markets", marketsRoute.response)) };
   const { venue: account = wanted.venue, subaccountFee = 0n, orderUnitsMin = 0, bandPpm = 0, feeLevels } = present;
   const pairs = {
-    account: [changes.accountText(venue, account), changes.accountText(venue, wanted.venue)],
-    fees: [tiersText(feeLevels), tiersText(wanted.feeLevels)],
     priceBand: [formatPercent(bandPpm), formatPercent(wanted.bandPpm)],
     subaccountFee: [changes.feeAmountText(chain, subaccountFee), changes.feeAmountText(chain, wanted.subaccountFee)],
   } as const;
   const listing = { chain, rules: { orderUnitsMin, feeLevels }, admitted: [...chain.catalog.traded] as Admission[] };
-  const listed = [...compareQuotes(details, listing), ...details.markets.flatMap((market) => compareMarket(market, listing))];
+  const listed = compareQuotes(details, listing);
+  for (const market of details.markets) listed.push(...(await compareMarket(market, listing)));
+  const accounts = [changes.accountText(venue, account), changes.accountText(venue, wanted.venue)] as const;
   const differences = [
+    ...(account === wanted.venue ? [] : changes.changedOf("spot", { account: accounts }, await settingAccount(chain, wanted.venue))),
+    ...changes.changedOf("spot", { fees: [tiersText(feeLevels), tiersText(wanted.feeLevels)] }, settingFees(chain, wanted.feeLevels)),
     ...changes.changedOf("spot", pairs, NEVER),
     ...listed.map((each) => (version === 0 ? { ...each, remedy: AFTER_PLAN } : each)),
-    ...closedOf(details, chain),
+    ...(await closedOf(details, chain)),
   ];
   // UP11: a plan that upgrades the markets repeats the chain's parameters.
   const planned = { venue: account, subaccountFee: `${subaccountFee}`, orderUnitsMin, bandPpm, feeLevels };
@@ -83,7 +91,7 @@ function compareQuotes({ quotes }: SpotDetails, { chain, rules, admitted }: List
 const isOf = ({ base, quote }: Pick<SpotMarket, "base" | "quote">, market: MarketInfo): boolean =>
   market.isContract !== true && market.base.asset === base.asset && market.quote.asset === quote.asset;
 
-function compareMarket(wanted: SpotMarket, listing: Listing): Difference[] {
+async function compareMarket(wanted: SpotMarket, listing: Listing): Promise<Difference[]> {
   const { symbol, tick, lot } = wanted;
   const key = `spot.markets.${symbol}`;
   const present = listing.chain.catalog.markets.findLast((each) => isOf(wanted, each));
@@ -92,7 +100,36 @@ function compareMarket(wanted: SpotMarket, listing: Listing): Difference[] {
   const changed = changes.changedOf(key, sizes ?? {}, changes.fixed(why));
   if (present === undefined || (changed.length > 0 && present.state === "cancelsOnly"))
     return [{ sign: "+", key, text: `tick ${tick}, lot ${lot}`, remedy: unlessFixed(() => opening(wanted, listing)) }];
-  return [...changed, ...reopeningOf(present, key)];
+  const { chain } = listing;
+  const reopening = reopeningOf(present, key);
+  if (changed.length === 0 || changes.versionOf(chain, venueApi) < 2) return [...changed, ...reopening];
+  const remedy = reopening.length > 0 ? changes.later("the market must open first") : await settingTick(chain, present, wanted);
+  return [...changed.map((each) => ({ ...each, remedy, caution: NEW_MARKET })), ...reopening];
+}
+
+async function settingTick(chain: changes.RunningChain, present: MarketInfo, { tick, lot }: SpotMarket): Promise<changes.Remedy> {
+  const obstacle = await findTickObstacle(chain.client, present);
+  if (obstacle !== undefined) return changes.fixed(obstacle);
+  const words = ["venue", "announce", "tick", `${present.market}`, tick, "--lot", lot];
+  return unlessFixed(() =>
+    changes.announcing(words, announcementOf(venueApi, "setSpotTick", spotTickInputOf(chain.catalog, present, { tick, lot }))),
+  );
+}
+
+async function settingAccount(chain: changes.RunningChain, account: AccountId): Promise<changes.Remedy> {
+  const setting = changes.announcing(["venue", "announce", "fee-account", account], announcementOf(venueApi, "setFeeAccount", { account }));
+  const remedy = changes.fromVersion2(chain, venueApi, setting);
+  if (remedy !== setting || succeeded(await chain.client.use(venueApi).venue.canTakeFees({ account })).value?.isSo) return remedy;
+  return { type: "manual", why: venueApi.errors.badFeeAccount.advice };
+}
+
+function settingFees(chain: changes.RunningChain, levels: readonly FeeLevel[]): changes.Remedy {
+  const announced = announcementOf(venueApi, "setSpotFees", { tiers: encodeFeeLevels(levels) });
+  return changes.fromVersion2(
+    chain,
+    venueApi,
+    changes.announcing(["venue", "announce", "spot-fees", ...levels.map(formatFeeLevel)], announced),
+  );
 }
 
 function opening(wanted: SpotMarket, { chain, rules, admitted }: Listing): changes.Remedy {
@@ -121,10 +158,15 @@ export function reopeningOf(present: MarketInfo, key: string): Difference[] {
 }
 
 /** A spot market is never deleted. One that takes only cancels counts as closed. */
-function closedOf({ markets }: SpotDetails, { catalog }: changes.RunningChain): Difference[] {
+async function closedOf({ markets }: SpotDetails, chain: changes.RunningChain): Promise<Difference[]> {
+  const { catalog } = chain;
   const kept = markets.map((wanted) => catalog.markets.findLast((each) => isOf(wanted, each)));
+  // Collateral is still sold in its own market when a second one has taken the symbol.
+  const relied: MarketInfo[] = [];
+  for (const each of catalog.markets.filter((market) => !kept.includes(market) && markets.some((wanted) => isOf(wanted, market))))
+    if (changes.versionOf(chain, venueApi) >= 2 && (await findTickObstacle(chain.client, each)) !== undefined) relied.push(each);
   return catalog.markets
-    .filter((each) => each.isContract !== true && each.state !== "cancelsOnly" && !kept.includes(each))
+    .filter((each) => each.isContract !== true && each.state !== "cancelsOnly" && !kept.includes(each) && !relied.includes(each))
     .map((each) => ({
       sign: "-",
       key: `spot.markets.${each.symbol}`,

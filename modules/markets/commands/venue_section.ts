@@ -2,12 +2,15 @@
 
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import type { Reviewed } from "../../../node/venue_file/review.ts";
 import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
-import { formatPercent, formatUnits, InputError, parseSteps, type Step } from "../../../types/assets/units.ts";
+import { formatPercent, formatSteps, formatUnits, InputError, parseSteps, type Step, trimZeros } from "../../../types/assets/units.ts";
 import { FEE_LEVELS_MAX, marketParametersCodec } from "../../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../../types/limits.ts";
+import { FEE_LEVELS_RULE, highFeeWarningOf } from "../../../types/markets/fee_levels.ts";
 import { grainOf, type ListingRequest, type NamedAsset, planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";
 import { DEFAULT_MARKET_FIGURES, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "../../../types/markets/markets.ts";
+import { decimalsFor, stepFor } from "../../../types/markets/price_steps.ts";
 import { findMarketsError } from "../state/genesis_markets.ts";
 import { indexerSection } from "./indexer_section.ts";
 
@@ -41,6 +44,7 @@ export interface SpotDetails {
 
 const VENUE = "venue";
 const RATE_PPM_MAX = 999_999;
+const TICK_DEFAULT = "0.01";
 const LOT_DECIMALS_DEFAULT = 3;
 
 const feeTier = field.keys({
@@ -50,11 +54,9 @@ const feeTier = field.keys({
 });
 
 const market = field.keys({
-  tick: field.decimal.prefault("0.01").describe("The step of prices, in the quote asset. It never changes."),
-  lot: field.decimal
-    .optional()
-    .describe("The step of sizes, in the base asset. It never changes. By default 0.001, if the asset has three decimals."),
-  mockPrice: field.decimal.optional().describe("Where the price starts on a testnet. A real network ignores it."),
+  tick: field.decimal.optional().describe("The step of prices, in the quote asset. By default 0.01, if the price is at least 10."),
+  lot: field.decimal.optional().describe("The step of sizes, in the base asset. By default 0.001, if the asset has three decimals."),
+  mockPrice: field.decimal.optional().describe("About the present price. Steps are checked against it, and a testnet starts there."),
 });
 
 const schema = field
@@ -69,7 +71,7 @@ const schema = field
           maker: formatPercent(makerPpm),
         })),
       )
-      .describe("The fee tiers of all spot markets, by ascending volume. They never change."),
+      .describe("The fee tiers of all spot markets, by ascending volume."),
     minimumOrders: field
       .list(field.money, { min: 0, max: GENESIS_ASSETS_MAX })
       .prefault([])
@@ -81,7 +83,7 @@ const schema = field
       .prefault(formatPercent(DEFAULT_MARKET_FIGURES.bandPpm))
       .describe("How far a taker may trade from the first price that it matches."),
     subaccountFee: field.amount.prefault("0.01").describe("The fee for opening a subaccount."),
-    account: field.accountName.prefault(VENUE).describe("The account that receives the trading fees. It never changes."),
+    account: field.accountName.prefault(VENUE).describe("The account that receives the trading fees."),
   })
   .describe("Spot markets, their fees, and the minimum orders of all markets.");
 
@@ -90,8 +92,8 @@ export const section = defineSection({
   isAlways: true,
   service: indexerSection,
   schema,
-  example: `# Spot markets. The tick is the step of prices, and the lot the step of sizes. Neither can change
-# once a market is open. The account "venue" receives the trading fees.
+  example: `# Spot markets. The tick is the step of prices, and the lot the step of sizes.
+# The account "venue" receives the trading fees.
 spot:
   markets:
     ETH/USD: { tick: 0.01, lot: 0.001, mockPrice: 3000 } # mockPrice is for testnets only
@@ -121,8 +123,7 @@ spot:
     const error = findMarketsError(parameters);
     if (error === "marketsFee") refuse(["subaccountFee"], "must be above 0");
     if (error === "marketsOrderMin") refuse(["minimumOrders"], `must be at least 1 ${feeAsset.symbol}`);
-    if (error !== undefined)
-      refuse(["fees"], "the tiers must begin at 0 and ascend, and the lowest taker fee must cover the highest rebate");
+    if (error !== undefined) refuse(["fees"], FEE_LEVELS_RULE);
     const admitted = [...minimums].map(([symbol, minimum]) => {
       const asset = scope.asset(symbol);
       const admission = at(["minimumOrders"], () => quoteAdmissionOf(asset, minimum, parameters));
@@ -131,13 +132,17 @@ spot:
     });
     const admissions = admitted.map(({ admission }) => admission);
     const quotes = admitted.map(({ quote }) => quote);
-    const markets = given.markets.map(([symbol, { tick, lot, mockPrice }]) =>
+    const markets = given.markets.map(([symbol, { tick = TICK_DEFAULT, lot, mockPrice }]) =>
       at(["markets", symbol], () => {
         const [baseSymbol = "", quoteSymbol = ""] = symbol.split("/");
         const base = scope.asset(baseSymbol);
         const quote = quoteNamed(scope.asset(quoteSymbol), quotes);
         const request = { symbol, base, quote, mockPrice, tick, lot: lot ?? formatUnits(1, Math.min(base.decimals, LOT_DECIMALS_DEFAULT)) };
-        if (Number(mockPrice) < Number(tick)) refuse(["mockPrice"], "must be at least one tick");
+        if (Number(mockPrice) < Number(tick))
+          refuse(
+            ["mockPrice"],
+            `must be at least one tick${Number(mockPrice) > 0 ? `; write ${adviceFor(`${mockPrice}`, request, quotes)}` : ""}`,
+          );
         // By itself first, so that a mistake has its line.
         planListings([request], parameters, admissions);
         return request;
@@ -146,9 +151,36 @@ spot:
     const planned = at(["markets"], () => planListings(markets, parameters, admissions));
     const listings = { ...planned, assets: [...admissions, ...planned.assets] };
     const details: SpotDetails = { account: given.account, parameters, quotes, markets, listings };
-    return { details, parameters: marketParametersCodec.encode(parameters), genesis: { markets: parameters, listings } };
+    return {
+      ...reviewedOf(given, details),
+      details,
+      parameters: marketParametersCodec.encode(parameters),
+      genesis: { markets: parameters, listings },
+    };
   },
 });
+
+function reviewedOf(given: ReturnType<typeof schema.parse>, { markets, quotes, parameters }: SpotDetails): Reviewed {
+  const message = highFeeWarningOf(parameters.feeLevels);
+  return {
+    warnings: message === undefined ? [] : [{ path: ["fees"], message }],
+    priceSteps: markets.map((each, index) => ({
+      path: ["markets", each.symbol, "tick"],
+      pair: each.symbol,
+      step: each.tick,
+      isDefault: given.markets[index]?.[1].tick === undefined,
+      mockPrice: each.mockPrice,
+      adviceFor: (price) => adviceFor(price, each, quotes),
+    })),
+  };
+}
+
+/** A finer tick may need a larger lot, since their product is a whole number of scaled base units (X2). */
+function adviceFor(price: string, { quote, lot }: SpotMarket, quotes: readonly QuoteAsset[]): string {
+  const { grain } = quoteNamed(quote, quotes);
+  const lotMin = trimZeros(formatSteps(10n ** BigInt(decimalsFor(price)), grain));
+  return `"tick: ${stepFor(price)}${Number(lot) < Number(lotMin) ? `, lot: ${lotMin}` : ""}"`;
+}
 
 /** No default fits: a minimum of 10 suits a stablecoin and not bitcoin, and it can never change. Throws InputError. */
 export function quoteNamed({ symbol }: NamedAsset, quotes: readonly QuoteAsset[]): QuoteAsset {

@@ -1,5 +1,5 @@
 /** Executes the venue's operations (X13): admitting assets, opening markets and setting their state. The venue can halt trading and list
- *  any asset, but it cannot touch funds, orders or fees. */
+ *  any asset, but these cannot touch funds, orders or fees. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";

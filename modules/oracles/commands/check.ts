@@ -1,6 +1,7 @@
 /** X187: `reporter --check` shows each source's price and age once. It needs no key and no node. */
 
 import { formatTable } from "../../../node/command/result.ts";
+import { coarsenessOf, decimalsFor } from "../../../types/markets/price_steps.ts";
 import type { ReporterConfig } from "../node/reporter/config.ts";
 import type { FeedReading, SourceReading } from "../node/reporter/price_board.ts";
 import { type Reporting, runReporter } from "./reporting.ts";
@@ -69,10 +70,14 @@ export function describeCheck({ feeds }: Check): string {
       each.ageMs === null ? "-" : `${(each.ageMs / 1_000).toFixed(1)} s`,
       STATUS_TEXTS[each.status],
     ]),
-    [feed, "median", "", textOf(price), "", problem ?? (isRate ? "a rate, not reported" : "would be reported")],
+    [feed, "median", "", textOf(price), "", problem ?? (isRate ? "a rate, not reported" : `would be reported${decimalsHintOf(price)}`)],
   ]);
   return formatTable([["feed", "source", "quoted", "price", "age", "status"], ...rows], { right: [2, 3, 4] });
 }
+
+/** The check asks no node, so it compares the price with the two decimals that a feed has by default (VF20). */
+const decimalsHintOf = (price: number | null): string =>
+  price !== null && coarsenessOf({ step: "0.01", price: `${price}` }) !== undefined ? `; give its feed ${decimalsFor(price)} decimals` : "";
 
 function checkOf({ conversions, rates }: ReporterConfig, readings: ReadonlyMap<string, FeedReading>): Check {
   const feeds = [...conversions].map(([feed, uses]): FeedCheck => {

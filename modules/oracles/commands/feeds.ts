@@ -2,9 +2,12 @@
 
 import type { Command } from "commander";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { warnOf } from "../../../node/cli/coarse_tick.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { formatUnits } from "../../../types/assets/units.ts";
+import { coarsenessOf, decimalsFor } from "../../../types/markets/price_steps.ts";
 import { type FeedView, type IndexView, oracles } from "../client/index.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly prove?: true };
@@ -23,6 +26,7 @@ async function show(symbol: string | undefined, options: Options): Promise<void>
   if (symbol === undefined) {
     if (options.prove === true) throw usageFailure("--prove needs a feed, as in: sealstone feed list BTC/USD --prove");
     const feeds = await client.list();
+    feeds.forEach(warnOfCoarseStep);
     return print({ feeds }, feeds.length === 0 ? "The chain has no feeds. The venue opens one with: sealstone feed set" : tableOf(feeds));
   }
   const index = await client.index(symbol, { prove: options.prove === true });
@@ -30,6 +34,11 @@ async function show(symbol: string | undefined, options: Options): Promise<void>
   const feed = (await client.list()).find((each) => each.symbol === index.symbol);
   const rows = (feed?.reporters ?? []).map(({ reporter, price, timeMs }) => [reporter, price ?? "-", ageOf(timeMs, feed ?? index)]);
   print(feed, `${headlineOf(feed ?? index)}\n${formatTable([["reporter", "price", "age"], ...rows], { right: [1, 2] })}`);
+}
+
+function warnOfCoarseStep({ symbol, decimals, price }: IndexView): void {
+  const coarseness = coarsenessOf({ step: formatUnits(1, decimals), price });
+  warnOf(price && coarseness && `a step of ${coarseness}; consider "sealstone feed decimals ${symbol} ${decimalsFor(price)}"`);
 }
 
 function tableOf(feeds: readonly FeedView[]): string {

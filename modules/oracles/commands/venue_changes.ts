@@ -42,15 +42,22 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
     const shifting = changed.length > 0 ? changes.later("its other changes must run first") : settingDecimals(feed, { decimals, version });
     return [...changes.changedOf(key, { decimals: [`${feed.decimals}`, `${decimals}`] }, shifting), ...changed];
   });
-  const remedy = changes.fixed("a feed is never deleted; it goes stale when its reporters stop");
-  const others = present.filter(({ symbol }) => !feeds.some((each) => each.symbol === symbol));
-  const removed = others.map(({ symbol, feed }) => ({ sign: "-" as const, key: `feeds.prices.${symbol}`, text: `feed ${feed}`, remedy }));
+  const removed: changes.Difference[] = [];
+  for (const other of present.filter(({ symbol }) => !feeds.some((each) => each.symbol === symbol)))
+    removed.push({ sign: "-", key: `feeds.prices.${other.symbol}`, text: `feed ${other.feed}`, remedy: await removing(chain, other) });
   const planned = {
     reporters,
     feeds: feeds.map(({ symbol, decimals, jumpPpm }) => ({ symbol, decimals, jumpLimit: formatPercent(jumpPpm) })),
   };
   return { differences: [...listed, ...removed], planned: version === 0 ? planned : undefined };
 };
+
+async function removing(chain: changes.RunningChain, { feed, symbol }: { readonly feed: number; readonly symbol: string }) {
+  const removal = changes.announcing(["feed", "remove", symbol], announcementOf(oracles, "removeFeed", { symbol }));
+  const remedy = changes.fromVersion2(chain, oracles, removal);
+  const isInUse = remedy === removal && succeeded(await chain.client.use(oracles).oracles.isInUse({ feed })).value?.isSo;
+  return isInUse ? changes.later("a contract, collateral or a hidden pool still uses it") : remedy;
+}
 
 function settingDecimals(
   { symbol, price, decimals: before }: Awaited<ReturnType<typeof feedsOf>>[number],

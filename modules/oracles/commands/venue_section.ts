@@ -3,9 +3,11 @@
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import type { PriceStep } from "../../../node/venue_file/review.ts";
 import { defineSection, type VenueProgram } from "../../../node/venue_file/venue.ts";
-import { formatPercent } from "../../../types/assets/units.ts";
+import { formatPercent, formatUnits } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { decimalsFor } from "../../../types/markets/price_steps.ts";
 import { oracles } from "../api.ts";
 import { SOURCES_MAX } from "../node/reporter/config_schema.ts";
 import * as limits from "../wire/feeds.ts";
@@ -26,14 +28,19 @@ export interface FeedsDetails {
 /** A reporter's number is added, since several may share a host. */
 const METRICS_PORT = 9_480;
 
+const DECIMALS_DEFAULT = 2;
+
 const feed = field.keys({
-  decimals: field.whole(0, limits.FEED_DECIMALS_MAX).prefault(2).describe("The decimals of the index."),
+  decimals: field
+    .whole(0, limits.FEED_DECIMALS_MAX)
+    .optional()
+    .describe("The decimals of the index. By default 2, if the price is at least 10."),
   jumpLimit: field
     .percent(limits.JUMP_PPM_MIN, limits.JUMP_PPM_MAX)
     .prefault(formatPercent(limits.JUMP_PPM_DEFAULT))
     .describe("A larger move becomes the index only if the next two seconds confirm it."),
   sources: sourcesSchema,
-  mockPrice: field.decimal.optional().describe("Where the price starts on a testnet. A real network ignores it."),
+  mockPrice: field.decimal.optional().describe("About the present price. Steps are checked against it, and a testnet starts there."),
 });
 
 const schema = field
@@ -71,10 +78,13 @@ feeds:
         kraken: BTC/USD
 `,
   resolve(given, scope) {
-    const feeds = given.prices.map(([symbol, { decimals, jumpLimit, mockPrice }]) => {
+    const feeds = given.prices.map(([symbol, { decimals = DECIMALS_DEFAULT, jumpLimit, mockPrice }]) => {
       const steps = Number(mockPrice ?? 1) * 10 ** decimals;
       if (mockPrice !== undefined && !(steps >= 1 && steps < limits.PRICE_LIMIT))
-        refuse(["prices", symbol, "mockPrice"], `is no price of a feed with ${decimals} decimals`);
+        refuse(
+          ["prices", symbol, "mockPrice"],
+          `is no price of a feed with ${decimals} decimals${steps > 0 ? `; write ${adviceFor(mockPrice)}` : ""}`,
+        );
       return { symbol, decimals, jumpPpm: jumpLimit, mockPrice };
     });
     const list = limits.formatFeedList(feeds);
@@ -98,6 +108,12 @@ feeds:
     );
     const details: FeedsDetails = { feeds, reporters };
     const { parameters } = plannedModuleOf(oracles, { feeds: list, reporters: limits.encodeReporters(reporters.map(({ id }) => id)) });
-    return { details, parameters, programs };
+    const priceSteps = given.prices.map(([pair, { decimals, mockPrice }]): PriceStep => {
+      const step = formatUnits(1, decimals ?? DECIMALS_DEFAULT);
+      return { path: ["prices", pair, "decimals"], pair, step, isDefault: decimals === undefined, mockPrice, adviceFor };
+    });
+    return { details, parameters, programs, priceSteps };
   },
 });
+
+const adviceFor = (price: string): string => `"decimals: ${decimalsFor(price)}"`;

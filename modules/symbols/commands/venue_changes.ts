@@ -4,6 +4,10 @@ import * as changes from "../../../node/cli/venue_changes.ts";
 import type { VenueAsset } from "../../../node/venue_file/venue.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { isModuleAccountId } from "../../../types/modules/table_layout.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { venue as venueApi } from "../../../types/venue/venue.ts";
+
+const NEW_ISSUER = "The new issuer must have an account in the asset, and its balance there is redeemed.";
 
 export const compare: changes.Compare = async (context) => {
   const { venue, module, chain, version, parameters } = context;
@@ -17,14 +21,16 @@ export const compare: changes.Compare = async (context) => {
       const remedy = registrar === undefined ? changes.later("the plan must activate symbols first") : creating(wanted, registrar);
       return [{ sign: "+", key, text: `${wanted.decimals} decimals, issued by ${issuer}`, remedy }];
     }
-    const pairs = {
-      decimals: [`${present.decimals}`, `${wanted.decimals}`],
-      issuer: [issuerText(present.issuer), issuer],
-    } as const;
     const remedy: changes.Remedy = registrar === undefined ? changes.BY_PLAN : { type: "commands", commands: [naming(wanted, registrar)] };
     const caution = `Make sure that asset ${present.asset}, which exists without a symbol, is meant to be ${wanted.symbol}.`;
     const named = changes.changedOf(key, { symbol: [present.symbol, wanted.symbol] }, remedy).map((each) => ({ ...each, caution }));
-    return [...named, ...changes.changedOf(key, pairs, changes.fixed("an asset keeps its decimals and its issuer"))];
+    return [
+      ...named,
+      ...changes.changedOf(key, { decimals: [`${present.decimals}`, `${wanted.decimals}`] }, changes.fixed("an asset keeps its decimals")),
+      ...changes
+        .changedOf(key, { issuer: [issuerText(present.issuer), issuer] }, settingIssuer(chain, wanted, present.issuer))
+        .map((each) => ({ ...each, caution: NEW_ISSUER })),
+    ];
   });
   const others = chain.catalog.assets.filter(({ asset, isNamed }) => isNamed && !venue.assets.some((each) => each.asset === asset));
   const remedy = changes.fixed("an asset keeps its symbol; list it in the file");
@@ -40,6 +46,12 @@ export const compare: changes.Compare = async (context) => {
     planned: own.planned && { ...parameters, assets },
   };
 };
+
+function settingIssuer(chain: changes.RunningChain, { asset, issuer }: VenueAsset, present: AccountId): changes.Remedy {
+  if ([present, issuer].some(isModuleAccountId)) return changes.fixed("a module issues only an asset that it has backed from the start");
+  const announced = announcementOf(venueApi, "setIssuer", { asset, issuer });
+  return changes.fromVersion2(chain, venueApi, changes.announcing(["venue", "announce", "issuer", `${asset}`, issuer], announced));
+}
 
 const naming = ({ asset, symbol }: VenueAsset, signer: AccountId) => ({ words: ["asset", "name", `${asset}`, symbol], signer });
 

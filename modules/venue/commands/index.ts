@@ -1,6 +1,7 @@
 /** `sealstone venue`: shows announcements, makes and approves them, and acts as the guardian. */
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { warnOf, warnOfCoarseTick } from "../../../node/cli/coarse_tick.ts";
 import { type Fields, type InputOf, integer, required, SIGNER, TRUST } from "../../../node/cli/command_input.ts";
 import { commandsOf } from "../../../node/cli/command_table.ts";
 import type { CommandHelp, ModuleCommands } from "../../../node/cli/commands.ts";
@@ -10,12 +11,13 @@ import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { account } from "../../../node/config/plan_values.ts";
 import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
+import { highFeeWarningOf } from "../../../types/markets/fee_levels.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { MARKET } from "../../markets/commands/options.ts";
 import { BATCH, stateOf } from "../../markets/commands/venue.ts";
 import { venue as api } from "../api.ts";
 import { type AnnounceResult, type VenueClient, venue } from "../client/index.ts";
-import type { SpotFeeTier } from "../client/terms.ts";
+import { feeLevelsOf, type SpotFeeTier } from "../client/terms.ts";
 import { operationOf } from "./operation.ts";
 import { announcedText, announcementText, statusText } from "./text.ts";
 
@@ -94,7 +96,10 @@ export const commands: ModuleCommands = {
         "--minimum <value>": "the least value of an order; the first market in a quote asset fixes it for all; default: 10",
       },
       examples: ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
-      run: (client, { symbol, tick, lot, minimum }) => client.announceMarket({ symbol, tick, lot, minimum }, NO_PROOF),
+      async run(client, { symbol, tick, lot, minimum, node }) {
+        await warnOfCoarseTick({ name: symbol, tick, node });
+        return client.announceMarket({ symbol, tick, lot, minimum }, NO_PROOF);
+      },
     }),
     "venue announce asset": announce({
       about: "an asset before its first market, to choose the minimum order of markets that will be quoted in it",
@@ -146,7 +151,10 @@ export const commands: ModuleCommands = {
       about: "other fee tiers for all spot markets; resting orders stay",
       input: { "<tiers...>": { about: "FROM:TAKER:MAKER for each, by ascending 30-day volume from 0", parse: tierOf }, ...SIGNED },
       examples: ["venue announce spot-fees 0:0.05%:0.01% 5000000:0.04%:-0.001% --seed-file key1.seed"],
-      run: (client, { tiers }) => client.announceSpotFees(tiers, NO_PROOF),
+      async run(client, { tiers }) {
+        warnOf(highFeeWarningOf(feeLevelsOf(tiers)));
+        return client.announceSpotFees(tiers, NO_PROOF);
+      },
     }),
     "venue announce tick": announce({
       about: "another tick or lot of a spot market; its orders end, and it gets a new number",
@@ -157,7 +165,10 @@ export const commands: ModuleCommands = {
         "--lot <size>": "the new step of sizes; default: the present one",
       },
       examples: ["venue announce tick ETH/USD 0.1 --seed-file key1.seed"],
-      run: (client, { market, tick, lot }) => client.announceTick({ market, tick, lot }, NO_PROOF),
+      async run(client, { market, tick, lot, node }) {
+        await warnOfCoarseTick({ name: market, tick, node });
+        return client.announceTick({ market, tick, lot }, NO_PROOF);
+      },
     }),
     "venue announce operation": announce({
       about: "any operation of an active module, with its fields as `sealstone module` shows them",

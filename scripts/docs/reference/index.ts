@@ -12,6 +12,7 @@ import { resultCodesPage } from "./result_codes.ts";
 import { rpcPage } from "./rpc.ts";
 import { sdkPage } from "./sdk.ts";
 import type { Reference } from "./stored.ts";
+import { venueChangesPage } from "./venue_changes.ts";
 import { venuePage } from "./venue_file.ts";
 
 /** Throws CommandFailure if something has no description. */
@@ -22,6 +23,7 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
     configuration: configurationPage(),
     genesis: genesisPage(),
     venue: venuePage(venueSchema),
+    "venue-changes": venueChangesPage(venueSchema),
     rpc: await rpcPage(),
     "result-codes": resultCodesPage(),
     costs: await costsPage(),

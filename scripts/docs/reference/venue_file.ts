@@ -13,7 +13,7 @@ interface Node extends JsonSchemaNode {
 }
 
 const INTRODUCTION = `These are the keys of \`venue.yaml\`, which [The venue file](../venue/venue-file.md) explains. A \`*\` stands for a symbol,
-  a pair or a name of your choice.`;
+  a pair or a name of your choice. [Changing a venue](venue-changes.md) says how each changes later.`;
 
 export function venuePage(schemaText: string): string {
   const { properties: { modules, ...sections } = {} } = JSON.parse(schemaText) as Node;
@@ -29,6 +29,13 @@ export function venuePage(schemaText: string): string {
     prose(INTRODUCTION),
     ...sectionsOf(rows, { defaultOf, noteOf: () => "" }),
   ]);
+}
+
+/** The paths of the fields that have no fields of their own, those of modules included. */
+export function leafFieldsOf(schemaText: string): readonly string[] {
+  const fields = fieldsOf(forReaders(JSON.parse(schemaText) as Node)).filter(({ schema }) => (schema as Node).not === undefined);
+  const paths = [...new Set(fields.map(({ path }) => path.replace(/\.\*$/, "")))];
+  return paths.filter((path) => !paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`)));
 }
 
 /** Shows the keys that a user chooses as `*`, and a value's kind in place of its JSON types. */

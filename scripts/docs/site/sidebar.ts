@@ -71,7 +71,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Reference",
     pages: [
       ...inFolder("concepts", "glossary"),
-      ...inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics index-tables sdk"),
+      ...inFolder("reference", "commands configuration venue venue-changes genesis rpc result-codes costs metrics index-tables sdk"),
     ],
   },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },

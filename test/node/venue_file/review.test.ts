@@ -1,0 +1,51 @@
+/** Steps that are too coarse for their price, high fees, and the list of later changes. */
+
+import { readFileSync } from "node:fs";
+import t from "tap";
+import { ALL_LISTED } from "../../../node/venue_file/review.ts";
+import { venueChangesPage } from "../../../scripts/docs/reference/venue_changes.ts";
+import { venueOf } from "./support.ts";
+
+const ASSETS = "assets: { USD: {}, DOGE: {} }\n";
+const feed = (terms) => `${ASSETS}feeds: { prices: { DOGE/USD: { ${terms} } } }\n`;
+const contract = (terms, own = "") => `${feed(terms)}perpetuals: { contracts: { DOGE/USD: { ${own} } } }`;
+const spot = (terms) => `${ASSETS}spot: { markets: { DOGE/USD: { ${terms} } } }`;
+
+async function warningsOf(text, more = {}) {
+  const warnings = [];
+  await venueOf(text, { ...more, warn: (warning) => warnings.push(warning) });
+  return warnings.join("\n");
+}
+
+t.test("VF20: a coarse default is refused, and the value that the message names passes without a warning", async (t) => {
+  for (const fileOf of [contract, spot]) {
+    for (const price of ["9.99", "0.12", "0.000012"]) {
+      const { message } = await venueOf(fileOf(`mockPrice: ${price}`)).catch((error) => error);
+      const [, advice] = /line 2, .*write "(.*)"/.exec(message);
+      t.equal(await warningsOf(fileOf(`mockPrice: ${price}, ${advice}`)), "", advice);
+    }
+    t.equal(await warningsOf(fileOf("mockPrice: 10")), "");
+  }
+  await t.rejects(venueOf(contract("mockPrice: 0.12, decimals: 2")), /8.3% .* write "tick: 0.00001", and "decimals: 5" for its feed/);
+  await t.rejects(venueOf(`${feed("mockPrice: 0.12, decimals: 5")}spot: { markets: { DOGE/USD: {} } }`), /spot.markets.*default step/);
+  await t.rejects(venueOf(feed(""), { listings: { isListed: () => false, priceOf: () => "0.12" } }), /"decimals: 5"/);
+});
+
+t.test("VF20: what the file names itself, what is listed already, and a default without a price get a warning", async (t) => {
+  t.match(
+    await warningsOf(contract("mockPrice: 60000", "tick: 50000")),
+    /tick: a step of 50000 is 83% of the price, 60000; consider "tick: 1"/,
+  );
+  t.match(await warningsOf(feed("mockPrice: 0.12, decimals: 2")), /consider "decimals: 5"/);
+  t.match(await warningsOf(spot("mockPrice: 0.12"), { listings: ALL_LISTED }), /consider "tick: 0.00001, lot: 0.1"/);
+  t.match(await warningsOf(feed("")), /not checked against a price/);
+  t.match(await warningsOf(`${ASSETS}spot: { fees: [{ taker: 45%, maker: 0% }] }`), /spot.fees: a spot fee of 45% is above 1%/);
+  t.equal(await warningsOf(`${ASSETS}spot: { fees: [{ taker: 1%, maker: 0% }] }`), "");
+});
+
+t.test("VF21: the reference is not generated while a field has no entry", async (t) => {
+  const schema = JSON.parse(readFileSync(new URL("../../../node/venue_file/venue.schema.json", import.meta.url), "utf8"));
+  t.match(venueChangesPage(JSON.stringify(schema)), "| `spot.account` | `venue announce fee-account`. |");
+  schema.properties.spot.properties.colour = { type: "string" };
+  t.throws(() => venueChangesPage(JSON.stringify(schema)), /see spot\.colour$/);
+});
