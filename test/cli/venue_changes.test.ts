@@ -16,13 +16,12 @@ import { LATER_CHANGES } from "../../node/venue_file/later_changes.ts";
 import { createFolder } from "../applications/folder.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { changesOf, FIRST } from "./venue_changes_file.ts";
+import { CHANGES, FIRST } from "./venue_changes_file.ts";
 
 t.setTimeout(900_000);
 
 /** Left out: these need further validators, an EVM chain, a prover or a second chain. No chain knows `site.url`. */
 const LEFT_OUT = /^(validators|site\.url|custody\.contract|modules\.validity\..*|modules\.bridges\.(?!packetFee|gasFee|hold).*)$/;
-const CHANGES = changesOf(testnetAccount(5).id);
 
 const yamlOf = (text) => readYaml(`value:\n${text.replace(/^/gm, "  ")}`, "failsafe").value.value;
 const editsOf = (lines) =>
@@ -100,8 +99,11 @@ t.test("VF21: this file changes each field in the way that the reference names",
 });
 
 t.test("VF21: what never changes is reported as fixed", async (t) => {
-  await expectWays(t, CHANGES.never, ["fixed"]);
-  venue = yamlOf(FIRST);
+  // Another fee asset would change what the other amounts mean, so it stands apart.
+  for (const lines of CHANGES.never.split("\n\n")) {
+    await expectWays(t, lines, ["fixed"]);
+    venue = yamlOf(FIRST);
+  }
 });
 
 t.test("VF20: commands warn of a step that is coarse for the index, and refuse what the chain would refuse after the delay", async (t) => {

@@ -1,5 +1,7 @@
 /** A venue with every section, and a change of each of its fields, for venue_changes.test.ts. */
 
+import { testnetAccount } from "../../client/index.ts";
+
 const address = (digit: number): string => `0x${`${digit}`.repeat(40)}`;
 
 export const FIRST = `
@@ -29,24 +31,27 @@ modules:
     shards: { count: 1, planner: one }, programs: {}, channels: {}, rollups: {}, hidden: {}, revision: {} }
 `;
 
+const QUOTING = { spread: "0.07%", skew: "0.07%", layers: 2, size: 700, positionMax: 7_000, stressMove: "70%" };
+
 /** Each line is the path of a field and its new value. After `=>` stands the key under which the comparison reports it, if that differs. */
-export const changesOf = (newId: string) => ({
+export const CHANGES = {
   never: `
 name: other
 assets.ETH.decimals: 8
 accounts.one.balances: [5 USD]
 feeds.reporterFunds: 7 => accounts.reporter-1.balances
-chain.feeAsset: EUR
 ${each("chain", { accountDeposit: 1, assetDeposit: 2, feeBurn: "10%", sealing: false, heartbeat: "1s" })}
 ${each("spot", { minimumOrders: "[20 USD, 20 EUR]", priceBand: "3%", subaccountFee: 1 })}
 ${each("custody", { asset: "BTC", evmChainId: 2 })}
 ${each("modules.members", { epochMin: "7m", answer: "47s", absent: "17h", voice: "5d", seatsMax: 33, evidence: "9d", jail: "5h" })}
-${each("modules.members", { fine: "3%", absenceHeights: 7_777, bondMin: "7 EUR" })}
-modules.builders.bondMin: 7 EUR`,
+${each("modules.members", { fine: "3%", absenceHeights: 7_777, bondMin: "7 USD" })}
+modules.builders.bondMin: 7 USD
+
+chain.feeAsset: EUR`,
 
   "by announcement": `
 assets.ETH.issuer: heir
-accounts.reporter-5.id: "${newId}" => accounts.reporter-5
+accounts.reporter-5.id: "${testnetAccount(5).id}" => accounts.reporter-5
 feeds.reporters: 5 => feeds.prices.BTC/USD.reporters
 spot.account: heir
 ${each("spot.fees.1", { from: 2_000, taker: "0.03%", maker: "-0.001%" }, "spot.fees")}
@@ -100,9 +105,7 @@ ${each("maker", { slippage: "0.7%", priceAgeMax: "7s", cancelAfter: "17s" })}
 ${each("maker.markets.BTC/USD", QUOTING)}
 ${each("custody", { etherPrice: 7_000, relayers: 2, watchers: 1, watcherHosts: "[watch.example]" })}
 indexer.host: index.example`,
-});
-
-const QUOTING = { spread: "0.07%", skew: "0.07%", layers: 2, size: 700, positionMax: 7_000, stressMove: "70%" };
+};
 
 function each(prefix: string, values: Readonly<Record<string, unknown>>, key?: string): string {
   return Object.entries(values)

@@ -1,6 +1,6 @@
 /** The fee tiers of the spot markets (X27), and their bytes in `setSpotFees` (X332). */
 
-import { formatPercent } from "../assets/units.ts";
+import { formatPercent, parsePercent } from "../assets/units.ts";
 import type { FeeLevel } from "./markets.ts";
 
 /** The volume in 8 bytes, and the taker's and the maker's rate in 4 each, with a sign. All are little-endian. */
@@ -50,4 +50,11 @@ export function decodeFeeLevels(bytes: Uint8Array): readonly FeeLevel[] | undefi
     makerPpm: view.getInt32(FEE_LEVEL_BYTES * index + 12, true),
   }));
   return areFeeLevels(levels) ? levels : undefined;
+}
+
+/** A percentage that may be negative. Throws InputError. */
+export function parseMakerFee(text: string): number {
+  const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(text) ?? [];
+  const ppm = parsePercent(digits, "the maker fee");
+  return sign === "-" ? 0 - ppm : ppm;
 }

@@ -12,6 +12,8 @@ import { margin } from "../api.ts";
 import type { MarginContext } from "./context.ts";
 import { READ } from "./reads.ts";
 
+const PAGE_ROWS = 100;
+
 export interface FundWithdrawal extends OperationOptions {
   /** The feed of the delisted contract, such as "BTC/USD". It may have been removed. */
   readonly feed: string;
@@ -25,8 +27,7 @@ export async function withdrawFund(context: MarginContext, request: FundWithdraw
   const { client, module } = context;
   if ((await context.version()) === 1) throw inputError("This needs version 2 of margin. See: sealstone upgrade plan --latest");
   const symbol = String(name).trim().toUpperCase();
-  const { entries } = orThrow(await client.use(oracles).oracles.terms.list({ count: FEEDS_MAX }), READ).value;
-  const feeds = entries.flatMap(({ key, value }) => (value.symbol === symbol ? key.feed : []));
+  const feeds = await numbersOf(context, symbol);
   if (feeds.length === 0) throw inputError(`There has been no feed ${symbol}. Name the contract by its feed, such as BTC/USD.`);
   const quote = await context.lookUp((catalog) => findTradedAsset(catalog, assetName ?? symbol.split("/")[1] ?? ""));
   const { asset } = quote;
@@ -41,4 +42,17 @@ export async function withdrawFund(context: MarginContext, request: FundWithdraw
       return { ...(await govern(client, module.operations.withdrawFund({ feed, asset }), how)), amount: formatGrains(quote, cash) };
   }
   throw inputError(`No insurance fund of ${symbol} holds any ${quote.symbol}.`);
+}
+
+/** Those of removed feeds too, which only the table of terms still has. */
+async function numbersOf({ client }: MarginContext, symbol: string): Promise<readonly number[]> {
+  const numbers: number[] = [];
+  let after: string | undefined;
+  for (let read = 0; read < FEEDS_MAX; read += PAGE_ROWS) {
+    const { entries, next } = orThrow(await client.use(oracles).oracles.terms.list({ after, count: PAGE_ROWS }), READ).value;
+    numbers.push(...entries.flatMap(({ key, value }) => (value.symbol === symbol ? key.feed : [])));
+    if (next === undefined) break;
+    after = next;
+  }
+  return numbers;
 }

@@ -1,6 +1,7 @@
 /** X239: the fee tiers of derivatives, for the chain and its clients. It is pure, and loads no declaration. */
 
 import { formatPercent, parsePercent } from "../../../types/assets/units.ts";
+import { parseMakerFee } from "../../../types/markets/fee_levels.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { FEE_PPM_MAX, isTierItem } from "./contracts.ts";
 
@@ -67,9 +68,4 @@ export function parseTiers(contracts: string): readonly FeeLevel[] {
   });
 }
 
-/** A percentage that may be negative. Throws InputError. */
-export function parseMakerFee(text: string): number {
-  const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(text) ?? [];
-  const ppm = parsePercent(digits, "the maker fee");
-  return sign === "-" ? 0 - ppm : ppm;
-}
+export { parseMakerFee };

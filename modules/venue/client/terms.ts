@@ -10,13 +10,12 @@ import type { ModuleOperation } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { moduleVersion } from "../../../client/modules/versions.ts";
 import { InputError, parsePercent, parseUnits } from "../../../types/assets/units.ts";
-import { areFeeLevels, encodeFeeLevels, FEE_LEVELS_RULE } from "../../../types/markets/fee_levels.ts";
+import { areFeeLevels, encodeFeeLevels, FEE_LEVELS_RULE, parseMakerFee } from "../../../types/markets/fee_levels.ts";
 import { planListings, unitMaxOf } from "../../../types/markets/listing.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { isKeylessAccountId } from "../../../types/modules/table_layout.ts";
 import { accountRoute } from "../../../types/rpc/chain.ts";
 import { venue as api, SPOT_FEE_TIERS_MAX } from "../../../types/venue/venue.ts";
-import { parseMakerFee } from "../../margin/wire/fee_tiers.ts";
 import { READING, readCatalog } from "./views.ts";
 
 /** `from` is the 30-day volume in whole units of the fee asset. The fees are percentages, and a negative maker fee is a rebate. */
