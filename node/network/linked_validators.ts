@@ -2,9 +2,13 @@
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Network, PeerInfo } from "../../p2p/interface.ts";
-import type { Machine } from "../machine/machine.ts";
+import type { NodeIdentity } from "../config/identity.ts";
+import type { NodeEpochs } from "../machine/epochs.ts";
 
-type Keyed = Pick<Machine, "identity" | "epochs">;
+interface Keyed {
+  readonly identity: NodeIdentity;
+  readonly epochs: NodeEpochs | undefined;
+}
 
 /** Their Ed25519 public keys, which stay the same when link numbers and validator indices change. */
 export function linkedKeysOf({ identity, epochs }: Keyed, peers: readonly PeerInfo[]): readonly string[] {

@@ -1,5 +1,5 @@
 /** EL1: a block on its way to a ledger on another thread. Its transactions are copied into one buffer, since the pool's rings are reused
- *  (SP3), and the plain ones are executed where they lie (SP7). */
+ *  (SP3), and the plain ones are executed where they lie (SP7). The simulator sends the same form (EL5). */
 
 import type { ExecutableBlock, ExecutableTransactions, ParsedTransaction } from "../../../types/application.ts";
 import type { ApplicationFormat } from "../../../types/application_view.ts";
