@@ -188,8 +188,10 @@ export class BatchRows implements Waiting {
     const { sender, nonce, expiryHeight } = fields;
     const bytes = transactions[position] as Uint8Array;
     const row = this.hashes.insertAt(hashes, position) as Row;
-    this.#words = withRoom(this.#words, WORDS.count * (row + 1));
-    this.#numbers = withRoom(this.#numbers, NUMBERS.count * (row + 1));
+    if (WORDS.count * row >= this.#words.length) {
+      this.#words = withRoom(this.#words, WORDS.count * (row + 1));
+      this.#numbers = withRoom(this.#numbers, NUMBERS.count * (row + 1));
+    }
     this.#batches[row] = batch;
     this.#senders[row] = sender;
     this.#movedTo[row] = undefined;
@@ -272,7 +274,7 @@ export class BatchRows implements Waiting {
       this.hashes.remove(row);
       this.#batches[row] = undefined;
       this.#words[WORDS.count * row + WORDS.state] = STATES.retired;
-      if (this.#senders[row] !== "") this.quotes.set(row, undefined);
+      if (this.quotes.unusual.size > 0) this.quotes.set(row, undefined);
       this.#senders[row] = "";
       this.#movedTo[row] = undefined;
     }

@@ -84,7 +84,7 @@ export class QuoteColumns {
 
   set(row: number, quote: Quote | undefined): void {
     const at = ROW_VALUES * row;
-    this.#values = withRoom(this.#values, at + ROW_VALUES);
+    if (at >= this.#values.length) this.#values = withRoom(this.#values, at + ROW_VALUES);
     const values = this.#values;
     if (values[at + HEIGHT] === UNUSUAL) this.unusual.delete(row);
     if (quote === undefined || !isUsual(quote)) {

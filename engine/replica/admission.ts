@@ -51,7 +51,7 @@ function admitOwn(context: Context, transactions: readonly ParsedTransaction[]):
     if (!rows.isWaiting(row)) context.republisher.note(transaction.hash, context.nowMs);
   }
   if (urgent.length > 0) context.outbox.effects.push({ ...gossipOf(urgent), isPriority: true });
-  if (accepted.length > 0) context.outbox.effects.push(gossipOf(accepted));
+  if (accepted.length > 0) context.outbox.effects.push(gossipOf(accepted.length === transactions.length ? transactions : accepted));
   if (urgent.length + accepted.length > 0) armTimer(context, "republish", context.config.republishMs);
 }
 

@@ -20,14 +20,15 @@ export function holdOwnRows(context: Context, all: readonly ParsedTransaction[])
   if (all.length < (config.ownRowsMin ?? OWN_ROWS_MIN) || context.isObserver || !isWithin(context, TAKEN_PART, 0)) return held;
   // A sender's sum of fees stays an exact number.
   const feeMax = Number.MAX_SAFE_INTEGER / config.pool.senderCountMax;
-  const usual = all.filter((transaction) => {
-    const quote = transaction.sender !== "" && isPlain(transaction) ? quotes.find(transaction) : undefined;
+  const found = all.map((transaction) => (transaction.sender !== "" && isPlain(transaction) ? quotes.find(transaction) : undefined));
+  const isFit = (position: number): boolean => {
+    const quote = found[position];
     return quote !== undefined && isUsual(quote) && quote.claims === undefined && quote.fee <= feeMax;
-  });
-  const fieldsAt = (position: number): ParsedTransaction => usual[position] as ParsedTransaction;
-  const offered = { transactions: usual.map(({ bytes }) => bytes), hashes: hashesOf(usual), isFit: () => true, fieldsAt };
+  };
+  const fieldsAt = (position: number): ParsedTransaction => all[position] as ParsedTransaction;
+  const offered = { transactions: all.map(({ bytes }) => bytes), hashes: hashesOf(all), isFit, fieldsAt };
   batches.hold("self", offered, context.nowMs, (position, row) => {
-    quotes.set(row, quotes.find(fieldsAt(position)) as Quote);
+    quotes.set(row, found[position] as Quote);
     held.set(fieldsAt(position), row);
   });
   return held;

@@ -8,7 +8,7 @@ import type { ExecutableTransactions, ParsedTransaction } from "../../../types/a
 import { assert } from "../../../types/assert.ts";
 import { writeHex } from "../../../types/bytes.ts";
 import { HASH_BYTES } from "../../../types/codec.ts";
-import { copyHash, HashColumn } from "../../../types/collections/hash_column.ts";
+import { copyHash, HashColumn, hashesOf } from "../../../types/collections/hash_column.ts";
 import { LazySequence } from "../../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import type { Span } from "../../../types/transactions/plain.ts";
@@ -160,6 +160,15 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
     return encoded;
   }
 
+  /** As `BatchPool.remove`, without a search for the rows that it holds. */
+  leaveBatches(): void {
+    const { rows } = this.#batches;
+    for (let position = 0; position < this.length; position++) {
+      const row = this.#rows[position] as Row;
+      rows.retire(row === NO_ROW ? rows.rowAt(this.hashes, position) : row);
+    }
+  }
+
   noteExecuted(): void {
     this.#isExecuted = true;
   }
@@ -205,3 +214,7 @@ export const objectsOf = (transactions: BlockTransactions): readonly ParsedTrans
 
 export const accountableOf = (transactions: BlockTransactions, isConcerned: (sender: string) => boolean): readonly ParsedTransaction[] =>
   transactions instanceof Contents ? transactions.accountable(isConcerned) : transactions.slice();
+
+/** M2: what was ordered no longer waits in a batch. */
+export const leaveBatches = (transactions: BlockTransactions, batches: BatchPool): void =>
+  transactions instanceof Contents ? transactions.leaveBatches() : batches.remove(hashesOf(transactions));

@@ -25,7 +25,7 @@ import { keyIdAt } from "../sealing/sealing.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
-import { accountableOf } from "./contents.ts";
+import { accountableOf, leaveBatches } from "./contents.ts";
 import type { ExecutableFinalBlock } from "./execution.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
@@ -221,7 +221,7 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
     return isAnyListed || sealing?.pool.hasSender(sender) === true;
   }
   const transactions = [...accountableOf(next.transactions, isPooled), ...applied.bundleTransactions];
-  for (const ordered of [next.transactions, applied.bundleTransactions]) context.batches.remove(hashesOf(ordered));
+  for (const ordered of [next.transactions, applied.bundleTransactions]) leaveBatches(ordered, context.batches);
   context.blocks.bodies.get(next.blockHash)?.transactions.noteExecuted();
   for (const sender of moveDoubtfulRows(context)) senders.add(sender);
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
