@@ -31,7 +31,7 @@ const running = () => import("../integrations/indexer/run.ts");
 const reports = () => import("../integrations/indexer/reports.ts");
 
 export const INDEX_COMMANDS: CommandTable = {
-  index: { about: "write the chain's history into PostgreSQL or SQLite, and report from it", group: HELP_GROUPS.venue },
+  index: { about: "write the chain's history into PostgreSQL or SQLite, and report from it", group: HELP_GROUPS.application },
   "index run": command({
     about: "follow a full node and write its history, until SIGINT or SIGTERM; this is the default",
     isDefault: true,

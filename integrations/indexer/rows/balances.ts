@@ -16,6 +16,9 @@ export interface Change extends Record<"balance" | "transferred" | "traded" | "f
   readonly before: bigint;
 }
 
+export const unexplainedOf = ({ balance, before, transferred, traded, fees, funding }: Change): bigint =>
+  balance - before - transferred - traded - fees - funding;
+
 export class Balances {
   /** Without those that are 0. */
   readonly #balances = new Map<string, bigint>();
@@ -65,7 +68,7 @@ export class Balances {
         traded: decimalOf(traded, decimals),
         fees: decimalOf(fees, decimals),
         funding: decimalOf(funding, decimals),
-        other: decimalOf(balance - before - transferred - traded - fees - funding, decimals),
+        other: decimalOf(unexplainedOf(change), decimals),
         balance: decimalOf(balance, decimals),
       };
       batch.append("balance_changes", row);

@@ -4,6 +4,7 @@ import type { LoggedMovement } from "../../../ledger/bank/movement_log.ts";
 import { margin } from "../../../modules/margin/api.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decimalOf } from "../decimals.ts";
+import { unexplainedOf } from "./balances.ts";
 import type { RowContext } from "./context.ts";
 import { activeOf, type MarginEvent, queryMargin } from "./modules.ts";
 import { MARGIN_ACCOUNT } from "./trading.ts";
@@ -36,6 +37,14 @@ export function noteMarginTransfer(context: RowContext, event: MarginEvent): voi
     add(MARGIN_ACCOUNT, fund, quote.id, event.name === "repaid" ? -event.grains : event.grains);
     if (event.name === "repaid") add(event.owner, event.subaccount, quote.id, event.grains);
   }
+}
+
+/** The event names no subaccount, so this looks for the fund that has lost that amount. Call it once the block's balances are read. */
+export function noteFundWithdrawal({ terms, balances }: RowContext, event: Extract<MarginEvent, { name: "fundWithdrawn" }>): void {
+  const amount = BigInt(event.grains) * terms.traded(event.asset).grain;
+  const funds = [...balances.changes].filter(({ book, holder }) => book === "margin" && holder.owner === MARGIN_ACCOUNT);
+  const fund = funds.find((change) => change.asset.id === event.asset && unexplainedOf(change) === -amount);
+  if (fund !== undefined) fund.transferred -= amount;
 }
 
 /** The recipient comes from the payment itself, because the same block may change the fee account. */

@@ -13,7 +13,7 @@ import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { Batch } from "../database/batch.ts";
 import { Balances } from "./balances.ts";
 import type { RowContext } from "./context.ts";
-import { noteAdjustments, noteCollection, noteContractStats, noteMarginTransfer } from "./contracts.ts";
+import { noteAdjustments, noteCollection, noteContractStats, noteFundWithdrawal, noteMarginTransfer } from "./contracts.ts";
 import { allHoldingsOf, Holdings } from "./holdings.ts";
 import { noteLiquidations } from "./liquidations.ts";
 import { activeOf, eventsOf, marketsOf } from "./modules.ts";
@@ -78,6 +78,7 @@ export class Recorder {
     this.#minute = minuteOf(ledger);
     this.#holdings.readSpot(context);
     this.#holdings.readMargin(context);
+    for (const event of marginEvents) if (event.name === "fundWithdrawn") noteFundWithdrawal(context, event);
     balances.flush(batch);
   }
 

@@ -17,7 +17,8 @@ import { rowsOf } from "./served_chain.ts";
 t.setTimeout(600_000);
 
 t.test("IX1, IX3: sealed payments on a chain with members, before and after a restart from a snapshot", { timeout: 400_000 }, async (t) => {
-  const net = await startTestnet({ validators: 1, module: "members" });
+  const folder = t.testdir({ "venue.yaml": "validators: 1\nmodules: { members: {} }\n" });
+  const net = await startTestnet({ venue: join(folder, "venue.yaml") });
   t.teardown(() => net.stop());
   const rpc = createRpc({ baseUrl: net.urls[0], deadlineMs: 60_000 });
   const { genesis, chainId } = (await rpc.genesis()).value;

@@ -2,7 +2,23 @@
 
 import t from "tap";
 import { withDatabase } from "../../../integrations/indexer/database/open.ts";
-import { BTC, latestMarginOf, order, signedPlanOf } from "../../../modules/margin/sim/fixture.ts";
+import {
+  BTC,
+  COIN,
+  DOLLAR,
+  ETH,
+  idOf,
+  latestMarginOf,
+  op,
+  order,
+  SPOT,
+  signedPlanOf,
+  slotsOf,
+  USD,
+} from "../../../modules/margin/sim/fixture.ts";
+import { oracles } from "../../../modules/oracles/api.ts";
+import { venue } from "../../../modules/venue/api.ts";
+import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { CASES, day, expected } from "./database_cases.ts";
 import { dumpOf, reportOf, rowsOf, servedChain } from "./served_chain.ts";
 
@@ -41,6 +57,41 @@ test("IX4: a trade in the block that upgrades margin has its profit", async (t, 
   await index(database);
   t.same(await rowsOf(database, "SELECT profit FROM fills WHERE height = $1", [plan.height]), ["-1", "1"]);
   t.match(await check(database), { differenceCount: 0, positions: 0 });
+});
+
+test("IX4: the tables follow a new fee account, issuer, fee and tick, and a delisting", async (t, database) => {
+  const { fixture, index, check } = servedChain();
+  const heir = idOf("carol");
+  const decide = (name, input) => fixture.must(["venue", slotsOf(venue, name, input)]);
+  fixture.open("alice", 1_000).open("bob", 1_000).trade("alice", "bob", 1_000);
+  for (const [name, asset] of Object.entries({ carol: COIN, dave: USD, erin: COIN }))
+    fixture.must([name, { type: "subaccountOpen", subaccount: 0 }, { type: "deposit", subaccount: 0, asset, grains: 500 * DOLLAR }]);
+  decide("setFeeAccount", { account: heir });
+  decide("setIssuer", { asset: COIN, issuer: idOf("bob") });
+  decide("setSpotFees", { tiers: encodeFeeLevels([{ fromUnits: 0, takerPpm: 1_000, makerPpm: 0 }]) });
+  decide("setSpotTick", { market: SPOT, lot: 10_000, tickValue: 10 });
+  fixture.trade("dave", "erin", 100, { market: ETH + 1, price: 100_001 });
+  fixture.must(["venue", op("setTick", { market: BTC, tick: 5, priceDecimals: 2, lot: 1, sizeDecimals: 2 })]);
+  for (let second = 0; second < 3; second++) fixture.second();
+  await index(database);
+  const market = ETH + 2;
+  t.same(await rowsOf(database, "SELECT market, market_id, size, cost FROM positions ORDER BY size"), [
+    "BTC-PERP 5 -10 1000",
+    "BTC-PERP 5 10 1000",
+  ]);
+  fixture.must(["venue", { type: "marketSet", market, state: "cancelsOnly" }], ["venue", op("settleContract", { market })]);
+  fixture.second();
+  fixture.must(["venue", slotsOf(oracles, "removeFeed", { symbol: "BTC/USD" }), op("withdrawFund", { feed: 1, asset: USD })]);
+  const withdrawnAt = fixture.ledger.height;
+  fixture.must(["bob", op("collectFees", { asset: USD })]);
+  fixture.run();
+  await index(database);
+  t.match(await check(database), { differenceCount: 0, positions: 0 });
+  t.same(await rowsOf(database, "SELECT DISTINCT market, price FROM fills ORDER BY 1"), ["BTC-PERP 100", "asset 2/asset 1 100.001"]);
+  const changes = "SELECT transferred, fees, other, balance FROM balance_changes WHERE asset_id = 1";
+  t.same(await rowsOf(database, `${changes} AND book = 'spot' AND account = $1`, [heir]), ["0 0.100001 0 0.100001"]);
+  t.match(await rowsOf(database, `${changes} AND book = 'margin' AND height = $1`, [withdrawnAt]), [/^-0\.11\d* 0 0 0$/]);
+  t.same(await rowsOf(database, "SELECT account, amount FROM collections"), [`${heir} 0.44`]);
 });
 
 test("reports: bad input is named", async (t, database) => {
