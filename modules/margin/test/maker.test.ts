@@ -82,6 +82,29 @@ t.test("MM2: the position stays within its limit if each quote fills just before
   t.ok(venue.sizeOf("alice") > 5_900, "and it uses the limit");
 });
 
+for (const [name, settings] of [
+  ["the defaults", { positionMax: undefined }],
+  ["one layer", { layers: 1 }],
+  ["a large skew", { layers: 1, skew: "1%" }],
+])
+  t.test(`MM1, MM2: who fills it to its limit and buys back finds no price below the mark, with ${name}`, async (t) => {
+    const { venue, round, sell } = open(settings);
+    for (let cycle = 0; cycle < 3; cycle++) {
+      for (let turn = 0; turn < 10; turn++) {
+        round();
+        sell(50_000);
+      }
+      const held = venue.sizeOf("alice");
+      venue.second({ [BTC]: 10_050 });
+      t.same(round().states, ["quoting", "quoting"]);
+      venue.must(["bob", order("buy", 50_000, 10_049, { mode: "immediateOrCancel" })]);
+      t.equal(venue.sizeOf("alice"), held);
+      venue.must(["bob", order("buy", 50_000, 10_050, { mode: "immediateOrCancel" })]);
+      t.ok(venue.sizeOf("alice") < held, "it sells at the mark");
+      venue.second({ [BTC]: 10_000 });
+    }
+  });
+
 t.test("MM2, MM5: at the loss limit it only closes, whatever it has seen before", async (t) => {
   const { venue, round, sell, openLots } = open();
   round();

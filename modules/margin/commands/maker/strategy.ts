@@ -62,14 +62,19 @@ interface Market {
   readonly held: Readonly<Record<"size" | "buys" | "sells", number>>;
 }
 
-type LimitedMarket = Market & { readonly lotsMax: number };
+interface LimitedMarket extends Market {
+  /** What quotes may build up. */
+  readonly lotsMax: number;
+  /** The same if no other market were above its part. */
+  readonly evenLotsMax: number;
+}
 
 /** An account has at most 64 positions, and a backstop needs free ones. */
 export const MARKETS_MAX = 48;
 /** The share of the loss limit that is left for fees, funding and slippage. */
 const COSTS_SHARE = 0.1;
-/** A position above its limit is reduced to this share of it, so that the next tick does not put it above again. */
-const REDUCED_SHARE = 0.75;
+/** It pays slippage only above this multiple of a limit. At 1, a trader could fill it to the limit and buy back cheaply after any tick. */
+const FORCED_MULTIPLE = 1.25;
 
 export function decide(terms: MakerTerms, seen: Observation): Decision {
   const { subaccount, capital, lossLimit } = terms;
@@ -123,19 +128,22 @@ function withLimits(markets: readonly Market[], { budget, share }: Readonly<Reco
   const heldRiskOf = (market: Market): number => riskOf(market, Math.abs(market.held.size));
   const risks = markets.filter(({ isQuoted }) => isQuoted).map(heldRiskOf);
   let left = budget - sumOf(markets, (market) => (market.isQuoted ? 0 : heldRiskOf(market)));
-  let part = (share * budget) / Math.max(1, risks.length);
+  const evenPart = (share * budget) / Math.max(1, risks.length);
+  let part = evenPart;
   for (const [at, risk] of risks.sort((a, b) => b - a).entries()) {
     part = Math.max(0, Math.min(part, left / (risks.length - at)));
     left -= Math.max(part, risk);
   }
-  return markets.map((market) => {
-    const value = market.isQuoted ? Math.min(market.terms.positionMax, part / market.terms.stressMove) : 0;
-    return { ...market, lotsMax: Math.min(2 ** 30, Math.floor(value / market.lotValue)) };
-  });
+  return markets.map((market) => ({ ...market, lotsMax: lotsWithin(market, part), evenLotsMax: lotsWithin(market, evenPart) }));
+}
+
+function lotsWithin({ isQuoted, terms, lotValue }: Market, risk: number): number {
+  const value = isQuoted ? Math.min(terms.positionMax, risk / terms.stressMove) : 0;
+  return Math.min(2 ** 30, Math.floor(value / lotValue));
 }
 
 function decideMarket(market: LimitedMarket, terms: MakerTerms, seen: Observation): MarketDecision {
-  const { contract, held, lotsMax } = market;
+  const { contract, held, evenLotsMax } = market;
   const where = { subaccount: terms.subaccount, market: contract.market };
   const cancels = held.buys + held.sells > 0 ? [cancelAllOrders(where)] : [];
   const idle = { feed: contract.symbol, position: held.size * market.lotValue, cancels, operations: [] };
@@ -144,10 +152,10 @@ function decideMarket(market: LimitedMarket, terms: MakerTerms, seen: Observatio
   if (contract.status !== "live" || isLate(terms, seen)) return { ...idle, state: "stale" };
   // MM4: an order that is delayed on its way still ends in time.
   const tillMs = seen.timeMs + terms.cancelAfterMs;
-  if (Math.abs(held.size) > lotsMax) {
+  if (Math.abs(held.size) > Math.ceil(FORCED_MULTIPLE * evenLotsMax)) {
     const side = held.size > 0 ? "sell" : "buy";
     const price = contract.mark - Math.sign(held.size) * Math.floor(contract.mark * terms.slippage);
-    const size = Math.abs(held.size) - Math.floor(REDUCED_SHARE * lotsMax);
+    const size = Math.abs(held.size) - evenLotsMax;
     const order = placeOrder({ ...where, id: contract.market, side, price, size, isReduceOnly: true, tillMs });
     return { ...idle, state: "reducing", cancels: [], operations: [...cancels, order] };
   }
@@ -165,9 +173,11 @@ function decideMarket(market: LimitedMarket, terms: MakerTerms, seen: Observatio
 function ladderOf({ contract, terms, held, lotsMax, lotValue }: LimitedMarket, side: "buy" | "sell", { orderValueMin }: Observation) {
   const sign = side === "buy" ? 1 : -1;
   const lots = replacementOf({ free: lotsMax - sign * held.size, standing: side === "buy" ? held.buys : held.sells });
-  const shift = (-terms.skew * held.size) / Math.max(1, lotsMax);
+  const shift = (-terms.skew * held.size) / Math.max(1, lotsMax, Math.abs(held.size));
   const prices = Array.from({ length: terms.layers }, (_, layer) => {
-    const exact = contract.mark + contract.mark * (shift - sign * terms.spread * (layer + 1) ** 2);
+    // A quote beyond the mark would pay whoever trades back and forth.
+    const distance = Math.max(0, terms.spread * (layer + 1) ** 2 - sign * shift);
+    const exact = contract.mark - sign * contract.mark * distance;
     return side === "buy" ? Math.floor(exact) : Math.ceil(exact);
   });
   for (; prices.length > 0; prices.pop()) {
