@@ -8,7 +8,7 @@ export const INITIAL_PPM = 100_000;
 export const CAP_UNITS = 50_000_000;
 export const FUND_UNITS = 20_000;
 
-/** Two makers, a taker, a backstop with a standing offer, and a bot that sends takeovers. */
+/** The seller of the base position, the maker, a taker, a backstop with a standing offer, and a bot that sends takeovers. */
 export const RICH_ACCOUNTS = 5;
 /** For each perpetual. */
 export const RICH_DEPOSIT_UNITS = 5_000_000;

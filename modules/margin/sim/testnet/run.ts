@@ -1,6 +1,6 @@
 /** Opens the perpetuals of a testnet, starts their traders, and sums up what became of them. */
 
-import { admitAsset, openSubaccount } from "../../../../client/market_operations.ts";
+import { admitAsset, cancelAllOrders, openSubaccount } from "../../../../client/market_operations.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
@@ -55,17 +55,17 @@ export async function startPerps({ perps: count }: parameters.PerpSettings, cont
   const senders = createSenders(context, (await loadBlsBackend()).suite);
   const venue = senders.clientOf(operatorOf(context.files)).use(margin);
   const all = context.accounts.map((account) => senders.clientOf(account).use(margin));
-  const [maker, secondMaker, taker, backstop, bot, ...speculators] = all;
+  const [seller, maker, taker, backstop, bot, ...speculators] = all;
   assert(
-    maker !== undefined && secondMaker !== undefined && taker !== undefined && backstop !== undefined && bot !== undefined,
+    seller !== undefined && maker !== undefined && taker !== undefined && backstop !== undefined && bot !== undefined,
     "the plan asks for these accounts",
   );
   const perps = await openPerps({ senders, venue, all, feeds: feeds.feeds.slice(0, count) }, context);
-  await openInterest({ senders, maker, taker, perps });
-  await traders.startVenueMaker(senders, secondMaker, perps);
+  await openInterest({ senders, seller, taker, perps });
+  await senders.require(seller, [cancelAllOrders({})]);
+  await traders.startVenueMaker(senders, maker, perps);
   const before = { totals: await totalsOf(venue), timeMs: Date.now() };
   const fills = context.isMeasured ? watchFills(senders, venue, perps) : { count: 0, forced: [] };
-  traders.startOutsideMaker(senders, maker, perps);
   traders.startTaker(senders, taker, perps);
   traders.startBackstop(senders, backstop);
   const feedOf = new Map<string, number>();
@@ -77,7 +77,7 @@ export async function startPerps({ perps: count }: parameters.PerpSettings, cont
   }
   const takeovers = traders.startTakeoverBot(senders, bot, feedOf);
   feeds.release();
-  context.say(`${count} perpetuals are open; 2 makers, a taker, ${speculators.length} speculators and 2 backstops trade`);
+  context.say(`${count} perpetuals are open; a maker, a taker, ${speculators.length} speculators and 2 backstops trade`);
   return {
     openTransactions: () => senders.executed,
     stop: () => senders.stop(),
@@ -134,15 +134,15 @@ async function openPerps(
 /** A resumed network has it already. */
 async function openInterest(given: {
   readonly senders: Senders;
-  readonly maker: traders.Trader;
+  readonly seller: traders.Trader;
   readonly taker: traders.Trader;
   readonly perps: readonly traders.Perp[];
 }): Promise<void> {
-  const { senders, maker, taker, perps } = given;
+  const { senders, seller, taker, perps } = given;
   if (readValue(await taker.margin.health({ owner: taker.account ?? "", subaccount: 0 }))?.positions.length !== 0) return;
   const units = parameters.BASE_POSITION_UNITS;
   await senders.require(
-    maker,
+    seller,
     perps.flatMap((perp) => traders.quotesOf(perp, units)),
   );
   await senders.require(

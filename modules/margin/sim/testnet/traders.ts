@@ -1,4 +1,4 @@
-/** The automatic traders of a testnet's perpetuals. `sealstone maker` quotes around the index, and an outside firm around the true price.
+/** The automatic traders of a testnet's perpetuals. `sealstone maker` quotes around the index.
  *  Speculators stay at the highest leverage and are liquidated by its jumps, and a backstop and a bot take their accounts over. */
 
 import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
@@ -56,6 +56,10 @@ export async function startVenueMaker(senders: Senders, client: Trader, perps: r
   const settings = makerSettingsOf({
     capital: `${RICH_DEPOSIT_UNITS * perps.length} ${symbol}`,
     size: QUOTE_UNITS,
+    spread: "0.03%",
+    // A busy machine must not empty the book.
+    priceAgeMax: "30s",
+    cancelAfter: "60s",
     backstop: "0%",
     subaccount: 0,
   });
@@ -65,16 +69,8 @@ export async function startVenueMaker(senders: Senders, client: Trader, perps: r
     termsIn: ({ grain }) => termsOf(settings, { symbol, grain }),
     send: (operations) => senders.send(client, operations),
   });
+  await maker.round(senders.signal);
   senders.repeat(400, () => maker.round(senders.signal));
-}
-
-export function startOutsideMaker(senders: Senders, maker: Trader, perps: readonly Perp[]): void {
-  senders.repeat(400, () =>
-    senders.send(
-      maker,
-      perps.flatMap((perp) => quotesOf(perp, QUOTE_UNITS)),
-    ),
-  );
 }
 
 export function startTaker(senders: Senders, taker: Trader, perps: readonly Perp[]): void {
