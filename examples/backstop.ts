@@ -1,5 +1,6 @@
 /** A backstop for perpetuals. It takes the positions of failing accounts at the mark, together with their remaining equity, and closes them
- *  on the book. It earns that equity, and loses what the price moves against it meanwhile. */
+ *  on the book. It earns that equity, and loses what the price moves against it meanwhile.
+ *  It has no loss limit and no reserve for fees, so use `sealstone maker` for real money. */
 
 import type { HealthView } from "../client/index.ts";
 import { logFailure, repeat, startBot } from "./bot.ts";
