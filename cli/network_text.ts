@@ -104,7 +104,9 @@ function installSteps({ optionalPackages }: NetworkSummary, { deploy }: Given): 
 }
 
 function startSteps(network: NetworkSummary, { directory, deploy, application }: Given): readonly string[] {
-  if (deploy !== undefined) return [startHint(deploy, quoted(directory), network.optionalPackages)];
+  // Given a folder, kubectl would take the venue's list of accounts for a manifest.
+  const applied = deploy === "k8s" && network.venue !== undefined ? `${directory}/*.yaml` : directory;
+  if (deploy !== undefined) return [startHint(deploy, quoted(applied), network.optionalPackages)];
   const { validators, fullNodes = [] } = network;
   const each = fullNodes.length === 0 ? "each validator" : "each validator and full node";
   const commands = [...validators, ...fullNodes].map((placed) => {

@@ -1,7 +1,6 @@
 /** `sealstone account roles`: shows what each account of a venue has for its fees, and tops them all up in one transaction. */
 
 import type { Command } from "commander";
-import { sent } from "../node/cli/client.ts";
 import { withSigner } from "../node/cli/sending.ts";
 import type { RolesChoice } from "./roles_run.ts";
 
@@ -13,6 +12,9 @@ export function addRoles(parent: Command): void {
     .option("--to <amount>", "what each role should have, in the fee asset", "100")
     .option("--only <names>", 'only these, separated by commas; "reporter" stands for all reporters')
     .option("--venue <file>", "the venue file, so that a maker that has never started also gets its capital")
+    .option("--evm-url-file <file>", "a file with the address of an EVM node, to include the ether of relayers and watchers")
+    .option("--evm-key-file <file>", "the key from which --top-up pays that ether")
+    .option("--ether <amount>", "what each relayer and watcher should have", "0.1")
     // Every command loads this file, and only this one needs the reader of venue files.
-    .action(async (directory: string, choice: RolesChoice) => sent((await import("./roles_run.ts")).runRoles(directory, choice)));
+    .action(async (directory: string, choice: RolesChoice) => (await import("./roles_run.ts")).runRoles(directory, choice));
 }

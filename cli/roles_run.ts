@@ -3,21 +3,23 @@
 import { type AccountId, type Balance, type Client, openAccount, transfer } from "../client/index.ts";
 import { MarketsContext } from "../client/markets/context.ts";
 import { describeUnits } from "../client/modules/assets.ts";
+import { failing } from "../modules/custody/commands/evm_options.ts";
 import { MODULES } from "../modules/index.ts";
 import { makerOf } from "../modules/margin/commands/maker/venue_section.ts";
-import { clientOf, printable } from "../node/cli/client.ts";
+import { clientOf, printable, sent } from "../node/cli/client.ts";
 import type { SendOptions } from "../node/cli/sending.ts";
 import { readSigner } from "../node/cli/testnet_account.ts";
 import { asUsage } from "../node/cli/trading.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import { formatTable, printResult } from "../node/command/result.ts";
-import { ACCOUNT_NAMES_FILE, readAccountNames } from "../node/venue_file/account_names.ts";
+import { ACCOUNT_NAMES_FILE, readAccountNames, readGasPayers } from "../node/venue_file/account_names.ts";
 import { readVenue } from "../node/venue_file/read.ts";
 import { ALL_LISTED } from "../node/venue_file/review.ts";
 import { formatUnits, InputError, parseUnits } from "../types/assets/units.ts";
 import { meantHint } from "../types/near.ts";
+import { type EtherChoice, etherRowsOf, type RoleRow } from "./roles_ether.ts";
 
-export interface RolesChoice extends SendOptions {
+export interface RolesChoice extends SendOptions, EtherChoice {
   readonly topUp?: true;
   readonly to: string;
   readonly only?: string;
@@ -40,14 +42,19 @@ interface Role {
   readonly lacking: bigint;
 }
 
-/** Throws CommandFailure or ClientError. */
-export async function runRoles(directory: string, choice: RolesChoice): Promise<void> {
+/** Throws CommandFailure. */
+export const runRoles = failing((directory: string, choice: RolesChoice) => sent(showAndPay(directory, choice)));
+
+async function showAndPay(directory: string, choice: RolesChoice): Promise<void> {
   const names = await readAccountNames(directory);
   const client = clientOf(choice, choice.topUp === true ? await readSigner(choice) : undefined);
   const { assets } = await new MarketsContext(client).readCatalog();
   const isIssuer = ({ asset, account }: Pick<Target, "asset" | "account">) =>
     assets.some((each) => each.asset === asset && each.issuer === account);
-  const targets = chosenOf(await targetsOf(client, names, choice), choice).filter((target) => !isIssuer(target));
+  const all = await targetsOf(client, names, choice);
+  const gasPayers = await readGasPayers(directory);
+  const isChosen = chooserOf([...all.map(({ name }) => name), ...gasPayers.keys()], choice);
+  const targets = all.filter((target) => isChosen(target.name) && !isIssuer(target));
   const roles = await Promise.all(
     targets.map(async ({ name, account, asset, units }): Promise<Role> => {
       const balance = await client.balance({ account, asset });
@@ -66,7 +73,8 @@ export async function runRoles(directory: string, choice: RolesChoice): Promise<
     ...(isOpen ? [] : [openAccount({ account, asset })]),
     transfer({ to: account, asset, amount: lacking }),
   ]);
-  print(roles, due.length === 0 ? undefined : await client.send(operations, { sealed: false }), choice);
+  const ether = await etherRowsOf(client, { gasPayers, isChosen }, choice);
+  print([...roles.map(rowOf), ...ether], due.length === 0 ? undefined : await client.send(operations, { sealed: false }), choice);
 }
 
 /** Each account once for each asset, even if it has several names. */
@@ -87,34 +95,46 @@ async function targetsOf(client: Client, names: Names, { to, venue }: RolesChoic
 /** Undefined once the maker has opened its subaccount, so that a top-up never replaces a trading loss. */
 async function capitalOf(client: Client, names: Names, file: string): Promise<Target | undefined> {
   function accountOf(name: string, given?: AccountId): AccountId {
-    const id = given ?? names.get(name);
+    const id = names.get(name) ?? given;
     if (id === undefined) throw new InputError(`${ACCOUNT_NAMES_FILE} has no account ${name}; give its id under "accounts"`);
     return id;
   }
   const venue = await readVenue(file, { modules: MODULES, accountOf, listings: ALL_LISTED });
   const maker = makerOf(venue);
-  const account = venue.accounts.find(({ name }) => name === maker?.account)?.id;
-  if (maker === undefined || account === undefined) return undefined;
+  if (maker === undefined) return undefined;
+  const account = names.get(maker.account);
+  if (account === undefined)
+    throw usageFailure(`${ACCOUNT_NAMES_FILE} lacks ${maker.account}, and only its accounts are paid; add its id there`);
   if ((await new MarketsContext(client).subaccount({ owner: account, number: maker.settings.subaccount })) !== undefined) return undefined;
   const { asset, decimals = 0 } = await client.asset(maker.settings.capital.symbol);
   return { name: maker.account, account, asset, units: asUsage(() => parseUnits(maker.settings.capital.decimal, decimals)) };
 }
 
-function chosenOf(targets: readonly Target[], { only }: RolesChoice): readonly Target[] {
-  if (only === undefined) return targets;
-  const wordsOf = ({ name }: Target): readonly string[] => [name, name.replace(/-\d+$/, "")];
-  const known = new Set(targets.flatMap(wordsOf));
+function chooserOf(names: readonly string[], { only }: RolesChoice): (name: string) => boolean {
+  if (only === undefined) return () => true;
+  const wordsOf = (name: string): readonly string[] => [name, name.replace(/-\d+$/, "")];
+  const known = new Set(names.flatMap(wordsOf));
   const words = only.split(",").map((word) => word.trim());
   for (const word of words) if (!known.has(word)) throw usageFailure(`there is no role ${JSON.stringify(word)}${meantHint(word, known)}`);
-  return targets.filter((target) => wordsOf(target).some((word) => words.includes(word)));
+  return (name) => wordsOf(name).some((word) => words.includes(word));
 }
 
-function print(roles: readonly Role[], receipt: { readonly hash: string; readonly height: number } | undefined, choice: RolesChoice): void {
-  const heading = receipt === undefined ? ["Role", "Balance", "Lacks", "Account"] : ["Role", "Had", "Paid", "Account"];
-  const rows = roles.map(({ name, balance, lacking }) => [printable(name), balance.text, describeUnits(lacking, balance), balance.account]);
-  const listed = roles.map(({ name, balance: { account, symbol, amount, decimals = 0 }, lacking }) => {
-    return { name, account, asset: symbol, balance: amount, lacking: formatUnits(lacking, decimals) };
-  });
+function rowOf({ name, balance: { account, symbol, units, decimals = 0 }, lacking }: Role): RoleRow {
+  return { name, account, asset: symbol, balance: formatUnits(units, decimals), lacking: formatUnits(lacking, decimals) };
+}
+
+function print(
+  roles: readonly RoleRow[],
+  receipt: { readonly hash: string; readonly height: number } | undefined,
+  choice: RolesChoice,
+): void {
+  const heading = choice.topUp === true ? ["Role", "Had", "Paid", "Account"] : ["Role", "Balance", "Lacks", "Account"];
+  const rows = roles.map(({ name, asset = "", balance, lacking, account }) => [
+    printable(name),
+    `${balance} ${asset}`,
+    `${lacking} ${asset}`,
+    account,
+  ]);
   const text = formatTable([heading, ...rows], { right: [1, 2] }) + (receipt === undefined ? "" : `\nPaid in block ${receipt.height}.`);
-  printResult({ roles: listed, hash: receipt?.hash ?? null, height: receipt?.height ?? null }, { json: choice.json, text, pipe: "text" });
+  printResult({ roles, hash: receipt?.hash ?? null, height: receipt?.height ?? null }, { json: choice.json, text, pipe: "text" });
 }

@@ -4,19 +4,20 @@ import { isIPv6 } from "node:net";
 import { join, resolve } from "node:path";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { usageFailure } from "../../node/command/failure.ts";
+import { integerOf } from "../../node/command/options.ts";
 import { peersOf } from "../../node/command/peers.ts";
 import { genesisToJson } from "../../node/config/genesis_file.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
-import { ACCOUNT_NAMES_FILE, accountNamesText } from "../../node/venue_file/account_names.ts";
+import { ACCOUNT_NAMES_FILE, accountNamesText, GAS_PAYERS_FILE } from "../../node/venue_file/account_names.ts";
 import type { Operator } from "../../node/venue_file/operator_file.ts";
 import type { VenueProgram } from "../../node/venue_file/venue.ts";
 import { ENGINES } from "../../testnet/export/deployment.ts";
 import { APPLICATION_NOT_COPIED, type EngineName, type Target, targetOf } from "../../testnet/export/options.ts";
 import { type ExportedFile, jsonText, nameOfValidator, type PlacedProgram } from "../../testnet/export/parts.ts";
-import { folderOf, isLoopback, type PlacedValidator } from "../../testnet/export/placement.ts";
+import { addressOf, folderOf, isLoopback, type PlacedValidator } from "../../testnet/export/placement.ts";
 import { roundTripMsOf } from "../network_timing.ts";
 import { networkProgramOf, programFilesOf } from "../network_venue.ts";
-import { type Founding, type FoundingOptions, programsOf } from "./founding.ts";
+import { type Founding, type FoundingOptions, programsOf, requireDialable } from "./founding.ts";
 import { NODE_KEY_FILE, passphraseIn, secretIn, seedFileIn } from "./key_folder.ts";
 import { SERVICES_FILE, type Services } from "./run.ts";
 
@@ -28,6 +29,7 @@ export interface DeploymentOptions extends Pick<FoundingOptions, "venue" | "appl
   readonly ipv6?: boolean;
   readonly roundTrip?: string;
   readonly metrics?: boolean;
+  readonly closed?: string;
 }
 
 export interface OwnDeployment {
@@ -49,7 +51,15 @@ export async function deploymentOf(
   options: DeploymentOptions,
 ): Promise<OwnDeployment> {
   const genesisFile = { path: "genesis.json", text: jsonText(genesisToJson(genesis)) };
-  const common = [genesisFile, { path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) }];
+  const gasPayers = operators.flatMap(({ roles }) => roles.filter(({ account }) => account === undefined));
+  const common: readonly ExportedFile[] = [
+    genesisFile,
+    { path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) },
+    { path: GAS_PAYERS_FILE, text: jsonText(Object.fromEntries(gasPayers.map(({ name, evmAddress }) => [name, evmAddress]))) },
+    // Others can change the shared one after the check. A source's header may hold an API key.
+    { path: "venue.yaml", text: await readTextFile(options.venue, "the venue file"), isSecret: true },
+  ];
+  const ownNodes = options.closed === undefined ? undefined : ownNodesOf(options.closed, own);
   if (own.node === undefined) return { node: null, files: common, emptyFiles: [], optionalPackages: [] };
   const { engine, firstPorts, source, usesIpv6 } = readTarget(own.node, options);
   const { rpcPort } = firstPorts;
@@ -71,6 +81,7 @@ export async function deploymentOf(
   const exported = ENGINES[engine]({
     validators,
     only: node,
+    ownNodes,
     geneses: [genesisFile.text],
     keys: [await readTextFile(join(options.keys, NODE_KEY_FILE), "key file")],
     passphrases: (await passphraseIn(options.keys)).slice(0, 1),
@@ -93,6 +104,17 @@ export async function deploymentOf(
 const emptyFilesOf = ({ name, files }: PlacedProgram): readonly string[] =>
   Object.entries(files).flatMap(([file, text]) => (text === "" ? `${name}/${file}` : []));
 
+function ownNodesOf(list: string, { validator }: Operator): readonly string[] {
+  if (validator === undefined) throw usageFailure("--closed is for a validator, and you run none");
+  const addresses = list.split(",").map((each) => {
+    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(each.trim().toLowerCase()) ?? [];
+    if (host === undefined) throw usageFailure("--closed takes the host and peer port of each full node, such as full.example:4001");
+    requireDialable(host, "--closed");
+    return addressOf({ host, port: integerOf(port, { name: "a port of --closed", min: 1, max: 65_535, fallback: 0 }) });
+  });
+  return [...new Set(addresses)];
+}
+
 function readTarget({ host, port }: NonNullable<Operator["node"]>, options: DeploymentOptions): Target {
   const { deploy, rpcPort } = options;
   if (deploy !== undefined && options.application !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
@@ -100,6 +122,7 @@ function readTarget({ host, port }: NonNullable<Operator["node"]>, options: Depl
     throw usageFailure(`containers cannot reach each other at ${host}; give "sealstone network keys" another --host`);
   return targetOf(deploy ?? "plain", ".", {
     ...options,
+    closed: false,
     port: `${port}`,
     ...(deploy !== "k8s" && { hosts: host }),
     ...(rpcPort !== undefined && { "rpc-port": rpcPort }),

@@ -13,6 +13,7 @@ import { buildCommandOf } from "../../testnet/export/image.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { type DeploymentOptions, deploymentOf, MANIFESTS, type OwnDeployment } from "./deployment.ts";
+import { canonicalOf, fingerprintOf, variablesOf } from "./fingerprint.ts";
 import { assemble, type Founding, type FoundingOptions, roleNamesOf } from "./founding.ts";
 import { holdersText } from "./genesis.ts";
 import { PUBLIC_FILE, publicKeysIn } from "./key_folder.ts";
@@ -23,6 +24,7 @@ export interface JoinOptions extends FoundingOptions, DeploymentOptions, JsonCho
 
 export interface Joined extends Omit<OwnDeployment, "files"> {
   readonly chainId: ChainId;
+  readonly fingerprint: string;
   readonly roles: readonly string[];
   /** Relative to the directory. */
   readonly files: readonly string[];
@@ -40,6 +42,7 @@ export async function joinNetwork(directory: string, files: readonly string[], o
   const founding = await assemble(files, options);
   const own = await findOwn(founding, options.keys);
   requireSame(await readGenesis(options.genesis, warn), founding, options);
+  const fingerprint = await fingerprintOf(founding, options.venue);
   const deployment = await deploymentOf(founding, own, options);
   // It is copied as it is, and a service reads its configuration as another user.
   writeFiles(directory, deployment.files, 0o755);
@@ -50,20 +53,15 @@ export async function joinNetwork(directory: string, files: readonly string[], o
   const text = [
     holdersText(founding),
     `The genesis follows from these files, which have your keys: ${held.join(", ")}.`,
-    `Wrote ${directory}. Before you start, compare this chain id with every operator:\n${chainId}`,
+    `Wrote ${directory}. Before you start, compare both with every operator:\nChain id     ${chainId}\nFingerprint  ${fingerprint}`,
+    ...variablesOf(founding, roles).map((name) => `Warning: your reporter sends the variable ${name} to a source of the venue file.`),
     ...stepsOf(directory, deployment, options),
   ].join("\n\n");
-  return { ...deployment, chainId, roles, files: deployment.files.map(({ path }) => path), text };
+  return { ...deployment, chainId, fingerprint, roles, files: deployment.files.map(({ path }) => path), text };
 }
 
 const differingKeysOf = (left: object, right: object): readonly string[] =>
   Object.keys({ ...left, ...right }).filter((key) => canonicalOf(Object(left)[key]) !== canonicalOf(Object(right)[key]));
-
-/** JSON with sorted keys. */
-const canonicalOf = (value: unknown): string =>
-  JSON.stringify(value, (_, each: unknown) =>
-    typeof each === "object" && each !== null ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
-  );
 
 /** The public file that has exactly the keys of this folder's secrets. */
 async function findOwn({ operators }: Founding, folder: string): Promise<Operator> {

@@ -6,6 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
+import { initNetwork } from "../../cli/network_init.ts";
+import { describeNetwork } from "../../cli/network_text.ts";
 import { assemble } from "../../cli/operators/founding.ts";
 import { runVenueGenesis } from "../../cli/operators/genesis.ts";
 import { joinNetwork } from "../../cli/operators/join.ts";
@@ -43,7 +45,14 @@ for (const name of Object.keys(HOLDERS)) made[name] = await keysOf(name);
 const files = Object.keys(HOLDERS).map((name) => at(`${name}.json`));
 const roles = await contractRolesOf({ operators: files.toReversed() });
 const venue = fileOf("# Ours.\nfeeds: { prices: { BTC/USD: { decimals: 2 } } }\nmodules: { members: }\nsite: { url: trade.example }");
-await addSection(venue, { ...roles, evmChainId: 1, contract: `0x${"1".repeat(40)}`, token: `0x${"2".repeat(40)}`, dailyLimit: "500" });
+await addSection(venue, {
+  ...roles,
+  evmChainId: 1,
+  transaction: `0x${"4".repeat(64)}`,
+  contract: `0x${"1".repeat(40)}`,
+  token: `0x${"2".repeat(40)}`,
+  dailyLimit: "500",
+});
 const { genesis } = await assemble(files, { venue });
 await writeGenesis(at("genesis.json"), genesis);
 
@@ -166,7 +175,54 @@ t.test("VF9: a watcher's operator gets a full node, and a holder of cold keys on
   const { directory } = await joined("watcher");
   t.match(JSON.parse(read(directory, "f0/config.json")), { observer: true, peers: { length: 4 } });
   t.match(JSON.parse(read(directory, "services.json")), { node: { name: "f0" }, programs: [{ name: "watcher-1" }] });
-  t.same((await joined("cold")).files, ["genesis.json", "venue-accounts.json"]);
+  t.same((await joined("cold")).files, ["genesis.json", "venue-accounts.json", "gas-payers.json", "venue.yaml"]);
+});
+
+const withMaker = () => fileOf(`${read(venue)}perpetuals: { contracts: { BTC/USD: { tick: 1 } } }\nmaker: { capital: 9000 USD }`);
+const withSource = (source) =>
+  fileOf(read(venue).replace("decimals: 2 } }", `decimals: 2, sources: { own: { ${source}, path: p } } } }, sourcesMin: 1`));
+
+t.test("VF9: the fingerprint shows a change that leaves the chain id as it is", async (t) => {
+  const { fingerprint, chainId } = await joined("a");
+  const saved = fileOf(`\ufeff${read(venue).replaceAll("\n", "\r\n")}`);
+  t.equal((await joined("cold", { venue: saved }, files.toReversed())).fingerprint, fingerprint);
+  const otherWatcher = fileOf(read(files[4]).replace(made.watcher.roles[0].evmAddress, `0x${"5".repeat(40)}`));
+  const otherSource = await joined("a", { venue: withSource(`http: "https://x.example/\${SEALSTONE_SEED}"`) });
+  t.match(otherSource.text, "sends the variable SEALSTONE_SEED");
+  for (const other of [otherSource, await joined("a", {}, files.with(4, otherWatcher))])
+    t.same([other.chainId, other.fingerprint === fingerprint], [chainId, false]);
+
+  const options = { venue: withMaker(), genesis: at("maker.json") };
+  const [honest, forged] = ["6", "7"].map((digit) =>
+    changed((json) => json.roles.push({ name: "market-maker", account: digit.repeat(64) })),
+  );
+  await writeGenesis(options.genesis, (await assemble(honest, options)).genesis);
+  t.not((await joined("a", options, forged)).fingerprint, (await joined("a", options, honest)).fingerprint, "who gets the capital");
+});
+
+t.test("VF9: a venue file cannot put an operator's other key on its host", async (t) => {
+  await t.rejects(joined("b", { venue: withSource("csv: b/guardian.seed") }), /would copy .*guardian.seed/);
+  writeFileSync(at("prices.csv"), "p\n60000\n");
+  t.equal(read((await joined("b", { venue: withSource("csv: prices.csv") })).directory, "reporter-2/own.csv"), "p\n60000\n");
+});
+
+t.test("join --closed: the validator dials its full nodes, and announces no address", async (t) => {
+  const { directory } = await joined("a", { closed: "w.example:4001, [2001:db8::9]:4002" });
+  const { closed, announce } = JSON.parse(read(directory, "v0/config.json"));
+  t.same([closed.ownNodes, announce], [["/dns/w.example/tcp/4001", "/ip6/2001:db8::9/tcp/4002"], undefined]);
+  await t.rejects(joined("a", { closed: "w.example" }), /takes the host and peer port/);
+  await t.rejects(joined("watcher", { closed: "f.example:1" }), /is for a validator/);
+});
+
+t.test("each export runs the maker, and kubectl gets only manifests", async (t) => {
+  for (const deploy of ["systemd", "compose", "k8s"]) {
+    const options = { deploy, directory: at(deploy), venue: withMaker(), ...(deploy !== "k8s" && { hosts: "a.example" }) };
+    const network = await initNetwork(options.directory, options);
+    const texts = network.files.map((file) => read(options.directory, file)).join("\n");
+    t.match(texts, /\smaker[\s-]+\S+maker\.yaml[\s-]+metrics[\s-]+\S+:9460/, deploy);
+    t.match(texts, "capital: 9000 USD");
+    if (deploy === "k8s") t.match(describeNetwork(network, options), `-f '${options.directory}/*.yaml'`);
+  }
 });
 
 t.test("custody deploy: the section follows from the public files, and mistakes show before a deployment", async (t) => {

@@ -11,6 +11,8 @@ export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
   /** The one node that gets files, where separate operators run the others. */
   readonly only?: PlacedValidator | undefined;
+  /** Closes that node. The multiaddrs of its full nodes, which get no files. */
+  readonly ownNodes?: readonly string[] | undefined;
   /** TN45: if there are any, the validators are closed. */
   readonly fullNodes?: readonly PlacedValidator[] | undefined;
   /** The full nodes of programs that run on hosts of their own. */
@@ -108,6 +110,7 @@ function connectionsOf(own: PlacedValidator, parts: NetworkParts, reach: (other:
   if (own.isFullNode && isClosed(parts)) return { observer: true, announce, peers: fullNodes.map((address) => ({ addresses: [address] })) };
   const peers = others(parts.validators).map((other) => ({ validator: other.validator, addresses: [reach(other)] }));
   if (own.isFullNode) return { observer: true, announce, peers };
+  if (parts.ownNodes !== undefined) return { peers, closed: { ownNodes: [...parts.ownNodes] } };
   return isClosed(parts) ? { peers, closed: { ownNodes: fullNodes } } : { announce, peers };
 }
 

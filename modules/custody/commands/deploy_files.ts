@@ -24,6 +24,7 @@ interface RolesInput extends Partial<Pick<ContractRoles, "witnesses" | "watchers
 interface Deployed extends ContractRoles {
   readonly evmChainId: number;
   readonly contract: string;
+  readonly transaction: string;
   readonly token: string;
   readonly dailyLimit: string;
 }
@@ -77,7 +78,7 @@ export async function readOpenVenue(file: string, { witnesses }: ContractRoles):
 export async function addSection(file: string, deployed: Deployed): Promise<void> {
   const { witnesses, watchers, relayers, watcherHosts } = deployed;
   const section = [
-    "custody:",
+    `custody: # deployed by ${deployed.transaction}`,
     ...(["evmChainId", "contract", "token", "dailyLimit"] as const).map((key) => `  ${key}: ${deployed[key]}`),
     "  witnesses:",
     ...witnesses.map((each) => `    - ${checksummed(each)}`),
@@ -94,4 +95,13 @@ export async function addSection(file: string, deployed: Deployed): Promise<void
     const message = `the contract is deployed, but ${file} is unchanged (${messageOf(cause)}). Add this to it:\n${section.join("\n")}`;
     throw new CommandFailure("environment", message, { cause });
   }
+}
+
+/** The hash itself, or the one that `addSection` has noted in this venue file. Throws CommandFailure "usage". */
+export async function deploymentHashOf(hashOrFile: string): Promise<string> {
+  if (/^0x[\da-f]*$/i.test(hashOrFile)) return hashOrFile;
+  const [, hash] = /# deployed by (0x\w+)/.exec(await readTextFile(hashOrFile, "the venue file")) ?? [];
+  if (hash === undefined)
+    throw usageFailure(`${hashOrFile} names no deployment; give the hash of the transaction that created the contract`);
+  return hash;
 }

@@ -65,6 +65,7 @@ export const OWNER_COMMANDS: CommandTable = {
         const decimals = await decimalsOf(evm, input.token);
         if ((await ask(evm, "eth_getCode", input.owner, "latest")) === "0x")
           warn("Warning: the owner is no contract on this chain. It can never be replaced, so it should be a multisig.");
+        let transaction = "";
         const { evmChainId, contract } = await deployCustody(withEvmSigner(evm, signer), {
           ...input,
           ...roles,
@@ -74,12 +75,15 @@ export const OWNER_COMMANDS: CommandTable = {
           payDelayMs: input.payDelay,
           changeDelayMs: input.changeDelay,
           exitDelayMs: input.exitDelay,
-          onSent: (hash) => warn(`Sent ${hash}.`),
+          onSent(hash) {
+            transaction = hash;
+            warn(`Sent ${hash}.`);
+          },
         });
         if (input.predecessor !== undefined) warn(NEEDS_VERSION_2);
         const result = { evmChainId, contract: checksummed(contract), decimals, token: checksummed(input.token) };
         print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
-        if (input.venue !== undefined) await addSection(input.venue, { ...result, ...roles, dailyLimit: input.dailyLimit });
+        if (input.venue !== undefined) await addSection(input.venue, { ...result, ...roles, transaction, dailyLimit: input.dailyLimit });
       })(),
   }),
   "custody address": command({

@@ -9,17 +9,26 @@ import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { custody } from "../client/index.ts";
+import { deploymentHashOf } from "./deploy_files.ts";
 import { auditCustody, type CustodyAudit } from "./evm/audit.ts";
+import { requireOwnCode } from "./evm/deploy.ts";
 import { EVM_NODE, failing, providerOf } from "./evm_options.ts";
 
 export const status = command({
   about: "compare the logs, the witnesses and the books with the contract; exit code 129 if the books disagree, 128 for other problems",
-  input: { ...EVM_NODE, ...TRUST },
+  input: {
+    "--deployment <hash|file>": "also check the contract's code, by the transaction that created it or a venue file that names it",
+    ...EVM_NODE,
+    ...TRUST,
+  },
   examples: ["custody status --evm-url-file provider.url"],
   run: (input, ending) =>
     failing(async () => {
-      const audit = await auditCustody({ evm: await providerOf(input), custody: clientOf(input).use(custody).custody });
-      print(input, audit, describeAudit(audit));
+      const evm = await providerOf(input);
+      const audit = await auditCustody({ evm, custody: clientOf(input).use(custody).custody });
+      const transaction = input.deployment === undefined ? undefined : await deploymentHashOf(input.deployment);
+      if (transaction !== undefined) await requireOwnCode(evm, { contract: audit.chain.contract, transaction });
+      print(input, audit, describeAudit(audit) + (transaction === undefined ? "" : "\nThe contract has the code of this release."));
       if (audit.problems.length > 0) ending.exitCode = audit.booksAgree ? EXIT_CODES.liveness : EXIT_CODES.safety;
     })(),
 });

@@ -18,7 +18,9 @@ import { MODULES } from "../../index.ts";
 import { ask, readContract } from "../client/contract.ts";
 import { custody } from "../client/index.ts";
 import { custodyWallet, untilMined } from "../client/wallet.ts";
+import { deploymentHashOf } from "../commands/deploy_files.ts";
 import { ownerCalls } from "../commands/evm/calls.ts";
+import { requireOwnCode } from "../commands/evm/deploy.ts";
 import { evmProvider } from "../commands/evm/provider.ts";
 import { deploy, keyOf, openAnvil, skip, TERMS, USD } from "./evm_fixture.ts";
 
@@ -89,6 +91,16 @@ t.test(
       { code: 0, stderr: /not set yet \(the account is not open\).*sealstone custody set-exit 0x/s },
       "CU18: a first deposit without --wait names the command that is still due",
     );
+
+    writeFileSync(join(directory, "gas-payers.json"), JSON.stringify({ "watcher-1": A, "watcher-2": A, "relayer-1": B }));
+    const roles = ["account", "roles", directory, "--evm-url-file", join(directory, "relayer-1", "evm.url"), "--node", url, "--json"];
+    t.match(await runSealstone(...roles, "--top-up", "--only", "watcher", "--ether", "0.04", ...keys), { code: 0 });
+    const listed = (await runSealstone(...roles)).json.roles.filter(({ asset }) => asset === "ETH");
+    t.same(
+      listed.map(({ balance, lacking }) => `${balance} ${lacking}`),
+      ["0.04 0.06", "0.04 0", "0 0.1"],
+      "each chosen address gets its ether once",
+    );
   },
 );
 
@@ -152,7 +164,15 @@ t.test("TN42: a venue with custody runs on anvil", { skip }, async (t) => {
   await t.test("CU12, CU40: deploy compiles the source, and the owner's calldata changes that contract", async (t) => {
     const roles = ["--token", token, "--owner", owner.address, "--witnesses", `${B}, ${A}`, "--watchers", A, "--daily-limit", "1000.5"];
     const input = join(folder, "input.json");
-    const { json } = await run("deploy", ...roles, "--input-out", input, "--evm-key-file", key, "--evm-url", evmUrl);
+    const file = write("new.yaml", "validators: 2");
+    const { json } = await run("deploy", ...roles, "--venue", file, "--input-out", input, "--evm-key-file", key, "--evm-url", evmUrl);
+    await t.resolves(requireOwnCode(evm, { contract: json.contract, transaction: await deploymentHashOf(file) }));
+    t.match(await run("status", "--evm-url", evmUrl, ...node, "--deployment", file), {
+      stderr: /does not show that this transaction has created/,
+    });
+    const transaction = await ask(evm, "eth_sendTransaction", { from: owner.address, data: "0x60016000f3" });
+    const { contractAddress } = await untilMined(evm, transaction);
+    await t.rejects(requireOwnCode(evm, { contract: contractAddress, transaction }), /not created from the source of this release/);
     const reader = readContract(evm, json);
     t.hasStrict(await reader.summary(), {
       dailyLimit: 1_000_500_000n,

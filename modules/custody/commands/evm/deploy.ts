@@ -34,7 +34,24 @@ const EXIT_DELAY_MS = 14 * 86_400_000;
 
 /** Compiles the contract's source and deploys it through a wallet, such as that of `withEvmSigner`. Throws EvmError. */
 export const deployCustody = (wallet: EvmProvider, terms: NewCustodyContract): Promise<Deployment> =>
-  deployCompiled(wallet, terms, () => compile(compilerInputOf("Custody.sol")).Custody as Artifact);
+  deployCompiled(wallet, terms, custodyArtifact);
+
+/** Throws EvmError unless this transaction has created the contract from this release's source. The deployed code alone would not
+ *  show it, since another constructor could leave the same code and an allowance for a thief. */
+export async function requireOwnCode(
+  evm: EvmProvider,
+  { contract, transaction }: Readonly<Record<"contract" | "transaction", string>>,
+): Promise<void> {
+  if (!/^0x[\da-f]{64}$/i.test(transaction)) throw new EvmError("badInput", "The hash of a transaction is 0x and 64 hex digits.");
+  const { contractAddress, status } = Object(await ask(evm, "eth_getTransactionReceipt", transaction));
+  if (Number(status) !== 1 || String(contractAddress).toLowerCase() !== contract.toLowerCase())
+    throw new EvmError("badInput", `The EVM node does not show that this transaction has created ${contract}.`);
+  const { input } = Object(await ask(evm, "eth_getTransactionByHash", transaction));
+  if (!String(input).toLowerCase().startsWith(custodyArtifact().bytecode))
+    throw new EvmError("badInput", `${contract} was not created from the source of this release. Deposit nothing there.`);
+}
+
+const custodyArtifact = (): Artifact => compile(compilerInputOf("Custody.sol")).Custody as Artifact;
 
 export async function deployCompiled(wallet: EvmProvider, terms: NewCustodyContract, artifactOf: () => Artifact): Promise<Deployment> {
   const { payDelayMs = PAY_DELAY_MS, changeDelayMs = CHANGE_DELAY_MS, exitDelayMs = Math.max(EXIT_DELAY_MS, changeDelayMs) } = terms;
