@@ -58,7 +58,7 @@ export interface MachineOptions {
   readonly openNetwork?: typeof createNetwork;
   /** A file that calls `runThread`. Default: that of the release. */
   readonly threadProgram?: URL;
-  /** Whether the ledger may leave the main thread. Default: only if `threads` is set. */
+  /** Whether the ledger may leave the main thread. Without it, `threads` defaults to 0. */
   readonly mayPart?: (config: NodeConfig) => boolean;
   /** Wraps the function that performs the replica's effects. */
   readonly wrapPerform?: (perform: DriverOptions["perform"]) => DriverOptions["perform"];
@@ -100,7 +100,9 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self } = identity;
   const remoteSigner = await remoteSignerOf(identity, options);
-  const threads = createThreads({ count: config.threads, modules: options.modules, log, program: options.threadProgram });
+  // TH4: a thread imports the modules anew, so a caller's own list stays in use unless threads are asked for.
+  const count = config.threads ?? (options.mayPart === undefined ? 0 : undefined);
+  const threads = createThreads({ count, modules: options.modules, log, program: options.threadProgram });
   const ledger = await startLedger({ config, identity, options, threads }, cleanups);
   const application = ledger.client.view;
   const meters = createMeters(() => performance.now());
@@ -207,8 +209,7 @@ async function startLedger(
   const { genesis, bls, sealing } = identity;
   const { modules, log } = options;
   const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
-  // TH7: a thread imports the modules anew, so a caller's own list stays in use unless a thread is asked for.
-  const mayPart = options.mayPart?.(config) ?? config.threads !== undefined;
+  const mayPart = options.mayPart?.(config) ?? true;
   const half = mayPart && threads.hasOwn("ledger") ? await import("../ledger/remote.ts") : await import("../ledger/local.ts");
   return half.startLedger({ config, genesis, modules, bls, suite: sealing?.suite, connectionsMax, threads, log }, cleanups);
 }

@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import process from "node:process";
 import pino from "pino";
 import t from "tap";
 import { genesisOf } from "../../../client/genesis.ts";
@@ -17,6 +18,7 @@ import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { createFailureLog, FAILURE_LOG_INTERVAL_MS } from "../../../node/machine/upgrade_watch.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../../node/node.ts";
+import { CORES_VARIABLE } from "../../../node/threads/count.ts";
 import { createNetwork } from "../../../p2p/network.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import { writeGuestFiles } from "../../../testnet/guests/guest_files.ts";
@@ -31,6 +33,8 @@ import { MODULES, STATES } from "../../support/modules.ts";
 /** The notes take the id of a module of the release. */
 const WITHOUT_NOTES = MODULES.filter(({ api }) => api.id !== notes.id);
 t.setTimeout(120_000);
+// TH4: a list of modules that no thread could import works on a large machine too.
+process.env[CORES_VARIABLE] = "4";
 
 const NEAR_SNAPSHOTS = {
   distances: { snapshotBlocks: 16, commonHeightsApart: 16, stateSyncLeadMin: 24 },
