@@ -6,6 +6,7 @@ import { nextTick } from "node:process";
 import { AddressShares } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
+import { blockedMs } from "../threads/blocked_time.ts";
 import type { ChainEvent, EventFilter, EventSource } from "./source.ts";
 
 /** The encoding of one kind of connection. Equal events give equal bytes, so followers can share a write. */
@@ -55,6 +56,8 @@ const LOOK_INTERVAL_MS = 20;
 const STEP_MS = 2;
 const STEP_WRITES_MAX = 32;
 const REST_FACTOR = 6;
+/** TH9: a step may also wait this long for other threads, and then rests as long as it has waited. */
+const STEP_BLOCKED_MS = 20;
 /** Caps the rest, so that a step that the operating system interrupted does not delay all followers. */
 const REST_MS_MAX = 100;
 /** Without new blocks, all followers are checked at this interval. */
@@ -99,15 +102,10 @@ export function createFollowers(options: {
     const known = key === undefined ? undefined : writes.get(key);
     if (known !== undefined) return known;
     const events: ChainEvent[] = [];
-    const startMs = performance.now();
+    const time = startStep();
     let characters = 0;
     let height = next;
-    while (
-      height <= executedHeight &&
-      height < next + HEIGHTS_MAX &&
-      characters < CHARACTERS_MAX &&
-      (height === next || performance.now() - startMs < STEP_MS)
-    ) {
+    while (height <= executedHeight && height < next + HEIGHTS_MAX && characters < CHARACTERS_MAX && (height === next || !time.isOver())) {
       const found = source.eventsAt(height, filter);
       if (found === undefined) break;
       for (const event of found) characters += event.json.length;
@@ -157,7 +155,7 @@ export function createFollowers(options: {
 
   function step(): void {
     const startMs = performance.now();
-    let nowMs = startMs;
+    const time = startStep();
     let written = 0;
     if (round === undefined) beginRound(startMs);
     if (round === undefined) return rest(0);
@@ -166,16 +164,15 @@ export function createFollowers(options: {
         round = undefined;
         break;
       }
-      if (subscriptions.has(next.value) && serve(next.value, nowMs)) written += 1;
-      nowMs = performance.now();
-      if (nowMs - startMs >= STEP_MS || written >= STEP_WRITES_MAX) break;
+      if (subscriptions.has(next.value) && serve(next.value, performance.now())) written += 1;
+      if (time.isOver() || written >= STEP_WRITES_MAX) break;
     }
-    afterWrites(() => rest(performance.now() - startMs));
+    afterWrites(() => rest(time.restMs()));
   }
 
-  function rest(workedMs: number): void {
+  function rest(restMs: number): void {
     isScheduled = false;
-    schedule(Math.max(round === undefined ? LOOK_INTERVAL_MS : 0, Math.min(REST_MS_MAX, REST_FACTOR * workedMs)));
+    schedule(Math.max(round === undefined ? LOOK_INTERVAL_MS : 0, Math.min(REST_MS_MAX, restMs)));
   }
 
   function schedule(afterMs: number): void {
@@ -204,6 +201,17 @@ export function createFollowers(options: {
       schedule(LOOK_INTERVAL_MS);
       return { wake, leave: () => leave(subscription, "left") };
     },
+  };
+}
+
+function startStep(): { isOver(): boolean; restMs(): number } {
+  const startMs = performance.now();
+  const blockedBeforeMs = blockedMs();
+  const waitedMs = (): number => blockedMs() - blockedBeforeMs;
+  const workedMs = (): number => performance.now() - startMs - waitedMs();
+  return {
+    isOver: () => workedMs() >= STEP_MS || waitedMs() >= STEP_BLOCKED_MS,
+    restMs: () => REST_FACTOR * workedMs() + waitedMs(),
   };
 }
 

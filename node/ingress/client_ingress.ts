@@ -64,12 +64,16 @@ interface Entered extends Applicant {
 
 const QUOTED_TOGETHER = 1_024;
 
+const nextTurn = (): Promise<void> => new Promise((resume) => setImmediate(resume));
+
 export function createClientIngress(options: ClientIngressOptions, checks: TransactionChecks): ClientIngress {
   const { limits, urgent } = options;
   /** Those that wait for the replica's result, by transaction. */
   const admissions = new Map<TransactionHash, Entered[]>();
   /** By sender: a transaction whose priority is undecided, and all that came after it. */
   const lines = new Map<string, Entered[]>();
+  /** By sender: admits the next slice of its request that has some left. */
+  const unfinished = new Map<string, () => boolean>();
   let admissionCount = 0;
   let isStopped = false;
 
@@ -81,17 +85,32 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     const priority = urgent?.request(release);
     let request: OpenRequest | undefined;
     for (let start = 0; start < encoded.length; start += QUOTED_TOGETHER) {
+      if (start > 0) await nextTurn();
       const parsed = encoded.slice(start, start + QUOTED_TOGETHER).map((bytes) => options.parse(bytes));
-      const quoted = options.quote?.(parsed.filter((each) => each.ok).map(({ transaction }) => transaction));
+      const transactions = parsed.filter((each) => each.ok).map(({ transaction }) => transaction);
+      const quoted = options.quote?.(transactions);
       if (quoted !== undefined) await quoted;
       // W1: requests that have waited for the ledger together must not all find the lane idle.
       request ??= { ...clientRequestOf(options.admissionControl, connection), arrivedAtMs, results, missingCount: encoded.length, resolve };
-      for (let first = 0; first < parsed.length; first += SLICE) {
-        if (start + first > 0) await new Promise<void>((resume) => setImmediate(resume));
-        admitSlice(parsed.slice(first, first + SLICE), start + first, request, priority);
-      }
+      let first = 0;
+      await inSlices(transactions, () => {
+        if (first < parsed.length) admitSlice(parsed.slice(first, first + SLICE), start + first, request as OpenRequest, priority);
+        first += SLICE;
+        return first < parsed.length;
+      });
     }
     return promise;
+  }
+
+  /** Calls `admitNext` once in each turn, until it says that no slice is left. FE6: the quotes of several requests may come together, so what
+   *  is left of earlier requests of these senders is admitted first. */
+  async function inSlices(transactions: readonly ParsedTransaction[], admitNext: () => boolean): Promise<void> {
+    if (unfinished.size > 0) for (const { sender } of transactions) while (unfinished.get(sender)?.() === true);
+    if (!admitNext()) return;
+    for (const { sender } of transactions) if (sender !== "") unfinished.set(sender, admitNext);
+    do await nextTurn();
+    while (admitNext());
+    for (const { sender } of transactions) if (unfinished.get(sender) === admitNext) unfinished.delete(sender);
   }
 
   function admitSlice(

@@ -1,9 +1,11 @@
 /** TH7: the engine's part of `NodeCore` on the ledger's thread. It answers what most requests ask without a call to the engine. */
 
 import type { ReplicaStatus } from "../../engine/replica/interface.ts";
+import { NetworkError } from "../../p2p/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
+import { QueueFullError } from "../threads/calls.ts";
 import { extend } from "../threads/stubs.ts";
 import type { Threads } from "../threads/threads.ts";
 import { clientCoreOf } from "./client_calls.ts";
@@ -25,12 +27,21 @@ export function coreOfStub(stub: SharedCore, { application, store, threads }: Le
       return store.finalHeight;
     },
   };
+  const ask: SharedCore["exchanges"]["ask"] = (...request) => stub.exchanges.ask(...request).catch(throwAsNetworkError);
   return extend(stub, {
     ...clientCoreOf(stub),
+    exchanges: { ...stub.exchanges, ask },
     replica: extend(lazyStatusOf(stub), heights),
     whenStored: () => (store.finalHeight >= application.height ? undefined : stub.whenStored()),
     threads: { busySeconds: () => [...(stub.threads?.busySeconds() ?? []), ...threads.busySeconds().filter(([name]) => name !== "main")] },
   });
+}
+
+/** NM7: modules tell a busy peer from a silent one by this class, which a copy between threads loses. */
+function throwAsNetworkError(cause: Error & Partial<Pick<NetworkError, "code">>): never {
+  if (cause instanceof QueueFullError) throw new NetworkError({ code: "busy", detail: cause.message, cause });
+  if (cause.name !== "NetworkError" || cause.code === undefined) throw cause;
+  throw new NetworkError({ ...cause, code: cause.code, detail: cause.message, cause });
 }
 
 /** Asks the engine only when a field is read. */

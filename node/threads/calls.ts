@@ -3,6 +3,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
+import { blockOn } from "./blocked_time.ts";
 import { type ErrorData, errorFromData, errorToData } from "./errors.ts";
 import { fromPlain, type Plain, toPlain } from "./plain.ts";
 import type { Port } from "./port.ts";
@@ -130,7 +131,7 @@ export class Calls {
     // The notification of the last response may come late, and wake us too early.
     while (Atomics.load(blocking.isAnswered, 0) === 0) {
       if (port.isClosed) throw this.#endReason;
-      Atomics.wait(blocking.isAnswered, 0, 0, TICK_MS);
+      blockOn(blocking.isAnswered, 0, 0, TICK_MS);
     }
     return resultOf(receiveMessageOnPort(blocking.wire)?.message as Response);
   }

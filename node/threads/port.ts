@@ -4,6 +4,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Transferable } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
 import { OWN_RUNTIME } from "../command/paths.ts";
+import { blockOn } from "./blocked_time.ts";
 
 export interface SendOptions {
   /** About what the message holds. It counts against the bound until the other end has handled it. */
@@ -131,7 +132,7 @@ class OpenPort<Out, In> implements Port<Out, In> {
       const waiting = Atomics.load(cells, side);
       if (this.isClosed) return false;
       if (waiting < (goal === "room" ? bytesMax : 1)) return true;
-      if ("inbox" in wire || Atomics.wait(cells, side, waiting, stalledMs) === "timed-out") return false;
+      if ("inbox" in wire || blockOn(cells, side, waiting, stalledMs) === "timed-out") return false;
     }
   }
 

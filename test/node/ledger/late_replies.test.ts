@@ -1,0 +1,62 @@
+/** What clients and modules see when replies come late, or as copies from another thread. */
+
+import { setTimeout as pause } from "node:timers/promises";
+import t from "tap";
+import { createFollowers } from "../../../node/events/followers.ts";
+import { coreOfStub } from "../../../node/ledger/core_stub.ts";
+import { blockOn } from "../../../node/threads/blocked_time.ts";
+import { QueueFullError } from "../../../node/threads/calls.ts";
+import { errorFromData, errorToData } from "../../../node/threads/errors.ts";
+import { NetworkError } from "../../../p2p/errors.ts";
+import { bench, bytesOf, hashOf, parse, settle } from "../ingress/ingress_bench.ts";
+
+t.test("FE6: of requests whose quotes come together, only that of another sender overtakes a long one", async (t) => {
+  const quoted = Promise.withResolvers();
+  const { ingress, hashes } = bench({
+    quote: () => quoted.promise,
+    parse: (bytes) => ({ ...parse(bytes), transaction: { ...parse(bytes).transaction, sender: bytes[0] === 159 ? "other" : "maker" } }),
+    limits: { admissionsMax: 200, verifiedMax: 200, repeatedBytesMax: 100_000 },
+  });
+  const orders = Array.from({ length: 150 }, (_, index) => index + 1);
+  for (const request of [orders, [159], [151]]) void ingress.fromClient(bytesOf(...request));
+  quoted.resolve();
+  for (let turn = 0; turn < 5; turn++) await settle();
+  t.same(hashes().flat(), [...orders.slice(0, 64), 159, ...orders.slice(64), 151].map(hashOf));
+});
+
+t.test("NM7: a module on the ledger's thread can tell a busy peer from a silent one", async (t) => {
+  async function codeOf(thrown) {
+    const core = coreOfStub({ replica: {}, exchanges: { ask: () => Promise.reject(thrown) } }, {});
+    return core.exchanges.ask().catch((error) => error instanceof NetworkError && error.code);
+  }
+  for (const code of ["busy", "refused"]) t.equal(await codeOf(errorFromData(errorToData(new NetworkError({ code, detail: "" })))), code);
+  t.equal(await codeOf(new QueueFullError()), "busy");
+  t.equal(await codeOf(new TypeError()), false);
+});
+
+t.test("TH9: a stream that waits 5 ms for each height gets four in a step, and rests as long as it has waited", async (t) => {
+  let nowMs = 0;
+  t.capture(performance, "now", () => nowMs);
+  t.capture(Atomics, "wait", () => (nowMs += 5));
+  const timers = t.capture(globalThis, "setTimeout", setTimeout);
+  const eventsAt = (height) => blockOn() && [{ height, json: "" }];
+  const written = [];
+  const followers = createFollowers({ source: { eventsAt }, followersMax: 1, heights: () => ({ executedHeight: 8, oldestHeight: 1 }) });
+  const following = followers.add({
+    from: 1,
+    address: "",
+    filter: { types: ["block"], filters: [] },
+    format: { encode: (events) => events.map(({ height }) => height).join() },
+    connection: {
+      isReady: true,
+      write(heights) {
+        written.push(heights);
+        following.wake();
+      },
+    },
+  });
+  while (!written.at(-1)?.endsWith("8")) await pause(5);
+  following.leave();
+  t.same(written, ["1,2,3,4", "5,6,7,8"]);
+  t.equal(Math.max(...timers.args().map(([{ name }, afterMs]) => (name === "step" ? afterMs : 0))), 20);
+});
