@@ -39,17 +39,57 @@ export async function compare(database: Database, ledger: LedgerReader): Promise
   const state = readState(ledger);
   const differences: Comparison["differences"][number][] = [];
   let differenceCount = 0;
-  for (const { table, expected, keyOf, sql } of comparisonsOf(state, database.dialect)) {
-    const found = new Sums();
-    for await (const page of database.pages(sql)) {
-      for (const row of page) found.add(keyOf(row), row.sign === -1 ? negated(String(row.amount)) : String(row.amount));
-    }
+  for (const { table, expected: source, keyOf, sql } of [
+    ...comparisonsOf(state, database.dialect),
+    ...reconciliationsOf(database.dialect),
+  ]) {
+    const expected = typeof source === "string" ? await sumsOf(database, source, keyOf) : source;
+    const found = await sumsOf(database, sql, keyOf);
     for (const key of new Set([...expected.keys(), ...found.keys()])) {
       if (found.get(key) !== expected.get(key) && differenceCount++ < DIFFERENCES_SHOWN)
         differences.push({ table, key, index: found.get(key) ?? "0", chain: expected.get(key) ?? "0" });
     }
   }
   return { balances: state.balances.size, positions: state.sizes.size, differenceCount, differences };
+}
+
+async function sumsOf(database: Database, sql: string, keyOf: (row: Row) => string): Promise<Sums> {
+  const sums = new Sums();
+  for await (const page of database.pages(sql)) {
+    for (const row of page) sums.add(keyOf(row), row.sign === -1 ? negated(String(row.amount)) : String(row.amount));
+  }
+  return sums;
+}
+
+/** The state has no totals of these histories. So each is compared with another table that holds the same amounts. */
+function reconciliationsOf({ sum }: Dialect) {
+  const keyOf = ({ name, asset }: Row): string => `${name}, ${asset}`;
+  const total = (column: string, { by, from, sign = 1 }: { readonly by: string; readonly from: string; readonly sign?: number }): string =>
+    `SELECT ${by} AS name, asset, ${sign} AS sign, ${sum(column)} AS amount FROM ${from} GROUP BY ${by}, asset`;
+  const both = (...selects: readonly string[]): string => selects.join(" UNION ALL ");
+  const fees = { by: "market", from: "fees WHERE source IN ('spot', 'contract')" };
+  return [
+    ...["buy", "sell"].map((side) => ({
+      table: `fills.value (${side})`,
+      sql: total("value", { by: "market", from: `fills WHERE role IS NOT NULL AND side = '${side}'` }),
+      expected: total("volume", fees),
+    })),
+    {
+      table: "fees.revenue",
+      sql: both(total("revenue", fees), total("to_fund", fees)),
+      expected: total("fee", { by: "market", from: "fills WHERE role IS NOT NULL" }),
+    },
+    {
+      table: "funding",
+      sql: total("amount", { by: "account", from: "funding" }),
+      expected: total("funding", { by: "account", from: "balance_changes WHERE book = 'margin'" }),
+    },
+    {
+      table: "transfers",
+      sql: both(total("amount", { by: "recipient", from: "transfers" }), total("amount", { by: "sender", from: "transfers", sign: -1 })),
+      expected: total("transferred", { by: "account", from: "balance_changes WHERE book = 'wallet' AND height > 0" }),
+    },
+  ].map((each) => ({ ...each, keyOf }));
 }
 
 function comparisonsOf({ balances, sizes, costs, fees }: ReturnType<typeof readState>, { sum, add }: Dialect) {

@@ -99,10 +99,28 @@ export const CASES = {
         "balance_changes 4.5 0",
         "fills 20 0",
         "fees 4.4 0",
+        "fills.value (sell) 10000 11876",
+        "fees.revenue 24.4476 5.6876",
       ],
     );
     const proveHeader = async (height) => ({ executedHeight: height - 1, executedRoot: "ab".repeat(32) });
     await t.rejects(day.check(database, { proveHeader }), /certified another state/);
+  },
+
+  async "IX6: the check finds a lost spot trade, wrong spot revenue, lost funding and a lost transfer"(t, database) {
+    await day.index(database);
+    for (const sql of [
+      "DELETE FROM fills WHERE profit IS NULL",
+      "UPDATE fees SET revenue = '9' WHERE source = 'spot'",
+      `DELETE FROM funding WHERE account = '${ALICE}'`,
+      "DELETE FROM transfers WHERE amount = '1004.5'",
+    ])
+      await database.query(sql);
+    const { differences } = await day.check(database);
+    t.same(
+      differences.map(({ table }) => table),
+      ["fills.value (buy)", "fills.value (sell)", "fees.revenue", "funding", "transfers", "transfers"],
+    );
   },
 
   async "IX5: a migration keeps all rows, a failed one changes nothing, and other chains and later schemas are refused"(t, database) {

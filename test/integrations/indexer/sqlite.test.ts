@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { withDatabase } from "../../../integrations/indexer/database/open.ts";
+import { openSqlite } from "../../../integrations/indexer/database/sqlite.ts";
 import {
   BTC,
   COIN,
@@ -20,7 +21,7 @@ import { oracles } from "../../../modules/oracles/api.ts";
 import { venue } from "../../../modules/venue/api.ts";
 import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { CASES, day, expected } from "./database_cases.ts";
-import { dumpOf, reportOf, rowsOf, servedChain } from "./served_chain.ts";
+import { businessDay, dumpOf, reportOf, rowsOf, servedChain } from "./served_chain.ts";
 
 const test = (title, run) =>
   t.test(title, (t) => withDatabase({ sqlite: `${t.testdir()}/index.sqlite` }, "write", (database) => run(t, database)));
@@ -92,6 +93,52 @@ test("IX4: the tables follow a new fee account, issuer, fee and tick, and a deli
   t.same(await rowsOf(database, `${changes} AND book = 'spot' AND account = $1`, [heir]), ["0 0.100001 0 0.100001"]);
   t.match(await rowsOf(database, `${changes} AND book = 'margin' AND height = $1`, [withdrawnAt]), [/^-0\.11\d* 0 0 0$/]);
   t.same(await rowsOf(database, "SELECT account, amount FROM collections"), [`${heir} 0.44`]);
+});
+
+test("IX3, IX4: the rows stay exact through every change of the venue's terms, also with a restart at each height", async (t, database) => {
+  const { fixture, index, check } = businessDay();
+  const first = fixture.ledger.height;
+  const change = (name, input) => fixture.must(["venue", slotsOf(venue, name, input)]);
+  const spot = ETH + 1;
+  const perpetual = ETH + 2;
+  change("setFeeAccount", { account: idOf("erin") });
+  change("setIssuer", { asset: COIN, issuer: idOf("carol") });
+  change("setSpotFees", { tiers: encodeFeeLevels([{ fromUnits: 0, takerPpm: 2_000, makerPpm: 1_000 }]) });
+  change("setSpotTick", { market: SPOT, lot: 10_000, tickValue: 1_000 });
+  fixture.trade("dave", "erin", 100, { market: spot, price: 1_000 });
+  fixture.second();
+  fixture.must(["venue", op("setTick", { market: BTC, tick: 5, priceDecimals: 2, lot: 1, sizeDecimals: 2 })]);
+  fixture.second();
+  fixture.second();
+  fixture.must(["venue", { type: "marketSet", market: perpetual, state: "cancelsOnly" }, op("settleContract", { market: perpetual })]);
+  fixture.second();
+  fixture.must(["venue", op("withdrawFund", { feed: 1, asset: USD }), slotsOf(oracles, "removeFeed", { symbol: "BTC/USD" })]);
+  fixture.run();
+  const limits = { batchRows: 1_000, snapshotHeights: 1, snapshotRows: 1 };
+  for (let untilHeight = first; untilHeight < fixture.ledger.height; untilHeight++) await index(database, { untilHeight, limits });
+  t.same((await check(database)).differences, []);
+  t.same(await rowsOf(database, "SELECT price, size, fee FROM fills WHERE market_id = $1", [spot]), ["100 1 0.2", "100 1 0.1"]);
+  const earned = "SELECT fees, transferred FROM balance_changes WHERE book = 'spot' AND account = $1 AND asset_id = $2 AND height > $3";
+  t.same(await rowsOf(database, earned, [idOf("erin"), USD, first]), ["0.2 0"]);
+  const uninterrupted = openSqlite(":memory:", "write");
+  await index(uninterrupted, { limits: undefined });
+  t.same(await dumpOf(database), await dumpOf(uninterrupted));
+});
+
+t.test("/v1/replay: it reads one page at a time, and refuses requests beyond its queue", async (t) => {
+  const read = [];
+  function blockAt(height) {
+    read.push(height);
+    return height <= 20 ? day.blocks[0] : undefined;
+  }
+  const app = day.appWith({ blockAt });
+  const responses = await Promise.all(Array.from({ length: 40 }, () => app.request("/v1/replay")));
+  t.same(
+    [200, 503].map((status) => responses.filter((each) => each.status === status).length),
+    [32, 8],
+  );
+  t.ok(read.every((height, at) => height === 1 + (at % 21)));
+  t.equal((await app.request("/v1/replay")).status, 200);
 });
 
 test("reports: bad input is named", async (t, database) => {
