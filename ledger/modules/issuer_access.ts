@@ -16,12 +16,20 @@ interface IssuerChange {
 }
 
 export interface IssuerAccess {
+  /** Undefined if the asset is not registered. `isFounder`: the genesis names this account as an issuer. */
+  issuerOf(asset: number): { readonly issuer: AccountId; readonly isFounder: boolean } | undefined;
   replace(change: IssuerChange): "ok" | "issuerFixed" | "badIssuer";
 }
 
 const REPLACE_WORK = 8;
 
 export const issuerAccessOf = (state: LedgerState, frame: Frame): IssuerAccess => ({
+  issuerOf(asset) {
+    frame.spend(1);
+    if (!state.assets.has(asset)) return undefined;
+    const { issuer } = state.assets.describe(asset);
+    return { issuer, isFounder: state.options.genesis.assets.some((each) => each.issuer === issuer) };
+  },
   replace(change) {
     frame.spendToWrite(REPLACE_WORK);
     try {

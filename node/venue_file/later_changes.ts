@@ -43,7 +43,11 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   atOnce("custody", "relayers watchers watcherHosts", `${DEPLOYMENT} The contract's owner names a new watcher.`),
   atOnce("indexer", "host", DEPLOYMENT),
 
-  announced("assets.*", "issuer", "`venue announce issuer`. Never for custody's asset, which only deposits may create."),
+  announced(
+    "assets.*",
+    "issuer",
+    "`venue announce issuer`, after `venue entrust` by an issuer that the genesis does not name. Never for custody's asset, which only deposits may create.",
+  ),
   announced("accounts.*", "id", "Each role of the account is [replaced in its own way](../venue/keys.md#every-key). Its money stays."),
   announced("spot", "account", "`venue announce fee-account`."),
   announced("spot.fees[]", "from taker maker", "`venue announce spot-fees`. Resting orders stay."),

@@ -126,6 +126,7 @@ t.test("VF20: commands warn of a step that is coarse for the index, and refuse w
     [`venue announce fee-account ${testnetAccount(5).id}`]: /spot deposit/,
     [`venue announce issuer ETH ${testnetAccount(5).id}`]: /needs an account in ETH/,
     [`venue announce issuer USDC ${testnetAccount(5).id}`]: /never changes/,
+    "venue entrust ETH": /Only the issuer/,
     "feed remove OLD/USD": /uses this feed/,
     "perp contract withdraw-fund OLD/USD": /Settle it first/,
   };

@@ -34,10 +34,10 @@ export const venue = defineModule({
   version: 2,
   added: {
     2: {
-      tables: ["formerFeeAccounts"],
-      operations: ["setFeeAccount", "setIssuer", "setSpotFees", "setSpotTick"],
-      events: ["feeAccountSet", "issuerSet", "spotFeesSet", "spotTickSet"],
-      errors: ["badFeeAccount", "issuerFixed", "badIssuer", "badFees", "badTick", "marketInUse"],
+      tables: ["formerFeeAccounts", "entrusted"],
+      operations: ["setFeeAccount", "setIssuer", "setSpotFees", "setSpotTick", "entrustAsset"],
+      events: ["feeAccountSet", "issuerSet", "spotFeesSet", "spotTickSet", "assetEntrusted"],
+      errors: ["badFeeAccount", "issuerFixed", "badIssuer", "badFees", "badTick", "marketInUse", "notEntrusted", "cannotEntrust"],
     },
   },
   maturity: "beta",
@@ -52,6 +52,7 @@ export const venue = defineModule({
     setIssuer: 32,
     setSpotFees: 128,
     setSpotTick: 256,
+    entrustAsset: 32,
   },
   needs: [markets],
   parameters: { ...signers, delayMs: t.u32 },
@@ -68,8 +69,10 @@ export const venue = defineModule({
     halts: { key: { market: t.u32 }, value: { since: t.u32 }, depth: 17 },
     /** The accounts that have received the fees before (X330). */
     formerFeeAccounts: { key: { account: t.account }, value: { untilMs: t.u64 }, depth: 17 },
+    /** The venue may replace this issuer (X331). Only assets that the venue has admitted or handed over get a row. */
+    entrusted: { key: { asset: t.u32 }, value: { issuer: t.account }, depth: 17 },
   },
-  rows: { announcements: "operator", halts: "operator", formerFeeAccounts: "operator" },
+  rows: { announcements: "operator", halts: "operator", formerFeeAccounts: "operator", entrusted: "operator" },
   operations: {
     announce: announced,
     approve: { announcement: t.u32 },
@@ -82,6 +85,7 @@ export const venue = defineModule({
     setSpotFees: { tiers },
     /** `lot` and `tickValue` are scaled base units, as in `marketOpen`. */
     setSpotTick: { market: t.u32, lot: t.u64, tickValue: t.u64 },
+    entrustAsset: { asset: t.u32 },
   },
   events: {
     announced: { announcement, by: t.indexed(t.account), module: t.u8, operation: t.u8 },
@@ -96,6 +100,7 @@ export const venue = defineModule({
     issuerSet: { asset: t.indexed(t.u32), issuer: t.account },
     spotFeesSet: { tiers },
     spotTickSet: { market: t.indexed(t.u32), successor: t.u32 },
+    assetEntrusted: { asset: t.indexed(t.u32) },
   },
   queries: {
     status: {
@@ -109,6 +114,7 @@ export const venue = defineModule({
       },
     },
     canTakeFees: { input: { account: t.account }, output: { isSo: t.bool } },
+    isEntrusted: { input: { asset: t.u32 }, output: { isSo: t.bool } },
     isMarketInUse: { input: { market: t.u32 }, output: { isSo: t.bool } },
   },
   errors: {
@@ -127,8 +133,10 @@ export const venue = defineModule({
     issuerFixed: "A module issues this asset against what it holds, so its issuer never changes.",
     badIssuer: "Name another account than the present issuer. It must be open in this asset, and be no module's.",
     badFees: "The tiers must begin at 0 and ascend to a volume that the markets can count. The lowest taker fee must cover every rebate.",
-    badTick: "Give another tick or lot, of 1 to 2^52 - 1 scaled base units. The chain must have room for one more market.",
+    badTick: "Give another tick or lot, of 1 to 2^52 - 1 scaled base units, that fits the price. There must be room for one more market.",
     marketInUse: "Collateral, a hidden pool, a dividend or another shard relies on this market. Its tick stays while that lasts.",
+    notEntrusted: "The genesis does not name this asset's issuer. It must first agree with `sealstone venue entrust`.",
+    cannotEntrust: "Only the issuer can entrust an asset, and only one that the markets have admitted.",
   },
 });
 

@@ -74,6 +74,8 @@ export function setCollateral(parts: Parts, { market, ...terms }: Input<"setColl
   // X276: collateral keeps its symbol, but can follow it to other decimals.
   const feedBefore = parts.listings.get(market)?.record.feed ?? feed;
   if (spot === undefined || spot.base === spot.quote || !oracles.numbersOf(feed).includes(feedBefore)) return "badListing";
+  // X333: a new tick may have closed the market while this was announced. Nothing could be sold there, and a listing never ends.
+  if (markets.governing().isClosed(market)) return "badListing";
   const others = listingsOf(parts).filter((other) => other.spot.quote === spot.quote && other.spot.market !== market);
   const unit = markets.asset(spot.quote)?.unit ?? 0;
   if (unit === 0 || others.some((other) => other.spot.base === spot.base)) return "badListing";

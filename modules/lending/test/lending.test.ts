@@ -2,9 +2,11 @@
 
 import t from "tap";
 import { linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { Debts } from "../../margin/state/collateral.ts";
+import { venue } from "../../venue/api.ts";
 import { eventsOf, LendingFixture, op, post, release, supply, withdraw } from "../sim/fixture.ts";
 
 const dollars = (grains) => Math.round(grains / DOLLAR);
@@ -353,4 +355,11 @@ t.test("X114: nobody collects the fees that cover a loss beyond the pool, which 
 
 t.test("X335: the venue cannot take a lending pool out as if it were an insurance fund", async (t) => {
   t.equal(lent(1_000).send("venue", marginOp("withdrawFund", { feed: 0, asset: USD })), "contractNotFound");
+});
+
+t.test("X333: a market that a new tick has closed cannot become collateral, but its successor can", async (t) => {
+  const fixture = lent(0, { parameters: { collateral: "" } });
+  const list = (market) => fixture.send("venue", op("setCollateral", { market, feed: 2, haircutPpm: 300_000, capUnits: 10_000 }));
+  fixture.must(["venue", slotsOf(venue, "setSpotTick", { market: SPOT, lot: 10_000, tickValue: 7 })]);
+  t.same([list(SPOT), list(ETH + 1)], ["badListing", "ok"]);
 });

@@ -8,6 +8,7 @@ import { MARKET, MARKET_ASSET, MARKETS_META, MIRRORED_WORDS, SUBACCOUNT } from "
 import { setMarketState } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { storeTiers } from "./present_terms.ts";
+import { convertedMeansOf, inheritReference } from "./reference.ts";
 import type { Governing, MarketsService } from "./service.ts";
 import { addMarket, hasMarketCapacity } from "./venue_executor.ts";
 
@@ -17,6 +18,7 @@ export const createGoverning = (state: MarketsState, service: MarketsService, be
     return slot !== 0 && state.subaccounts.get(slot, SUBACCOUNT.claimedBy) === 0;
   },
   isInUse: (market) => service.shards.shardOf(market) !== 0 || service.shards.isMarketPinned(market),
+  isClosed: (market) => state.markets.get(market, MARKET.isClosed) !== 0,
   setFeeAccount(account) {
     beforeChange();
     if (!this.canTakeFees(account)) return false;
@@ -39,7 +41,10 @@ export const createGoverning = (state: MarketsState, service: MarketsService, be
     const isSame = lot === old.lot && tickValue === old.tickValue;
     if (isSame || ![lot, tickValue].every((grains) => grains > 0 && grains < GRAINS_MAX) || !hasMarketCapacity(state)) return "badTick";
     if (this.isInUse(market)) return "marketInUse";
+    const means = convertedMeansOf(markets, market, { lot, tickValue });
+    if (means === undefined) return "badTick";
     const successor = addMarket(state, { ...old, lot, tickValue });
+    inheritReference(markets, { market, successor, ...means });
     // A change of tick must not end a halt or auctions.
     for (const word of MIRRORED_WORDS) markets.set(successor, word, markets.get(market, word));
     service.endSpotOrders(market, GONE_REASONS.marketClosed);

@@ -9,6 +9,8 @@ export interface Governing {
   canTakeFees(account: AccountId): boolean;
   /** Whether another module or shard relies on this market, which must exist. */
   isInUse(market: number): boolean;
+  /** Whether this market, which must exist, is closed for good. Any module may ask. */
+  isClosed(market: number): boolean;
   setFeeAccount(account: AccountId): boolean;
   /** The tiers must be valid. False if their volumes cannot be counted in an admitted asset. */
   setFees(tiers: readonly FeeLevel[]): boolean;

@@ -108,5 +108,32 @@ export class TradedPrices {
   }
 }
 
+/** X333: a spot market's last mean price and the one before, in other ticks and lots. Undefined if those cannot express them. */
+export function convertedMeansOf(markets: RecordStore, market: number, { lot, tickValue }: Readonly<Record<"lot" | "tickValue", number>>) {
+  const numerator = BigInt(markets.getInteger(market, MARKET.tickValue)) * BigInt(lot);
+  const denominator = BigInt(markets.getInteger(market, MARKET.lot)) * BigInt(tickValue);
+  const known = [MARKET.mean, MARKET.meanBefore].map((word) => markets.get(market, word)).filter((price) => price !== 0);
+  const converted = known.map((price) => Number((BigInt(price) * numerator) / denominator));
+  if (converted.some((price) => price === 0 || price >= PRICE_MAX)) return undefined;
+  const [mean = 0, meanBefore = 0] = converted;
+  return { mean, meanBefore };
+}
+
+/** X333: gives the successor those means, and the weight of the last minute's trades, which is their value in its ticks. */
+export function inheritReference(
+  markets: RecordStore,
+  { market, successor, mean, meanBefore }: Readonly<Record<"market" | "successor" | "mean" | "meanBefore", number>>,
+): void {
+  for (const word of [MARKET.minute, MARKET.minuteBefore]) markets.set(successor, word, markets.get(market, word));
+  markets.set(successor, MARKET.mean, mean);
+  markets.set(successor, MARKET.meanBefore, meanBefore);
+  const tickValueOf = (number: number): bigint => BigInt(markets.getInteger(number, MARKET.tickValue));
+  const value = readAmount(markets.table.words(market), recordOffset(market) + MARKET.weights) * tickValueOf(market);
+  const weights = value / tickValueOf(successor);
+  const words = markets.prepare(successor);
+  writeAmount(words, recordOffset(successor) + MARKET.weights, weights);
+  writeAmount(words, recordOffset(successor) + MARKET.weighted, weights * BigInt(mean));
+}
+
 /** At least one tick, or a market with low prices could never move. */
 const widthOf = (price: number, ppm: number): number => Math.max(1, mulDivFloor(price, ppm, PPM));

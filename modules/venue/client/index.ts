@@ -28,6 +28,7 @@ import {
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { announcedAdmissionsOf } from "../wire/description.ts";
 import {
+  entrustingOf,
   feeAccountChangeOf,
   feesChangeOf,
   type IssuerChange,
@@ -81,6 +82,8 @@ export interface VenueClient {
   announceFeeAccount(account: string, options?: OperationOptions): Promise<AnnounceResult>;
   /** The new issuer must have an account in the asset. Its balance there is redeemed. */
   announceIssuer(change: IssuerChange, options?: OperationOptions): Promise<AnnounceResult>;
+  /** For an issuer that the genesis does not name: lets the venue replace it in this asset. It cannot be taken back. */
+  entrust(asset: string | number, options?: OperationOptions): Promise<Receipt>;
   /** Replaces the fee tiers of all spot markets. Resting orders stay. */
   announceSpotFees(tiers: readonly SpotFeeTier[], options?: OperationOptions): Promise<AnnounceResult>;
   /** Ends the orders of a spot market, and gives its symbol a new market number with this tick. */
@@ -110,6 +113,7 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       announceSigners: async (signers, options) => announce(client, [operations.setSigners(signersOf(signers))], options),
       announceFeeAccount: async (account, options) => announce(client, [await feeAccountChangeOf(client, account)], options),
       announceIssuer: async (change, options) => announce(client, [await issuerChangeOf(client, change)], options),
+      entrust: async (asset, options) => client.send([await entrustingOf(client, asset)], options),
       announceSpotFees: async (tiers, options) => announce(client, [await feesChangeOf(client, tiers)], options),
       announceTick: async (change, options) => announce(client, [await tickChangeOf(client, change)], options),
       approve: async (given, options) =>

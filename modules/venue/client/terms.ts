@@ -43,14 +43,21 @@ export async function feeAccountChangeOf(client: Client, given: string): Promise
 export async function issuerChangeOf(client: Client, change: IssuerChange): Promise<ModuleOperation> {
   checkKeys(change, ["asset", "issuer"], 'announceIssuer({ asset: "USD", issuer })');
   const issuer = idOf(change.issuer, "issuer");
-  const { operations } = await moduleOf(client);
+  const { operations, isEntrusted } = await moduleOf(client);
   const catalog = await readCatalog(client);
   const { asset, symbol, issuer: present } = asInput(() => findAsset(catalog, change.asset));
   if (isKeylessAccountId(present)) throw inputError(api.errors.issuerFixed.advice);
+  if (orThrow(await isEntrusted({ asset }), READING).value?.isSo !== true) throw inputError(api.errors.notEntrusted.advice);
   if (issuer === present || isKeylessAccountId(issuer)) throw inputError(api.errors.badIssuer.advice);
   const { record } = await client.read((_, call) => call(accountRoute, { id: issuer, asset }));
   if (record === null) throw inputError(`The new issuer needs an account in ${symbol}. Pay it any amount with \`sealstone pay --open\`.`);
   return operations.setIssuer({ asset, issuer });
+}
+
+export async function entrustingOf(client: Client, name: string | number): Promise<ModuleOperation> {
+  const { operations } = await moduleOf(client);
+  const catalog = await readCatalog(client);
+  return operations.entrustAsset({ asset: asInput(() => findAsset(catalog, name)).asset });
 }
 
 export async function feesChangeOf(client: Client, tiers: readonly SpotFeeTier[]): Promise<ModuleOperation> {

@@ -187,6 +187,13 @@ export const commands: ModuleCommands = {
         return { receipt, announcements: announcements.filter(({ announcement }) => numbers.includes(announcement)) };
       },
     }),
+    "venue entrust": send({
+      about: "for an issuer: let the venue's keys replace you in this asset, for good",
+      input: { "<asset>": "a symbol or a number", ...SIGNED },
+      examples: ["venue entrust GOLD --seed-file issuer.seed"],
+      run: (client, { asset }) => client.entrust(asset, NO_PROOF),
+      text: (_, { asset }) => `entrusted ${asset} to the venue`,
+    }),
     "venue strike": send({
       about: "for the guardian: strike out announcements; a key can withdraw its own below the threshold",
       input: { "<numbers...>": 'of the announcements, or "all"', ...SIGNED },

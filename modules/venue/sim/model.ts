@@ -5,7 +5,7 @@ import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 import { venue } from "../api.ts";
-import { type Context, termOperations } from "./terms_model.ts";
+import { type Context, isEntrusted, termOperations } from "./terms_model.ts";
 
 type Signers = Pick<Context["parameters"], "keys" | "threshold" | "guardian">;
 
@@ -124,6 +124,7 @@ const handlers = implement(venue, (context: Context) => {
     },
     queries: {
       canTakeFees: ({ account }) => ({ isSo: markets.governing().canTakeFees(account) }),
+      isEntrusted: ({ asset }) => ({ isSo: isEntrusted(context, asset) }),
       isMarketInUse: ({ market }) => markets.market(market) && { isSo: markets.governing().isInUse(market) },
       status: () => ({ ...signers(), delayMs: parameters.delayMs, timeMs: block.timeMs, announcements: all() }),
     },

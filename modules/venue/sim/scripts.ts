@@ -74,7 +74,6 @@ function* changeTerms(context: ScriptContext): Script {
   yield* waitFor((ledger) => ledger.modules.active.some(({ api }) => api.id === venue.id && api.version > 1));
   yield send(first, operation("registerAsset", { asset: own }));
   yield send(first, operation("openAccount", { asset: own, account: second.account }));
-  yield* asVenue(context, announcementOf(venue, "setIssuer", { asset: own, issuer: second.account }));
   const { venue: account, feeLevels } = marketsNow().parameters;
   yield* asVenue(context, announcementOf(venue, "setSpotFees", { tiers: encodeFeeLevels(feeLevels.slice(0, 1)) }));
   yield* asVenue(context, announcementOf(venue, "setFeeAccount", { account }));
@@ -85,6 +84,8 @@ function* changeTerms(context: ScriptContext): Script {
       .markets()
       .find(({ base }) => base === own),
   );
+  yield send(first, slotsOf(venue, "entrustAsset", { asset: own }));
+  yield* asVenue(context, announcementOf(venue, "setIssuer", { asset: own, issuer: second.account }));
   yield* asVenue(context, announcementOf(venue, "setSpotTick", { market, lot: 1, tickValue: 2 }));
 }
 

@@ -8,6 +8,11 @@ import type { venue } from "../api.ts";
 
 export type Context = ModuleContext<typeof venue> & { readonly markets: MarketsService; readonly issuers: IssuerAccess };
 
+export function isEntrusted({ issuers, tables }: Context, asset: number): boolean {
+  const { issuer = "nobody", isFounder = false } = issuers.issuerOf(asset) ?? {};
+  return isFounder || issuer === tables.entrusted.get({ asset })?.issuer;
+}
+
 export function termOperations(context: Context, isApproved: () => boolean) {
   const { markets, tables, emit, block } = context;
   return {
@@ -21,7 +26,17 @@ export function termOperations(context: Context, isApproved: () => boolean) {
     setIssuer: decoded(context, "setIssuer", (change) => {
       if (!isApproved()) return "notApproved";
       emit.issuerSet(change);
-      return context.issuers.replace(change);
+      const wasEntrusted = isEntrusted(context, change.asset);
+      const isRegistered = context.issuers.issuerOf(change.asset) !== undefined;
+      const outcome = context.issuers.replace(change);
+      tables.entrusted.put({ asset: change.asset }, { issuer: change.issuer });
+      return wasEntrusted || !isRegistered || outcome === "issuerFixed" ? outcome : "notEntrusted";
+    }),
+    entrustAsset: decoded(context, "entrustAsset", ({ asset }) => {
+      if (markets.asset(asset) === undefined || context.bank.issuerOf(asset) !== context.sender.id) return "cannotEntrust";
+      tables.entrusted.put({ asset }, { issuer: context.sender.id });
+      emit.assetEntrusted({ asset });
+      return "ok";
     }),
     setSpotFees: decoded(context, "setSpotFees", ({ tiers }) => {
       if (!isApproved()) return "notApproved";

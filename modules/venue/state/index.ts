@@ -11,7 +11,7 @@ import { venue } from "../api.ts";
 import { Announcements, marketSetBy } from "./announcements.ts";
 import type { VenueService } from "./service.ts";
 import { Signers } from "./signers.ts";
-import { type Context, termOperations } from "./terms.ts";
+import { type Context, isEntrusted, termOperations } from "./terms.ts";
 
 /** Enough to end all announcements, each of which has 9 records. */
 const WORK_MAX = 16_384;
@@ -59,6 +59,7 @@ const handlers = implement(venue, (context: Context) => {
     urgent: priorityOperations(context, signers),
     queries: {
       canTakeFees: ({ account }) => ({ isSo: markets.governing().canTakeFees(account) }),
+      isEntrusted: ({ asset }) => ({ isSo: isEntrusted(context, asset) }),
       isMarketInUse: ({ market }) => markets.market(market) && { isSo: markets.governing().isInUse(market) },
       status: () => ({
         ...signers.stored(),

@@ -3,11 +3,18 @@
 import { decoded, type ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { IssuerAccess } from "../../../ledger/modules/issuer_access.ts";
 import { decodeFeeLevels } from "../../../types/markets/fee_levels.ts";
+import { isKeylessAccountId } from "../../../types/modules/table_layout.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { venue } from "../api.ts";
 import type { VenueService } from "./service.ts";
 
 export type Context = ModuleContext<typeof venue> & { readonly markets: MarketsService; readonly issuers: IssuerAccess };
+
+/** A row names its issuer, because anybody can register the number of a closed asset again. */
+export function isEntrusted({ issuers, tables }: Context, asset: number): boolean {
+  const present = issuers.issuerOf(asset);
+  return present !== undefined && (present.isFounder || tables.entrusted.get({ asset })?.issuer === present.issuer);
+}
 
 export function termOperations(context: Context, { isApproved }: VenueService) {
   const { markets, issuers, tables, emit } = context;
@@ -21,9 +28,21 @@ export function termOperations(context: Context, { isApproved }: VenueService) {
       return "ok";
     }),
     setIssuer: decoded(context, "setIssuer", (change) => {
-      const outcome = isApproved() ? issuers.replace(change) : "notApproved";
-      if (outcome === "ok") emit.issuerSet(change);
-      return outcome;
+      if (!isApproved()) return "notApproved";
+      const present = issuers.issuerOf(change.asset)?.issuer;
+      if (present !== undefined && !isKeylessAccountId(present) && !isEntrusted(context, change.asset)) return "notEntrusted";
+      const outcome = issuers.replace(change);
+      if (outcome !== "ok") return outcome;
+      tables.entrusted.put({ asset: change.asset }, { issuer: change.issuer });
+      emit.issuerSet(change);
+      return "ok";
+    }),
+    entrustAsset: decoded(context, "entrustAsset", ({ asset }) => {
+      const issuer = context.sender.id;
+      if (issuers.issuerOf(asset)?.issuer !== issuer || markets.asset(asset) === undefined) return "cannotEntrust";
+      tables.entrusted.put({ asset }, { issuer });
+      emit.assetEntrusted({ asset });
+      return "ok";
     }),
     setSpotFees: decoded(context, "setSpotFees", ({ tiers }) => {
       if (!isApproved()) return "notApproved";

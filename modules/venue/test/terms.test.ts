@@ -11,7 +11,7 @@ import { encodeMarketOperation as onMarkets } from "../../../types/markets/marke
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { announcementOf, encodeKeys } from "../../../types/venue/announcement.ts";
 import { cancelAll, endsOf, quote } from "../../markets/test/market_fixture.ts";
-import { ACME, account, buy, GRAINS, openFixture, PEOPLE, sell, USD } from "../../shards/test/fixture.ts";
+import { ACME, account, buy, GOLD, GRAINS, openFixture, PEOPLE, sell, USD } from "../../shards/test/fixture.ts";
 import { venue } from "../api.ts";
 import { createTestOracle } from "../sim/test_oracle.ts";
 import { state } from "../state/index.ts";
@@ -23,6 +23,7 @@ const tiersOf = (takerPpm, makerPpm, fromUnits = 0) => encodeFeeLevels([{ fromUn
 const fees = (...rates) => slotsOf(venue, "setSpotFees", { tiers: tiersOf(...rates) });
 const feeAccount = (name) => slotsOf(venue, "setFeeAccount", { account: account(name) });
 const issuer = (id, asset = ACME) => slotsOf(venue, "setIssuer", { asset, issuer: id });
+const entrust = (asset = ACME) => slotsOf(venue, "entrustAsset", { asset });
 const tick = (market, tickValue) => slotsOf(venue, "setSpotTick", { market, lot: 1, tickValue });
 
 function open({ version = 2, hasTwin = true } = {}) {
@@ -80,6 +81,7 @@ t.test("X331: the new issuer takes over the supply, and the old one can spend no
     const { creditsPosted, debitsPosted } = ledger.query("account", { account: account(name), asset: ACME }).record;
     return Number(creditsPosted - debitsPosted);
   }
+  must(["issuer", entrust()]);
   must(["issuer", payment("pend", 7n, { reference: 60_000 })]);
   for (const bad of [issuer(account("issuer")), issuer(account("planner")), issuer(MARKETS_ACCOUNT), issuer(account("ann"), 99)])
     t.equal(codeOf("venue", bad), "badIssuer");
@@ -87,6 +89,33 @@ t.test("X331: the new issuer takes over the supply, and the old one can spend no
   t.same(["issuer", "ann", "bob"].map(balanceOf), [7, -8 * GRAINS - 7, GRAINS]);
   t.equal(codeOf("issuer", payment("transfer", 1n)), "insufficientFunds");
   t.equal(codeOf("ann", payment("transfer", 10n ** 15n)), "ok");
+});
+
+t.test("X331: the venue replaces an issuer of the genesis, and any other only in an asset that it has entrusted", async (t) => {
+  const { must, codeOf, genesis } = open();
+  const take = (asset, name = "ann") => codeOf("venue", issuer(account(name), asset));
+  t.same([take(ACME), codeOf("venue", entrust())], ["notEntrusted", "cannotEntrust"]);
+  t.equal(take(genesis.parameters.feeAsset, "issuer"), "ok");
+  t.equal(take(ACME), "notEntrusted", "an asset that the venue hands to a stranger gives it no right to the stranger's own");
+  must(["issuer", entrust(), operation("registerAsset", { asset: 99 })]);
+  t.same([take(GOLD), take(ACME), take(ACME, "bob")], ["notEntrusted", "ok", "ok"]);
+  t.equal(codeOf("issuer", entrust(99)), "cannotEntrust");
+});
+
+t.test("X333: the reference price carries over, so nobody sells for nothing into the empty book", async (t) => {
+  const fixture = open();
+  const { must, codeOf, markets, block } = fixture;
+  const reference = () => markets().conditions({ market: 3, timeMs: fixture.timeMs }).reference;
+  must(["ann", buy(1, 1, MILLION)], ["bob", sell(1, 1, MILLION)]);
+  t.equal(codeOf("venue", tick(1, 1_001)), "badTick");
+  must(["venue", tick(1, 5)]);
+  t.equal(reference(), 200);
+  block([["ann", buy(3, 2, { price: 2, size: 1_000 })]]);
+  block([["bob", sell(3, 2, { price: 2, size: 1_000 })]]);
+  t.notOk(fixture.events.some(({ type }) => type === "fill"));
+  must(["bob", onMarkets(cancelAll())]);
+  must(["cat", buy(3, 3, { price: 204 })], ["bob", sell(3, 3, { price: 204 })]);
+  t.equal(reference(), 200, "a small trade weighs little against those of the old market");
 });
 
 t.test("X333: a new tick frees what orders hold, refuses orders in the old ticks, and keeps a halt", async (t) => {
@@ -122,6 +151,7 @@ t.test("X330 to X333: a plan brings them to a running chain, where they wait and
   ];
   t.equal(codeOf(...announcing[0]), "notAnnounceable");
   t.ok(upgrade(plannedModuleOf(venue, { ...KEYS, delayMs: 1_000 })));
+  must(["issuer", entrust()]);
   for (const [name, input] of changes) t.equal(codeOf("venue", slotsOf(venue, name, input)), "notApproved", name);
   must(...announcing, ["agent", slotsOf(venue, "strike", { announcement: 0 })]);
   block([], { afterMs: 1_000 });
