@@ -1,6 +1,7 @@
 /** Exits, retirement and the upgrade in version 2, on the real ledger. The model follows every block. */
 
 import t from "tap";
+import { validity } from "../api.ts";
 import { buildBatch } from "../crypto/batch_builder.ts";
 import { memberOf, transferBatchOf } from "../sim/batches.ts";
 import { viewOf } from "../sim/chain_view.ts";
@@ -102,4 +103,17 @@ t.test("ZK19: an upgrade keeps the money, and an account needs its key only unti
     ["wrongKey", "ok"],
   );
   t.same([...[ada, bob, cat, dan].map((person) => publicOf(fixture, person)), fixture.rollup().escrow], [-300n, 300n, 0n, 0n, 0n]);
+});
+
+t.test("VF21: a plan changes the parameters, and an exit under way keeps its time", async (t) => {
+  const fixture = openFixture();
+  const [ada, bob] = fixture.people;
+  const next = { accountFee: 9n, proofEveryMs: 300, exitMs: 2 * PARAMETERS.exitMs };
+  const claim = (person) => fixture.send(person, "claimBalance", { balance: 0n, blinding: ZERO_HEX });
+  fixture.send(ada, "exit");
+  t.equal(fixture.upgrade(validity.version, next), "ok");
+  t.same(fixture.ledger.modules.active.find(({ api }) => api.name === "validity").parameters, next);
+  fixture.send(bob, "exit");
+  fixture.passExitDelay();
+  t.same([claim(ada), claim(bob)], ["ok", "exitTooEarly"]);
 });

@@ -127,12 +127,12 @@ export function openFixture({
       send(by, "settle", { number, batch: encodeBatch({ ...batch, proof }) }, afterMs),
     advance: (ms) => execute([], ms),
     /** To version 2, unless another is named. */
-    upgrade(next = 2) {
+    upgrade(next = 2, planned = parameters) {
       const plan = {
         name: "next",
         sequence: ledger.modules.upgrades.nextSequence,
         height: ledger.height + 2,
-        modules: [plannedModuleOf(atVersion(validity, next), parameters)],
+        modules: [plannedModuleOf(atVersion(validity, next), planned)],
       };
       const signatures = [{ publicKey: operator.account, signature: operator.sign(planSigningBytes(chainId, plan)) }];
       const result = sendSlots(operator, planOperations({ plan, signatures }));

@@ -21,7 +21,8 @@ const asset = 70_002;
 
 export const scripts = (context: ScriptContext): readonly Script[] => [
   haltMarket(context),
-  changeTerms(context),
+  changeFees(context),
+  changeListing(context),
   actsAtOnce(context) ? keepSigners(context) : withdrawAnnouncement(context),
 ];
 
@@ -29,7 +30,11 @@ export const scripts = (context: ScriptContext): readonly Script[] => [
 export function* asVenue(context: ScriptContext, announced: Announced): Script {
   if (actsAtOnce(context)) {
     const slot = venueOperationOf(announced);
-    return yield send(peopleOf(context)[0] as Actor, slot === undefined ? encodeLongOperation(announced) : encodeMarketOperation(slot));
+    const key = peopleOf(context)[0] as Actor;
+    // Only an announcement gets the market's number filled in.
+    if (slot?.type === "marketOpen")
+      return yield (now) => send(key, encodeMarketOperation({ ...slot, market: marketsIn(now.ledger()).markets().length + 1 }))(now);
+    return yield send(key, slot === undefined ? encodeLongOperation(announced) : encodeMarketOperation(slot));
   }
   yield* approve(context, announced);
   yield* waitFor((ledger) => numberOf(ledger, announced) === undefined);
@@ -66,27 +71,33 @@ function* haltMarket(context: ScriptContext): Script {
   yield send(guardianOf(context), slotsOf(venue, "reopen", yield* approve(context, reopening)));
 }
 
-/** In an asset and a market of its own. The highest fee stays, since other modules' models count with it. */
-function* changeTerms(context: ScriptContext): Script {
-  const [first, second] = context.actors;
-  const own = asset + 100;
-  const marketsNow = () => context.ledger().service("markets") as MarketsReader;
-  yield* waitFor((ledger) => ledger.modules.active.some(({ api }) => api.id === venue.id && api.version > 1));
-  yield send(first, operation("registerAsset", { asset: own }));
-  yield send(first, operation("openAccount", { asset: own, account: second.account }));
-  const { venue: account, feeLevels } = marketsNow().parameters;
+const marketsIn = (ledger: Ledger) => ledger.service("markets") as MarketsReader;
+const hasVersion2 = (ledger: Ledger): boolean => ledger.modules.active.some(({ api }) => api.id === venue.id && api.version > 1);
+
+/** The highest fee stays, since other modules' models count with it. */
+function* changeFees(context: ScriptContext): Script {
+  yield* waitFor(hasVersion2);
+  const { venue: account, feeLevels } = marketsIn(context.ledger()).parameters;
   yield* asVenue(context, announcementOf(venue, "setSpotFees", { tiers: encodeFeeLevels(feeLevels.slice(0, 1)) }));
   yield* asVenue(context, announcementOf(venue, "setFeeAccount", { account }));
+}
+
+/** In an asset and a market of its own. The tick comes first, before the planner moves the market to another shard. */
+function* changeListing(context: ScriptContext): Script {
+  const [first, second] = context.actors;
+  const own = asset + 100;
+  yield* waitFor(hasVersion2);
+  yield send(first, operation("registerAsset", { asset: own }), operation("openAccount", { asset: own, account: second.account }));
   yield* asVenue(context, venueAnnouncementOf({ type: "assetAdmit", asset: own, grainDigits: 0, unit: 0 }));
   yield* asVenue(context, venueAnnouncementOf({ type: "marketOpen", market: 0, base: own, quote: FEE_ASSET, lot: 1, tickValue: 1 }));
-  const { market } = yield* waitFor(() =>
-    marketsNow()
+  const { market } = yield* waitFor((ledger) =>
+    marketsIn(ledger)
       .markets()
       .find(({ base }) => base === own),
   );
+  yield* asVenue(context, announcementOf(venue, "setSpotTick", { market, lot: 1, tickValue: 2 }));
   yield send(first, slotsOf(venue, "entrustAsset", { asset: own }));
   yield* asVenue(context, announcementOf(venue, "setIssuer", { asset: own, issuer: second.account }));
-  yield* asVenue(context, announcementOf(venue, "setSpotTick", { market, lot: 1, tickValue: 2 }));
 }
 
 const signersOf = (context: ScriptContext) => firstSignersOf(peopleOf(context).map(({ account }) => account));

@@ -162,6 +162,16 @@ t.test("X330 to X333: a plan brings them to a running chain, where they wait and
   t.same(applied(), [true, true, true, true]);
 });
 
+t.test("X64: a plan replaces a stolen guardian and lost signers, and the fee account stays the one that was set", async (t) => {
+  const { must, codeOf, upgrade, markets } = open();
+  must(["venue", feeAccount("cat")]);
+  t.ok(upgrade(plannedModuleOf(venue, { ...KEYS, keys: encodeKeys([account("ann")]), guardian: account("bob") })));
+  const halt = slotsOf(venue, "halt", { market: 1 });
+  t.same([codeOf("agent", halt), codeOf("bob", halt)], ["notGuardian", "ok"]);
+  t.same([codeOf("venue", fees(1, 1)), codeOf("ann", fees(1, 1))], ["notApproved", "ok"]);
+  t.equal(markets().parameters.venue, account("cat"));
+});
+
 t.test("X330, X332: under random fees, quotes, auctions and moves, no market halts and every reserve comes back", async (t) => {
   const fixture = open({ hasTwin: false });
   const { block, fund, moveNow, holds, markets, must } = fixture;
