@@ -23,10 +23,12 @@ import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { CASES, day, expected } from "./database_cases.ts";
 import { businessDay, dumpOf, reportOf, rowsOf, servedChain } from "./served_chain.ts";
 
-const test = (title, run) =>
-  t.test(title, (t) => withDatabase({ sqlite: `${t.testdir()}/index.sqlite` }, "write", (database) => run(t, database)));
+const test = (title, run, parent = t) =>
+  parent.test(title, (t) => withDatabase({ sqlite: `${t.testdir()}/index.sqlite` }, "write", (database) => run(t, database)));
 
-for (const [title, run] of Object.entries(CASES)) test(title, run);
+t.test("IX2, IX5, IX6, IX7: SQLite passes the cases of both databases", async (t) => {
+  for (const [title, run] of Object.entries(CASES)) await test(title, run, t);
+});
 
 test("IX1: a pruned height and a wrong root stop it, and another node lets it go on", async (t, database) => {
   const pruned = day.rpcWith({ oldestHeight: 5, archives: ["https://archive.example"] });
