@@ -6,6 +6,7 @@ import { chainIdOf } from "../crypto/hashes.ts";
 import { warn } from "../node/cli/outcome.ts";
 import { CommandFailure, usageFailure } from "../node/command/failure.ts";
 import { finalityChoiceOf } from "../node/command/finality_option.ts";
+import { isLoopback } from "../node/command/hosts.ts";
 import type { OptionValues } from "../node/command/options.ts";
 import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { revisionChoiceOf } from "../node/command/revision_option.ts";
@@ -24,7 +25,6 @@ import {
   targetOf,
   VALIDATORS_DEFAULT,
 } from "../testnet/export/options.ts";
-import { isLoopback } from "../testnet/export/placement.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
 import { markets as marketsApi } from "../types/markets/declaration.ts";

@@ -1,6 +1,7 @@
 /** What `sealstone network init` reports, and the next steps. */
 
 import { join } from "node:path";
+import { isLoopback } from "../node/command/hosts.ts";
 import { manualPath } from "../node/command/paths.ts";
 import { formatTable } from "../node/command/result.ts";
 import { ISSUER } from "../node/venue_file/core_schema.ts";
@@ -8,7 +9,7 @@ import { quoted } from "../simulator/modules/choice_options.ts";
 import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";
-import { folderOf, isLoopback, type PlacedValidator } from "../testnet/export/placement.ts";
+import { folderOf, type PlacedValidator } from "../testnet/export/placement.ts";
 import { validatorFor } from "../testnet/export/programs.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import { describeTiming } from "./network_timing.ts";

@@ -3,14 +3,13 @@
 import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
+import { isHost, isLoopback } from "../../node/command/hosts.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { createGenesis } from "../../node/operator/new_genesis.ts";
 import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { type Operator, readOperators, rolesOf } from "../../node/venue_file/operator_file.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
 import type { Venue, VenueModuleEntry, VenueProgram } from "../../node/venue_file/venue.ts";
-import { isHost } from "../../testnet/export/options.ts";
-import { isLoopback } from "../../testnet/export/placement.ts";
 import { InputError } from "../../types/assets/units.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";

@@ -8,10 +8,10 @@ import { type MetricsChoice, watchFeeFunds } from "../../node/cli/fee_funds/watc
 import { keepCheckpoint, whenNodeIsUp, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { isLoopback } from "../../node/command/hosts.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
-import { isLoopback } from "../../testnet/export/placement.ts";
 import { FeeReserve } from "../orders/fee_reserve.ts";
 import { loadCodec } from "./codec.ts";
 import { Gateway, type GatewayOptions, LIMITS } from "./gateway.ts";

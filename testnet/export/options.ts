@@ -1,9 +1,10 @@
 /** The options that say where a network runs, and the command line of `sealstone testnet export`. Every error says what is allowed. */
 
-import { isIPv4, isIPv6 } from "node:net";
+import { isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
+import { isHost } from "../../node/command/hosts.ts";
 import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
@@ -41,7 +42,6 @@ export type ParsedExportOptions = { readonly type: "help" } | { readonly type: "
 
 export const VALIDATORS_DEFAULT = 4;
 const SOURCE_DEFAULT = "/opt/sealstone";
-const HOST_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/i;
 const PORT_MAX = 65_535;
 
 export const TARGET_OPTIONS = {
@@ -163,7 +163,3 @@ function hostsOf(text: string | undefined, engine: Target["engine"], option = "-
   if (twice !== undefined) throw usageFailure(`${option} names ${twice} twice; --validators gives a host several validators`);
   return hosts;
 }
-
-/** A name of digits and dots is a mistyped IPv4 address, and a node refuses an IPv6 address with a zone. */
-export const isHost = (host: string): boolean =>
-  isIPv4(host) || (isIPv6(host) ? !host.includes("%") : HOST_NAME.test(host) && /[^\d.]/.test(host));

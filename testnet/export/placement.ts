@@ -40,7 +40,5 @@ export function addressOf({ host, port }: Pick<PlacedValidator, "host" | "port">
   return `/${kind}/${host}/tcp/${port}`;
 }
 
-export const isLoopback = (host: string): boolean => (isIPv4(host) && host.startsWith("127.")) || host === "::1";
-
 /** A folder's name for a machine. */
 export const folderOf = (host: string): string => host.replaceAll(":", "-");

@@ -1,7 +1,8 @@
 /** No supervisor: a folder for each host, from which `sealstone validator` runs. All paths are relative, so the folder can be copied anywhere. */
 
+import { isLoopback } from "../../node/command/hosts.ts";
 import { configurationOf, type Engine, genesisFileOf, hostFiles } from "./parts.ts";
-import { addressOf, isLoopback } from "./placement.ts";
+import { addressOf } from "./placement.ts";
 
 export const plainFiles: Engine = (parts) =>
   hostFiles(parts, (placed) => {

@@ -2,10 +2,11 @@
  *  with a full node, and gets its own files alone. */
 
 import { usageFailure } from "../../node/command/failure.ts";
+import { isHost, isLoopback } from "../../node/command/hosts.ts";
 import { serviceName } from "./kubernetes.ts";
-import { isHost, type Target } from "./options.ts";
+import type { Target } from "./options.ts";
 import type { ExportedFile, NetworkParts, NetworkProgram, PlacedProgram } from "./parts.ts";
-import { isLoopback, type PlacedValidator } from "./placement.ts";
+import type { PlacedValidator } from "./placement.ts";
 
 /** The position of the validator beside which a program runs. `reporter-1` and `witness-1` get the first, and so on in turn. */
 export const validatorFor = (name: string, validators: number): number => (Number(/-(\d+)$/.exec(name)?.[1] ?? 1) - 1) % validators;
