@@ -65,7 +65,7 @@ function withNumbers(value: unknown): unknown {
 function namesOf({ known, earlier, scope }: Context): PlanNames {
   const plan = { name: "", sequence: 0, height: 0, modules: earlier.map(({ planned }) => planned) };
   const listings = earlier.find(({ genesis }) => genesis?.listings !== undefined)?.genesis?.listings;
-  let names: PlanNames = { ...namesOfGenesis({ ...scope, plan, listings }), assets: scope.assets, feeds: [] };
+  let names: PlanNames = { ...namesOfGenesis({ ...scope, plan, listings }), assets: [...scope.assets], feeds: [] };
   for (const { api, planned } of earlier) {
     const values = api.legacy === undefined ? api.parameters.decode(planned.parameters, 0) : undefined;
     if (values !== undefined) names = known.find((each) => each.api === api)?.planForm?.extendNames?.(values, names) ?? names;

@@ -90,7 +90,7 @@ t.test("E17: standingOf: a handover long after the key became live, the next set
   const sets: { state: object; next?: object | undefined } = { state: { set: { epoch: 0, validators: [keys] } } };
   const table = { all: [{ keys }] };
   const epochs = { machine: sets, own: { ...keys, store: ANY_STORE } };
-  const machine = { keygen: { status }, epochs, application: { application: { query: () => table } } };
+  const machine = { keygen: { status }, epochs, application: { query: () => table } };
   const { activity, shown } = fixture(() => standingOf(machine as unknown as Parameters<typeof standingOf>[0]));
   t.teardown(activity.stop);
   function update(): readonly string[] {
