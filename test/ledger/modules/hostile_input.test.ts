@@ -1,7 +1,10 @@
 /** MK8, MK12: input that a sender chooses in order to halt the validators, or to get block space without paying. */
 
 import t from "tap";
+import { BatchRows } from "../../../engine/mempool/batch_rows.ts";
+import { QuoteBook } from "../../../engine/mempool/quote_book.ts";
 import { createSolvency } from "../../../engine/replica/builders/promises.ts";
+import { quote } from "../../../engine/replica/ledger/quoting.ts";
 import { applicationState, defineApplication } from "../../../ledger/modules/application.ts";
 import { EntryStore } from "../../../ledger/modules/entry_store.ts";
 import { AssertionError, assert } from "../../../types/assert.ts";
@@ -69,10 +72,14 @@ t.test("MK12: a block takes nothing more from a sender whose operation may hand 
   );
   function resultsBehind(slots) {
     const urgent = { isProtected: () => false };
-    const context = { application: fixture.ledger, urgent, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
+    const application = fixture.ledger;
+    const rows = new BatchRows();
+    const quotes = new QuoteBook({ ask: (request, reply) => reply(quote(application, request)), height: () => application.height, rows });
+    const context = { application, quotes, batches: { rows }, urgent, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
     const solvency = createSolvency(context, { parentHash: ZERO_HASH, lane: [] });
     const paying = [transfer(BOB, 1n)];
     const transactions = [fixture.transaction(slots), fixture.transaction(paying), fixture.transaction([transfer(ALICE, 1n)], BOB)];
+    quotes.fetch(transactions, { claims: "none", source: "self" });
     return transactions.map((transaction) => solvency.check(transaction));
   }
   t.equal(fixture.resultOf(slotsOf("1")), "ok");
