@@ -121,6 +121,9 @@ export const SCAN_WORK = 1 / 32;
 export const VOLUME_WORK = 4;
 /** X141: of one order in the search for an auction's price. */
 export const AUCTION_ORDER_WORK = { spot: 0.5, contract: 0.75 } as const;
+/** X319: the least value of the orders that trade in an auction that has run out, and their price's greatest distance from the mark. */
+export const LARGE_EXIT_UNITS = 1_000;
+export const LARGE_EXIT_PERCENT = 2;
 /** X144: the largest weight of an account, whose 64 positions include series. */
 export const ACCOUNT_WEIGHT_MAX = 17;
 /** X142: what a shard may spend of the work of an operation's slot on ending orders. */

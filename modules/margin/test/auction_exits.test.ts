@@ -120,3 +120,35 @@ t.test("X258: neither ask sets the price of a sale that is not reduce-only", asy
     t.same(auctionOf(fixture)[0], [1_000, 9_390], `with a cap of ${capUnits}`);
   }
 });
+
+t.test("X319: in an auction that runs out, only a large exit passes small orders, near the mark and within the budget", async (t) => {
+  const usual = { size: 3_000, depth: 3_000, distance: 200, isReduceOnly: true, forcedTradesMax: 8, wall: 8, revision: 2, passed: 0 };
+  const cases = [
+    { passed: 2_980 },
+    { size: 1_020, passed: 1_000 },
+    { size: 1_019 },
+    { depth: 999 },
+    { distance: 201 },
+    { isReduceOnly: false },
+    { forcedTradesMax: 1, wall: 70 },
+    { revision: 1 },
+  ];
+  for (const side of ["sell", "buy"] as const) {
+    for (const each of cases) {
+      const { size, depth, distance, isReduceOnly, forcedTradesMax, wall, revision, passed } = { ...usual, ...each };
+      const fixture = new MarginFixture({ revision, marketLimits: { auctionTradesMax: 1, forcedTradesMax } });
+      for (const name of ["alice", "bob", "carol", "dave"]) fixture.open(name, 50_000);
+      if (side === "sell") fixture.trade("alice", "bob", size);
+      else fixture.trade("bob", "alice", size);
+      fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 2_500 }]);
+      const other = side === "sell" ? "buy" : "sell";
+      const price = side === "sell" ? 10_000 - distance : 10_000 + distance;
+      fixture.must(
+        ["carol", ...Array.from({ length: wall }, () => order(other, 20, 10_000))],
+        ["dave", order(other, depth, price)],
+        ["alice", order(side, size, price, { isReduceOnly })],
+      );
+      t.same(auctionOf(fixture).slice(1), passed === 0 ? [] : [[passed, price]], `${side} ${JSON.stringify(each)}`);
+    }
+  }
+});

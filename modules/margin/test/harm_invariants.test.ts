@@ -115,6 +115,20 @@ for (const [title, plan] of Object.entries(HARMLESS)) {
   t.test(title, async (t) => t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses \d\d? for/ }));
 }
 
+const LAST_CHANCE = [auctions({ batchSeconds: 5 }), price({ percent: -12.9, seconds: 1 })];
+const WALLS: Readonly<Record<string, readonly Step[]>> = {
+  "small bids": [position(), orders({ mode: "limit", count: 66 })],
+  "bids that cannot trade": [position({ worse: 0.4 }), lossLimit(), orders({ count: 140 }), { move: "wait", blocks: 2 }],
+};
+
+for (const [name, wall] of Object.entries(WALLS)) {
+  t.test(`X319: a wall of ${name} keeps no large stop from its auction`, async (t) => {
+    const plan = [trader({ stop: 0.132 }), ...wall, ...LAST_CHANCE];
+    t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses 0 for/ });
+    t.match(present.evaluate("exit", plan), { isViolation: false }, "the checks of every block agree");
+  });
+}
+
 t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks, unless X317 lets it pass", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
   t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 13/ });
@@ -125,7 +139,9 @@ t.test("X297: bids that use up an auction's trades count with the fees and the l
   const victim = trader({ coin: 0, token: 500_000, leverage: 9, stop: 1 });
   const bids = orders({ who: "small", market: "token", mode: "limit", count: 129 });
   const plan = [victim, bids, auctions({ market: "token", batchSeconds: 5 }), price({ feed: "token", percent: -10 })];
-  t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses 9,\d{3} for 90\.\d\d spent/ });
+  t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses 0 for 91\.\d\d spent/ });
+  const large = [trader({ stop: 0.132 }), position(), orders({ who: "large", mode: "limit", count: 100, each: 1_100 }), ...LAST_CHANCE];
+  t.match(present.evaluate("harm", large), { isViolation: false, summary: /loses 17,\d{3} for 99\.\d\d spent/ });
 });
 
 t.test("X295: a bid that can trade sets funding, and a taker earns its premium", async (t) => {

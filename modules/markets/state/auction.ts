@@ -7,6 +7,7 @@ import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { findAuctionPrice } from "./auction_price.ts";
 import { auctionWorkOf } from "./auction_work.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";
+import { LargeExits } from "./large_exits.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
 import { exclusionsOf, type WhyExcluded } from "./own_closes.ts";
@@ -21,7 +22,7 @@ export class MarketAuction {
   readonly #waiting = new Map<number, Set<number>>();
   /** The trades that need no capacity: one for each order that has entered in this step. */
   #freeTradesLeft = 0;
-  /** Whether X318 holds in the running auction. */
+  /** Whether X318 and X319 hold in the running auction. */
   #protectsExits = false;
 
   constructor(step: MarketStep) {
@@ -55,15 +56,20 @@ export class MarketAuction {
     const whyExcluded = exclusionsOf(step, this.#waitingOrders());
     const price = findAuctionPrice(step, whyExcluded);
     step.capacity.work = Math.min(workBefore, step.capacity.work + reserved);
+    this.#protectsExits = step.state.changes.exitsNearMark && step.clearing?.isPerpetual?.(market) === true;
     // X132: an auction that runs out of capacity is still due in the next block.
-    if (price === undefined) return;
-    if (price !== 0 && !this.#tradeAt(price, whyExcluded)) return;
+    if (price === undefined) return this.#runOut(whyExcluded);
+    if (price !== 0 && !this.#tradeAt(price, whyExcluded)) return this.#runOut(whyExcluded);
     if (!this.#endLeftovers()) return;
     const batchMs = markets.get(market, MARKET.batchMs);
     if (batchMs !== 0) return markets.setInteger(market, MARKET.auctionAtMs, timeMs + batchMs);
     if (step.isCrossed()) return;
     markets.setInteger(market, MARKET.auctionAtMs, 0);
     step.log.market(market, markets.table);
+  }
+
+  #runOut(whyExcluded: WhyExcluded): void {
+    if (this.#protectsExits) new LargeExits(this.#step, whyExcluded).trade();
   }
 
   /** X22: takers enter among the makers, so the order of the block gives no priority. */
@@ -108,7 +114,6 @@ export class MarketAuction {
     let lastSeller = 0;
     let refusal = 0;
     let hasCapacity = true;
-    this.#protectsExits = step.state.changes.exitsNearMark && step.clearing?.isPerpetual?.(market) === true;
     step.listener.isAuctionFirm = true;
     for (;;) {
       const bid = book.best(market, false);

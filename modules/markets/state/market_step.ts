@@ -152,7 +152,11 @@ export class MarketStep {
   }
 
   isBelowMinimumNotional(price: number, size: number): boolean {
-    return price * size * this.#tickValue < this.state.parameters.orderUnitsMin * this.#unit;
+    return this.isWorthLess(price, size, this.state.parameters.orderUnitsMin);
+  }
+
+  isWorthLess(price: number, size: number, units: number): boolean {
+    return price * size * this.#tickValue < units * this.#unit;
   }
 
   endIfDust(order: number): void {

@@ -2,6 +2,7 @@
 
 import type { FillEvent, GoneEvent, MarketEvent } from "../../../../types/markets/market_event.ts";
 import { type MarketConditions, ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
+import { LARGE_EXIT_PERCENT, LARGE_EXIT_UNITS } from "../../../markets/limits.ts";
 import { allows, type Book, describeOrder, isLiquidation, isSent, keyOf, type Order, otherSide, totalSize } from "./book.ts";
 import { isActive, type Observed, type OutcomeCheck, type Setting, type Step } from "./observed.ts";
 
@@ -12,12 +13,13 @@ export function auctionPrices({ reach }: Setting): OutcomeCheck {
     for (const step of observed.steps) {
       /** The prices that the auction can have found, given its trades so far. */
       let found: readonly number[] | undefined;
+      let hasRunOut = false;
       for (const { event, book, at } of step.before.book.replay(step.events)) {
         if (event.type !== "fill" || event.taker !== "both" || book.find(event.buyer) === undefined) continue;
         reach("X316 auction trade");
         const bid = book.best("buy") as Order;
         const ask = book.best("sell") as Order;
-        if (keyOf(bid) !== keyOf(event.buyer) || keyOf(ask) !== keyOf(event.seller)) yield `${describeFill(event)} passes a better order`;
+        const isBest = keyOf(bid) === keyOf(event.buyer) && keyOf(ask) === keyOf(event.seller);
         const nearest = Math.min(Math.max(step.conditions.reference, ask.price), bid.price);
         found ??= possiblePrices(step, book, at);
         const expected = found.map((price) => {
@@ -25,6 +27,13 @@ export function auctionPrices({ reach }: Setting): OutcomeCheck {
           const loser = price < step.conditions.reference ? ask : bid;
           return reduceOnlyFlags(loser, step, observed).map((isReduceOnly) => (isReduceOnly ? nearest : price));
         });
+        const isOrdinary: boolean = !hasRunOut && isBest && expected.flat().includes(event.price);
+        if (!isOrdinary && isLargeExit(event, { ...step, book }, observed)) {
+          hasRunOut = true;
+          continue;
+        }
+        if (hasRunOut) yield `${describeFill(event)} after it has run out`;
+        if (!isBest) yield `${describeFill(event)} passes a better order`;
         if (!expected.flat().includes(event.price))
           yield `${describeFill(event)}; the orders that could trade give ${expected.flat().join(" or ")}`;
         found = found.filter((_, index) => expected[index]?.includes(event.price));
@@ -32,6 +41,18 @@ export function auctionPrices({ reach }: Setting): OutcomeCheck {
       }
     }
   };
+}
+
+/** X319: whether the auction is still due, and this trade is a large exit's with a large order, as near the mark as their limits allow. */
+function isLargeExit({ buyer, seller, price }: FillEvent, step: Step, observed: Observed): boolean {
+  const { auction, reference } = step.conditions;
+  const bid = step.book.find(buyer);
+  const ask = step.book.find(seller);
+  if (bid === undefined || ask === undefined || auction === undefined || auction.atMs > observed.timeMs) return false;
+  if (Math.min(bid.size, ask.size) * reference * step.contract.tickValue < LARGE_EXIT_UNITS * step.unit) return false;
+  if (100 * Math.abs(price - reference) > LARGE_EXIT_PERCENT * reference) return false;
+  const hasExit = [bid, ask].some((order) => reduceOnlyFlags(order, step, observed).includes(true));
+  return hasExit && ask.price <= bid.price && price === Math.min(Math.max(reference, ask.price), bid.price);
 }
 
 /** X318: whether an order is reduce-only. No event tells that of a trigger that has fired in this block, so both are possible. */
