@@ -129,6 +129,17 @@ for (const [name, wall] of Object.entries(WALLS)) {
   });
 }
 
+t.test("X258: an auction ends although an account's own orders cross at the cap", async (t) => {
+  const { isViolation, summary } = present.evaluate("exit", [
+    position({ market: "token", worse: 9 }),
+    { move: "outage", outageSeconds: 1_020 },
+    book({ market: "token" }),
+    { move: "cap", market: "token" },
+    price({ feed: "token", percent: -9.4, seconds: 8, isAwaited: false }),
+  ]);
+  t.equal(isViolation, false, summary);
+});
+
 t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks, unless X317 lets it pass", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
   t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 13/ });
