@@ -12,6 +12,7 @@ import { CommandFailure, escapeControls, usageFailure } from "../../node/command
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { type ApplicationChain, chainOf } from "../../node/machine/application.ts";
+import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { loadNodeParts } from "../../node/modules/host.ts";
 import { createVerifiers } from "../../node/modules/proofs/verifiers.ts";
@@ -77,6 +78,7 @@ function withChain<Result>(
   { access, ...patience }: Patience & { readonly access: "read" | "write" },
   work: (options: FollowOptions) => Promise<Result>,
 ): Promise<Result> {
+  useNativeBytes();
   const rpc = rpcOf(choice);
   return withDatabase(choice, access, async (database) => {
     const chain = await readChain(choice, rpc, patience);

@@ -16,6 +16,7 @@ import { MODULES } from "../../modules/index.ts";
 import { BTC, DOLLAR, ETH, op, order, type Plan, START_PRICE, USD } from "../../modules/margin/sim/fixture.ts";
 import { findPostgres, startPostgres } from "../../modules/statements/test/postgres_server.ts";
 import { findPeer } from "../../node/command/peers.ts";
+import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { encodeReplayBlock } from "../../storage/logs/replay_codec.ts";
 import { assert } from "../../types/assert.ts";
 import { concatBytes } from "../../types/bytes.ts";
@@ -33,6 +34,7 @@ const MIB = 2 ** 20;
 type Chain = ReturnType<typeof makeChain>;
 
 export async function benchIndexer({ orders }: { readonly orders: number }) {
+  useNativeBytes();
   const chain = makeChain(orders);
   const run = (database: Database) => measure(chain, database);
   const sqlite = await inDirectory((directory) => withDatabase({ sqlite: join(directory, "index.sqlite") }, "write", run));
