@@ -74,13 +74,13 @@ export async function planLatest(names: readonly string[], chain: Chain, options
 }
 
 async function entryOf({ name, from, to }: Raise, { list, modules }: Chain, choice: NodeChoice) {
-  const { api, planDraft } = findModule(name, modules);
+  const { api, planDraft, planPresent } = findModule(name, modules);
   if (api.legacy !== undefined) return { name, version: to, parameters: await planDraft?.(choice) };
   // A chain at revision 0 has no parameters of `revision` yet, and zeros stand for the defaults (RW3).
   const zeros = api.parameters.schema.write(api.parameters.decode(new Uint8Array(api.parameters.bytes), 0) ?? {});
-  const present = list.modules.find((each) => each.name === name)?.parameters ?? zeros;
+  const listed = (list.modules.find((each) => each.name === name)?.parameters ?? zeros) as Readonly<Record<string, unknown>>;
   // MK72 does not cover a version with handlers of its own. It would open again what the last plan has listed, such as hidden pools.
   const draft = from < baseVersionOf(api) ? await planDraft?.(choice) : undefined;
   const emptyLists = Object.entries(draft ?? {}).filter(([, value]) => value === "");
-  return { name, version: to, parameters: { ...(present as object), ...Object.fromEntries(emptyLists) } };
+  return { name, version: to, parameters: { ...(planPresent?.(listed) ?? listed), ...Object.fromEntries(emptyLists) } };
 }

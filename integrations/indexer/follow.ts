@@ -52,6 +52,7 @@ export async function follow(options: FollowOptions): Promise<void> {
   let batch = new Batch(cursor.height);
   const recorder = new Recorder(ledger, cursor.height < 0 ? batch : new Batch(-1));
   let writing: Promise<void> = Promise.resolve();
+  let writtenHeight = cursor.height;
 
   async function commit(): Promise<void> {
     await writing;
@@ -63,7 +64,10 @@ export async function follow(options: FollowOptions): Promise<void> {
       full.snapshot = replay.snapshot();
       saved = { height: ledger.height, rowsSince: 0 };
     }
-    writing = patiently(options, () => full.commit(database)).then(() => onProgress?.(full));
+    writing = patiently(options, () => full.commit(database)).then(() => {
+      writtenHeight = full.height;
+      onProgress?.(full);
+    });
     // Its failure is thrown where it is awaited.
     writing.catch(() => undefined);
   }
@@ -74,7 +78,9 @@ export async function follow(options: FollowOptions): Promise<void> {
       const blocks = await patiently(options, () => fetchBlocks(rpc, ledger.height + 1, signal));
       for (const block of blocks.slice(0, untilHeight - ledger.height)) {
         recorder.record(await replay.execute(block), batch);
-        await (batch.rowCount >= limits.batchRows ? commit() : nextTurn());
+        // While the database still writes, a larger batch is cheaper than waiting.
+        const rowsMax = (writtenHeight === batch.afterHeight ? 1 : 2) * limits.batchRows;
+        await (batch.rowCount >= rowsMax ? commit() : nextTurn());
       }
       const isAtHead = blocks.length === 0 || Math.abs(Date.now() - ledger.query("timeMs")) < HEAD_AGE_MS;
       if (isAtHead || batch.height - batch.afterHeight >= BATCH_HEIGHTS) await commit();

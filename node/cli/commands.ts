@@ -58,6 +58,8 @@ export interface ModuleCommands {
   readonly planParameters?:
     | ((json: unknown) => Uint8Array | readonly { readonly path: readonly PropertyKey[]; readonly message: string }[])
     | undefined;
+  /** UP16: turns the parameters that a node lists into those that `planParameters` reads. */
+  readonly planPresent?: ((listed: Readonly<Record<string, unknown>>) => object) | undefined;
   /** UP13: readable forms of the parameters, and the checks that need no chain. */
   readonly planForm?: PlanForm | undefined;
   /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */

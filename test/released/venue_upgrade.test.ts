@@ -172,7 +172,8 @@ t.test("UP16: a venue of 0.4.0 is upgraded while it runs, and every account stay
   t.hasStrict((await plan("margin", "--height", "+1000", "--out", at("margin.json"))).modules, [{ name: "margin", version: 1 }]);
 
   const { raises, trial, cautions } = await takePlan(venue);
-  t.hasStrict(Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]])), { margin: [1, 2], revision: [1, 2] });
+  const versions = Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]]));
+  t.hasStrict(versions, { margin: [1, 2], venue: [1, 2], revision: [1, 2] });
   t.equal(trial.type, "applied");
   t.match(cautions, [/one-way/, /SDK of release 0\.4\.0/]);
   for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, LATEST_REVISION);

@@ -12,6 +12,7 @@ import { integerOf } from "../../../node/command/options.ts";
 import { account } from "../../../node/config/plan_values.ts";
 import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
 import { highFeeWarningOf } from "../../../types/markets/fee_levels.ts";
+import { decodeKeys } from "../../../types/venue/announcement.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { MARKET } from "../../markets/commands/options.ts";
 import { BATCH, stateOf } from "../../markets/commands/venue.ts";
@@ -60,6 +61,7 @@ export const commands: ModuleCommands = {
     const parsed = venueKeysSchema.safeParse(json);
     return parsed.success ? plannedModuleOf(api, parsed.data).parameters : parsed.error.issues;
   },
+  planPresent: (listed) => ({ ...listed, keys: decodeKeys(api.parameters.fields.keys.read(listed.keys) ?? new Uint8Array()) }),
   planDraft: async () => ({ keys: null, threshold: null, guardian: null, delayMs: VENUE_DELAY_MS_DEFAULT }),
   table: {
     venue: {

@@ -41,7 +41,7 @@ export async function runAtBestRate(cluster: Cluster, plan: RunPlan): Promise<Ru
   await traders.execute(plan.orders);
   cluster.validators[0].control({ profile: plan.profile });
   const healths: Health[] = [];
-  const timer = setInterval(() => healthOf(cluster.validators[0]).then((health) => healths.push(health), cluster.fail), HEALTH_MS);
+  const timer = setInterval(() => void healthOf(cluster.validators[0]).then((health) => healths.push(health), cluster.fail), HEALTH_MS);
   const from = sample();
   await traders.execute(plan.orders).finally(() => clearInterval(timer));
   const to = sample();
