@@ -129,10 +129,9 @@ export class Fills {
     size = this.#cut(second, contract, size);
     if (size === 0) return second.cancel;
     size = Math.min(neededLots(first, contract, size, price), neededLots(second, contract, size, price));
-    const wanted = size;
     size = Math.min(size, Math.max(0, capLotsOf(contract) - contract.longs) + buyer.reducible + seller.reducible);
     // X258: a trade of an account with itself changes no position, so the same cut would repeat until an order is used up.
-    if (size < wanted && buyer.account === seller.account && buyer.changes.prepaidRemovals) return CANCEL.both;
+    if (size < trade.size && buyer.account === seller.account && buyer.changes.prepaidRemovals) return CANCEL.both;
     if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
     this.#setFees(contract, size, price, taker);
     trade.buyerFee = buyer.fee;

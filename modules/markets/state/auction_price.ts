@@ -37,6 +37,7 @@ export function findAuctionPrice(step: MarketStep, whyExcluded: WhyExcluded): nu
   if (buys.isCutShort || sells.isCutShort) return undefined;
   if (volume === 0) return 0;
   // X258: orders that may fail at their trade must not set a price for the others.
+  if (buys.hasUnchecked || sells.hasUnchecked) return Math.max(reference, low);
   if (step.state.changes.prepaidRemovals && step.clearing?.isNearCap?.(step.market, volume) === true) return reference;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
   const ranges = [{ from: Math.max(from, buys.limit + 1), to: sells.limit === 0 ? to : Math.min(to, sells.limit - 1), surplus: 0 }];
@@ -84,6 +85,8 @@ class Walk {
   orders = 0;
   /** X144: the sum of (weight − 1) over the walk's calls to the clearing. */
   weight = 0;
+  /** X144: whether an order has passed without a check of its margin. */
+  hasUnchecked = false;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
   readonly #whyExcluded: WhyExcluded;
@@ -156,8 +159,10 @@ class Walk {
     const limit = step.band.clamp(this.#isSell, price);
     // X250: it adds no volume. While an index is stale, screening such orders would empty the book.
     if (step.state.changes.prepaidRemovals && !this.#isCrossing(price)) return undefined;
-    if (this.#isTooHeavy(subaccount)) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
-    const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
+    const isTooHeavy = this.#isTooHeavy(subaccount);
+    if (isTooHeavy && !step.state.changes.prepaidRemovals) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
+    this.hasUnchecked ||= isTooHeavy;
+    const covered = step.clearing === undefined || isTooHeavy ? size : this.#coveredAt(order, limit);
     if (covered < size && (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0)) return GONE_REASONS.money;
     if (!this.#isAllowedAt(order, limit, covered)) return GONE_REASONS.lossLimit;
     if (covered < size) {
@@ -168,11 +173,11 @@ class Walk {
     return undefined;
   }
 
-  /** X144: each side has half of the weight, and the second half of that is for each account's first order. */
+  /** X144: each side has a quarter of the weight. Revision 1 has another quarter for each account's first order. */
   #isTooHeavy(subaccount: number): boolean {
     const { limits, changes } = this.#step.state;
     if (4 * this.weight < limits.auctionWeightMax || !changes.boundedTrading || this.#extraWeightOf(subaccount) === 0) return false;
-    return 2 * this.weight >= limits.auctionWeightMax || this.#lots.has(subaccount);
+    return changes.prepaidRemovals || 2 * this.weight >= limits.auctionWeightMax || this.#lots.has(subaccount);
   }
 
   #isCrossing(limit: number): boolean {

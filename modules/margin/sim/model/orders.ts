@@ -250,7 +250,7 @@ function mayFill(model: Model, trade: Trade, parties: readonly [Party, Party]): 
   if (wanted < trade.size) model.reach("X70 cut when it trades");
   const size = min(wanted, max(0n, amounts.capLotsOf(contract) - contract.longs) + sum(parties, reducible));
   if (size < wanted) model.reach("X37 cap cuts a fill");
-  if (model.context.changes.prepaidRemovals && size < wanted && buyer.account === seller.account) return CANCEL.both;
+  if (model.context.changes.prepaidRemovals && size < trade.size && buyer.account === seller.account) return CANCEL.both;
   const hasOneTaker = trade.taker === EVENT_TAKERS.buy || trade.taker === EVENT_TAKERS.sell;
   if (size === 0n) return hasOneTaker ? cancel(inOrder[0] as Party) : CANCEL.both;
   const fill = { size, price: BigInt(trade.price) };
