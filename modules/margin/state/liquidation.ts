@@ -121,12 +121,16 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
 /** X299: of the accounts that are not chosen yet, those with the most maintenance margin in whole units. A delay costs them the most. */
 function withMostMargin(store: Store, healthKeys: Float64Array, chosen: readonly Account[]): Account[] {
   const taken = new Set(chosen.map(({ slot }) => slot));
-  const slots = healthKeys.map((key) => key % SLOTS).filter((slot) => !taken.has(slot));
   const { watch, limits, accounts, context } = store;
-  context.work.block.count(Math.floor(slots.length / ACCOUNTS_RANKED_PER_WORK));
   const unitsAt = (slot: number): number => Math.floor(watch.maintenanceAt(slot) / (accounts[slot] as Account).pool.unit);
-  const keys = slots.map((slot) => Math.max(0, RANKED_UNITS_MAX - unitsAt(slot)) * SLOTS + slot);
-  return accountsOf(store, smallest(keys, limits.largeForcedMax));
+  const keys = new Float64Array(healthKeys.length);
+  let count = 0;
+  for (let index = 0; index < healthKeys.length; index++) {
+    const slot = (healthKeys[index] as number) % SLOTS;
+    if (!taken.has(slot)) keys[count++] = Math.max(0, RANKED_UNITS_MAX - unitsAt(slot)) * SLOTS + slot;
+  }
+  context.work.block.count(Math.floor(count / ACCOUNTS_RANKED_PER_WORK));
+  return accountsOf(store, smallest(keys.subarray(0, count), limits.largeForcedMax));
 }
 
 /** Of the accounts below maintenance margin that have lots in an active contract and that `isIncluded` accepts: how many there are, and the

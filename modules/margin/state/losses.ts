@@ -42,10 +42,14 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
 function dueOf(store: Store, set: SlotSet, count: number): Account[] {
   const { watch, context } = store;
   if (!context.changes.boundedTrading) return store.accountsAt(set.slots());
-  const keys = Float64Array.from(set.slots(), (slot) => {
+  // A loop, since a callback would allocate each key on the heap.
+  const slots = set.slots();
+  const keys = new Float64Array(slots.length);
+  for (let index = 0; index < slots.length; index++) {
+    const slot = slots[index] as number;
     const equity = watch.equityAt(slot);
     const rank = Math.sign(equity) * Math.min(RANK_MAX, healthRankOf(Math.abs(equity), Math.max(1, watch.maintenanceAt(slot))));
-    return (RANK_MAX + rank) * SLOTS + slot;
-  });
+    keys[index] = (RANK_MAX + rank) * SLOTS + slot;
+  }
   return store.accountsAt(smallest(keys, count).map((key) => key % SLOTS));
 }
