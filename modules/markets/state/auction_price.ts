@@ -93,6 +93,8 @@ class Walk {
   /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
   readonly #lots = new Map<number, number>();
   #order = 0;
+  /** The first order of the present price, at which its ring closes. 0 if it must be looked up. */
+  #levelStart = 0;
 
   constructor(step: MarketStep, isSell: boolean, whyExcluded: WhyExcluded) {
     const { book, market } = step;
@@ -124,6 +126,7 @@ class Walk {
       this.isCutShort = step.capacity.cancelsLeft === 0;
       order = this.isCutShort ? 0 : this.#after(failing);
       if (this.isCutShort) break;
+      this.#levelStart = 0;
       if (!mayTighten || !this.#tighten(failing)) step.cancel(failing, reason);
       else if (order === 0 || !isWithin(this.#isSell, step.priceOf(failing), step.priceOf(order))) order = failing;
       if (prepaidRemovals) {
@@ -141,7 +144,9 @@ class Walk {
     const { book, market } = this.#step;
     const price = this.#step.priceOf(order);
     const behind = book.behind(order);
-    if (behind !== book.first(market, this.#isSell, price)) return behind;
+    this.#levelStart ||= book.first(market, this.#isSell, price);
+    if (behind !== this.#levelStart) return behind;
+    this.#levelStart = 0;
     const worse = book.worse(market, this.#isSell, price);
     return worse === 0 ? 0 : book.first(market, this.#isSell, worse);
   }
