@@ -9,6 +9,7 @@ import type { ModuleService, ServiceContext } from "../../node/modules/service.t
 import type { NodeCore } from "../../node/rpc/core.ts";
 import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
+import { servePolled } from "../../node/rpc/http/serve_polled.ts";
 import { BOUNDARIES_MAX, boundaryCodec } from "../../types/blocks/boundary.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import type { Member } from "../../types/members/members.ts";
@@ -27,7 +28,7 @@ const RULES_1_WARNING =
 export const node: NodeModule = {
   start: logConfiguration,
   routes: ({ core }) => [
-    serve(membersRoute, () =>
+    servePolled(core, membersRoute, () =>
       core.epochs === undefined ? failureResponse(ONE_SET) : membersOf(core.epochs, core.replica, core.isNeededByModule),
     ),
     serve(boundariesRoute, ({ from }) => (core.epochs === undefined ? failureResponse(ONE_SET) : boundariesOf(core.epochs, from))),

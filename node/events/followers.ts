@@ -6,7 +6,7 @@ import { nextTick } from "node:process";
 import { AddressShares } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
-import { blockedMs } from "../threads/blocked_time.ts";
+import { startStep } from "../threads/blocked_time.ts";
 import type { ChainEvent, EventFilter, EventSource } from "./source.ts";
 
 /** The encoding of one kind of connection. Equal events give equal bytes, so followers can share a write. */
@@ -42,6 +42,8 @@ export interface Followers {
   /** Whether a place is free, or `add` can replace a follower of another address. */
   hasRoomFor(address: string): boolean;
   add(follower: Follower): Following;
+  /** The source has more. A round begins as soon as the last step's rest is over. */
+  wake(): void;
 }
 
 export interface Following {
@@ -53,11 +55,8 @@ export interface Following {
 
 const LOOK_INTERVAL_MS = 20;
 /** A step ends after this time or this many writes. It then rests for a multiple of its duration, including the work of the sockets. */
-const STEP_MS = 2;
+const PACE = { workMs: 2, restFactor: 6 };
 const STEP_WRITES_MAX = 32;
-const REST_FACTOR = 6;
-/** TH9: a step may also wait this long for other threads, and then rests as long as it has waited. */
-const STEP_BLOCKED_MS = 20;
 /** Caps the rest, so that a step that the operating system interrupted does not delay all followers. */
 const REST_MS_MAX = 100;
 /** Without new blocks, all followers are checked at this interval. */
@@ -95,6 +94,9 @@ export function createFollowers(options: {
   let round: Iterator<Subscription> | undefined;
   let lastRound = { height: -1, startMs: 0 };
   let isScheduled = false;
+  /** Undefined during a step. */
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let restsUntilMs = 0;
 
   function writeFor({ next, filter, format }: Subscription, executedHeight: Height): Write {
     const isShared = filter.account === undefined && filter.filters.length === 0 && filter.after?.height !== next;
@@ -102,7 +104,7 @@ export function createFollowers(options: {
     const known = key === undefined ? undefined : writes.get(key);
     if (known !== undefined) return known;
     const events: ChainEvent[] = [];
-    const time = startStep();
+    const time = startStep(PACE);
     let characters = 0;
     let height = next;
     while (height <= executedHeight && height < next + HEIGHTS_MAX && characters < CHARACTERS_MAX && (height === next || !time.isOver())) {
@@ -154,8 +156,9 @@ export function createFollowers(options: {
   }
 
   function step(): void {
+    timer = undefined;
     const startMs = performance.now();
-    const time = startStep();
+    const time = startStep(PACE);
     let written = 0;
     if (round === undefined) beginRound(startMs);
     if (round === undefined) return rest(0);
@@ -172,13 +175,14 @@ export function createFollowers(options: {
 
   function rest(restMs: number): void {
     isScheduled = false;
+    restsUntilMs = performance.now() + Math.min(REST_MS_MAX, restMs);
     schedule(Math.max(round === undefined ? LOOK_INTERVAL_MS : 0, Math.min(REST_MS_MAX, restMs)));
   }
 
   function schedule(afterMs: number): void {
     if (subscriptions.size === 0 || isScheduled) return;
     isScheduled = true;
-    setTimeout(step, afterMs);
+    timer = setTimeout(step, afterMs);
   }
 
   return {
@@ -186,6 +190,12 @@ export function createFollowers(options: {
       return subscriptions.size;
     },
     hasRoomFor: (address) => shares.size < followersMax || shares.replaceableBy(address) !== undefined,
+    wake() {
+      lastRound = { ...lastRound, height: -1 };
+      if (timer === undefined) return;
+      clearTimeout(timer);
+      timer = setTimeout(step, Math.max(0, restsUntilMs - performance.now()));
+    },
     add(follower) {
       const replaced = shares.size >= followersMax ? shares.replaceableBy(follower.address) : undefined;
       if (replaced !== undefined) leave(replaced, "ended");
@@ -201,17 +211,6 @@ export function createFollowers(options: {
       schedule(LOOK_INTERVAL_MS);
       return { wake, leave: () => leave(subscription, "left") };
     },
-  };
-}
-
-function startStep(): { isOver(): boolean; restMs(): number } {
-  const startMs = performance.now();
-  const blockedBeforeMs = blockedMs();
-  const waitedMs = (): number => blockedMs() - blockedBeforeMs;
-  const workedMs = (): number => performance.now() - startMs - waitedMs();
-  return {
-    isOver: () => workedMs() >= STEP_MS || waitedMs() >= STEP_BLOCKED_MS,
-    restMs: () => REST_FACTOR * workedMs() + waitedMs(),
   };
 }
 

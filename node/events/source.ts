@@ -13,6 +13,7 @@ import { declarationsOf } from "../modules/declarations.ts";
 import type { HostedModule, TopicEvent } from "../modules/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
+import { createReadAhead } from "./read_ahead.ts";
 
 export const CHAIN_EVENT_TYPES: readonly string[] = ["block", "receipt", "finality"];
 
@@ -36,7 +37,7 @@ export interface EventFilter extends FastChoice {
 }
 
 export interface EventSource {
-  /** Undefined: not executed here yet, no longer held, or its `finality` event waits for a commit certificate (FF14). */
+  /** Undefined: not executed here yet, being fetched, no longer held, or its `finality` event waits for a commit certificate (FF14). */
   eventsAt(height: Height, filter: EventFilter): readonly ChainEvent[] | undefined;
 }
 
@@ -57,14 +58,16 @@ type ModuleEvent = ChainEvent & TopicEvent;
 const HEIGHTS_MAX = 64;
 const NONE: readonly ChainEvent[] = [];
 
-export function createEventSource(core: NodeCore, modules: readonly HostedModule[]): EventSource {
+/** `onArrival`: a height that was being fetched has its events now. */
+export function createEventSource(core: NodeCore, modules: readonly HostedModule[], onArrival: () => void): EventSource {
   const moduleTypes = modules.flatMap(({ node }) => node.topics?.types ?? []);
   const heights = createBoundedMap<Height, HeightEvents>(HEIGHTS_MAX);
+  const blockAt = createReadAhead(core, { isKnown: (height) => heights.get(height) !== undefined, onArrival });
 
   function made(height: Height): HeightEvents | undefined {
     const known = heights.get(height);
     if (known !== undefined) return known;
-    const stored = height > core.replica.executedHeight ? undefined : core.blockAt(height);
+    const stored = height > core.replica.executedHeight ? undefined : blockAt(height);
     if (stored?.operation === undefined) return undefined;
     const events = eventsOf(core, modules, { ...stored, operation: stored.operation });
     heights.set(height, events);

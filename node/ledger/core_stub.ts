@@ -5,31 +5,35 @@ import { NetworkError } from "../../p2p/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
-import { QueueFullError } from "../threads/calls.ts";
+import { type Calls, QueueFullError } from "../threads/calls.ts";
+import { createPrefetcher } from "../threads/prefetch.ts";
 import { extend } from "../threads/stubs.ts";
 import type { Threads } from "../threads/threads.ts";
 import { clientCoreOf } from "./client_calls.ts";
 import type { SharedCore } from "./crossings.ts";
 
 interface LedgerParts {
+  readonly calls: Calls;
   readonly application: Pick<Application, "height">;
   readonly store: Pick<Store, "finalHeight">;
   /** Those that this thread has started. */
   readonly threads: Pick<Threads, "busySeconds">;
 }
 
-export function coreOfStub(stub: SharedCore, { application, store, threads }: LedgerParts): EngineCore {
+export function coreOfStub(stub: SharedCore, { application, store, threads, calls }: LedgerParts): EngineCore {
+  // The ledger may be ahead of a prefetched status, whose heights must fit its root and hash.
   const heights = {
     get executedHeight() {
-      return application.height;
+      return calls.isIntercepted ? stub.replica.executedHeight : application.height;
     },
     get provenHeight() {
-      return store.finalHeight;
+      return calls.isIntercepted ? stub.replica.provenHeight : store.finalHeight;
     },
   };
   const ask: SharedCore["exchanges"]["ask"] = (...request) => stub.exchanges.ask(...request).catch(throwAsNetworkError);
   return extend(stub, {
     ...clientCoreOf(stub),
+    createPrefetcher: () => createPrefetcher(calls),
     exchanges: { ...stub.exchanges, ask },
     replica: extend(lazyStatusOf(stub), heights),
     whenStored: () => (store.finalHeight >= application.height ? undefined : stub.whenStored()),

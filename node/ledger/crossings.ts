@@ -1,7 +1,8 @@
 /** TH6, TH7: how each member of a node's halves crosses between their threads. A blocking call waits for the engine's turn to end, so
- *  none is on the way of an order. */
+ *  none is on the way of an order, and routes ask instead (TH10). */
 
 import type { LedgerReply, LedgerUpdate } from "../../engine/replica/ledger/messages.ts";
+import type { Height } from "../../types/ids.ts";
 import type { BuilderAccess } from "../builder/interface.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
@@ -40,11 +41,14 @@ export interface EngineEnd {
 
 export const ENGINE_END: Crossings<EngineEnd> = { onReply: "notice", onProofsVerified: "notice", chunkAt: "blocking" };
 
-export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp"> & ClientCalls;
+export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp" | "createPrefetcher"> & ClientCalls;
 
-export interface LedgerEnd extends Omit<LedgerHost, "startModules" | "serve" | "outcomes">, Pick<OutcomeListener, "onExecuted"> {
+export interface LedgerEnd
+  extends Omit<LedgerHost, "startModules" | "serve" | "outcomes" | "onFinal">,
+    Pick<OutcomeListener, "onExecuted"> {
   startModules(access: Shared<ChainAccess>): Promise<void>;
   serve(core: Shared<SharedCore>, builder: Shared<BuilderAccess> | undefined): Promise<string>;
+  onFinal(blocks: Parameters<LedgerHost["onFinal"]>[0], snapshotHeights: readonly Height[]): void;
   onRequest(request: SentRequest): void;
   replay(request: SentRequest): Promise<LedgerReply>;
   readChunks(height: number, indices: readonly number[]): Promise<readonly Uint8Array[]>;
@@ -78,8 +82,8 @@ export const CHAIN_ACCESS: Crossings<ChainAccess> = {
     finalHeight: "number",
     boundary: "blocking",
     finality: "blocking",
-    blockAt: "blocking",
-    operation: "blocking",
+    blockAt: "large",
+    operation: "large",
     snapshots: { heights: "value", at: "blocking", part: "blocking", parts: "question" },
   },
   own: { ed25519PublicKey: "constant", signBls: "blocking", remoteSigner: { isActive: "flag", sign: "question" } },
@@ -108,18 +112,18 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   acceptedAtMs: "blocking",
   sealedTimesOf: "blocking",
   waitingNoncesOf: "blocking",
-  blockAt: "blocking",
+  blockAt: "large",
   recentSummary: "blocking",
   heightOf: "blocking",
   boundary: "blocking",
   beatenProof: "blocking",
   snapshotHeights: "blocking",
-  viewsOf: "blocking",
+  viewsOf: "large",
   sealing: "blocking",
   urgentPastLimit: "blocking",
   commitCertificates: { find: "blocking", wait: "question" },
   exchanges: { ask: "question", peerOf: "blocking" },
-  views: { latestFrom: "blocking", executedAtMs: "value", transactionCount: "value", sealedCount: "value" },
+  views: { latestFrom: "large", executedAtMs: "value", transactionCount: "value", sealedCount: "value" },
   diskMeters: { saves: "blocking", syncs: "blocking", writtenBytes: "blocking" },
   threads: { busySeconds: "blocking" },
   sharedChecks: { isTrusting: "value", checked: "value", attested: "value", attestationCount: "value" },

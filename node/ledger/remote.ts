@@ -30,7 +30,7 @@ import {
 } from "./crossings.ts";
 import { loadFormat } from "./format.ts";
 import { HeldCalls } from "./held_calls.ts";
-import type { LedgerHost, LedgerOptions, NodeLedger } from "./interface.ts";
+import type { ChainAccess, LedgerHost, LedgerOptions, NodeLedger } from "./interface.ts";
 import { replyOf, sentRequestOf } from "./sent_messages.ts";
 
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
@@ -101,9 +101,11 @@ async function startThread(options: LedgerOptions, { schedule }: HeldCalls, clea
 }
 
 function hostOf(end: LedgerEnd, calls: Calls, storeReads: ServedReads<StoreReads>): LedgerHost {
+  let store: ChainAccess["store"];
   return {
     ...end,
     startModules(access) {
+      store = access.store;
       storeReads.serve(createStoreReads(access.store, access.sealingPublicKey));
       return end.startModules(share(calls, "chain", access, CHAIN_ACCESS));
     },
@@ -117,7 +119,11 @@ function hostOf(end: LedgerEnd, calls: Calls, storeReads: ServedReads<StoreReads
       await setImmediate();
       await end.stopFrom(step);
     },
-    onFinal: (blocks) => end.onFinal(blocks.map(({ blockHash, header, certificate }) => ({ blockHash, header, certificate }))),
+    onFinal: (blocks) =>
+      end.onFinal(
+        blocks.map(({ blockHash, header, certificate }) => ({ blockHash, header, certificate })),
+        store.snapshots.heights,
+      ),
     outcomes: outcomesOf(end),
   };
 }

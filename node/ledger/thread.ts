@@ -1,5 +1,6 @@
 /** TH7: the ledger's half on its own thread. It serves the engine's requests (remote.ts), and reaches the engine through stubs. */
 
+import type { Height } from "../../types/ids.ts";
 import type { Chunk } from "../../types/sync/chunk.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
@@ -9,7 +10,7 @@ import { takesSealed } from "../machine/sealing_setup.ts";
 import { type Cleanup, runCleanups } from "../shutdown.ts";
 import { type CallMessage, Calls } from "../threads/calls.ts";
 import type { Part } from "../threads/interface.ts";
-import { type Shared, share, stubOf } from "../threads/stubs.ts";
+import { extend, type Shared, share, stubOf } from "../threads/stubs.ts";
 import { createThreads, type Threads } from "../threads/threads.ts";
 import { coreOfStub } from "./core_stub.ts";
 import { type EngineEnd, LEDGER_END, LEDGER_QUEUE_LIMITS, type LedgerEnd, type LedgerSetup, OPEN, type Opened } from "./crossings.ts";
@@ -67,17 +68,25 @@ function ledgerEndOf(
   /** TH8: by height, until the engine has written them or passed them over. */
   const snapshots = new Map<number, readonly Chunk[]>();
   let access: ChainAccess;
+  /** As of the last final block. Modules read them between blocks, which must not block (TH10). */
+  let storedHeights: readonly Height[] | undefined;
   /** After a request that threw, a reply would be taken for that request's. */
   let isReplyOwed = false;
   return {
     startModules(shared) {
       access = stubOf(calls, shared);
-      return host.startModules({ ...access, sealingPublicKey: withLastKey(access.sealingPublicKey) });
+      const stored = extend(access.store.snapshots, {
+        get heights() {
+          return storedHeights ?? access.store.snapshots.heights;
+        },
+      });
+      const store = extend(access.store, { snapshots: stored });
+      return host.startModules({ ...access, store, sealingPublicKey: withLastKey(access.sealingPublicKey) });
     },
     replay: (request) => replay(requestOf(request, application, engine.chunkAt)),
     endReplay: () => host.endReplay(),
     serve: (core, builder) =>
-      host.serve(coreOfStub(stubOf(calls, core), { application, store: access.store, threads }), builder && stubOf(calls, builder)),
+      host.serve(coreOfStub(stubOf(calls, core), { application, store: access.store, threads, calls }), builder && stubOf(calls, builder)),
     stopFrom: (step) => host.stopFrom(step),
     readInquiry: (name, response) => host.readInquiry(name, response),
     respondToExchange: (protocol, request) => host.respondToExchange(protocol, request),
@@ -97,7 +106,10 @@ function ledgerEndOf(
     onDropped(dropped) {
       for (const [hash, refusal] of dropped) host.outcomes.onDropped(hash, refusal);
     },
-    onFinal: (blocks) => host.onFinal(blocks),
+    onFinal(blocks, snapshotHeights) {
+      storedHeights = snapshotHeights;
+      host.onFinal(blocks);
+    },
     builder: host.builder,
     facts: host.facts,
   };

@@ -1,7 +1,8 @@
 /** OL3, OL8: sends each link the events of its account's orders. Every link has its own position and pace, so nothing is queued and no
- *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the main thread. */
+ *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the thread. */
 
 import { Height } from "../../types/ids.ts";
+import { startStep } from "../threads/blocked_time.ts";
 import type { EventFeed } from "./interface.ts";
 import type { Link } from "./link.ts";
 import { writeEvent, writeHeight } from "./records.ts";
@@ -21,8 +22,7 @@ interface Position extends EventFeed {
   sentCount: number;
 }
 
-const STEP_MS = 4;
-const REST_FACTOR = 3;
+const PACE = { workMs: 4, restFactor: 3 };
 /** Caps the rest, so that a step that the operating system interrupted does not delay all fills. */
 const REST_MS_MAX = 50;
 
@@ -49,24 +49,23 @@ export function createEventFeeds(executedHeight: () => Height): EventFeeds {
 
   function serve(): void {
     if (isResting || positions.size === 0) return;
-    const startMs = performance.now();
+    const time = startStep(PACE);
     // A link that is still behind moves to the end, and is met again by this loop.
     for (const [link, position] of positions) {
       if (!isDue(link, position)) continue;
       serveHeight(link, position);
       if (positions.delete(link)) positions.set(link, position);
-      const workedMs = performance.now() - startMs;
-      if (workedMs >= STEP_MS) return rest(workedMs);
+      if (time.isOver()) return rest(time.restMs());
     }
   }
 
-  function rest(workedMs: number): void {
+  function rest(restMs: number): void {
     isResting = true;
     const resume = (): void => {
       isResting = false;
       serve();
     };
-    setTimeout(resume, Math.min(REST_MS_MAX, REST_FACTOR * workedMs));
+    setTimeout(resume, Math.min(REST_MS_MAX, restMs));
   }
 
   return {

@@ -32,6 +32,7 @@ import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { OrderLinkHost } from "../orders/interface.ts";
 import type { BusyTimes } from "../threads/busy_time.ts";
+import type { Prefetcher } from "../threads/prefetch.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { CommitCertificates } from "./readers/commit_certificates.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
@@ -98,6 +99,8 @@ export interface NodeCore {
   waitForFinal(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined;
   /** TH7: where the engine is on another thread, `transaction` without blocking, after an optional wait. Undefined: too many wait. */
   readonly lookUp?: ((hash: TransactionHash, wait?: WaitOptions) => Promise<TransactionStatus | undefined>) | undefined;
+  /** TH10. Undefined where the engine is on this thread. */
+  readonly createPrefetcher?: (() => Prefetcher) | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
   readonly proofs: Proofs;
@@ -116,7 +119,10 @@ export interface NodeCore {
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   /** Undefined where the application has no accounts. */
-  account(query: { readonly account: AccountId; readonly asset: number }, choice?: FastChoice): AccountResponse | undefined;
+  account(
+    query: { readonly account: AccountId; readonly asset: number },
+    choice?: FastChoice,
+  ): AccountResponse | Promise<AccountResponse> | undefined;
   /** Up to `count` assets by ascending number, from the number `from` on. Undefined where the application has none. */
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[] | undefined;
   /** Undefined on a chain whose validator set cannot change. */

@@ -9,6 +9,7 @@ import type { MeterReadings } from "../machine/meters.ts";
 import type { ModuleHost } from "../modules/host.ts";
 import { ORDER_LINK_LIMITS } from "../orders/limits.ts";
 import { OrderLinks } from "../orders/order_links.ts";
+import { ask, whenReady } from "../threads/ask.ts";
 import { extend } from "../threads/stubs.ts";
 import type { NodeCore, UsageCore } from "./core.ts";
 import type { EngineCore } from "./engine_core.ts";
@@ -32,8 +33,12 @@ export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore
     get fastFromHeight() {
       return application.query("fastFromHeight");
     },
+    // The pool is read first, so a nonce that leaves it meanwhile is in the ledger.
     account: (query, choice) =>
-      ledger && accountResponseOf(query, { ledger, certified: certified(choice), waitingNonces: engine.waitingNoncesOf(query.account) }),
+      ledger &&
+      whenReady(ask(engine, "waitingNoncesOf", query.account), (waitingNonces) =>
+        accountResponseOf(query, { ledger, certified: certified(choice), waitingNonces }),
+      ),
     assets: (page) => ledger?.query("assets", page),
     get epochs() {
       const { activation, all: members, convictions } = application.query("candidates");

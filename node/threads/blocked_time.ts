@@ -1,8 +1,24 @@
 /** TH9: the time that this thread has waited for others. Work that paces itself must not take that for its own. */
 
+/** A step may wait this long for other threads, beside its work. */
+const STEP_BLOCKED_MS = 20;
+
 let totalMs = 0;
 
-export const blockedMs = (): number => totalMs;
+/** A step is over after `workMs` of its own work. It then rests for restFactor × work + wait. */
+export function startStep({ workMs, restFactor }: { readonly workMs: number; readonly restFactor: number }): {
+  isOver(): boolean;
+  restMs(): number;
+} {
+  const startMs = performance.now();
+  const blockedBeforeMs = totalMs;
+  const waitedMs = (): number => totalMs - blockedBeforeMs;
+  const workedMs = (): number => performance.now() - startMs - waitedMs();
+  return {
+    isOver: () => workedMs() >= workMs || waitedMs() >= STEP_BLOCKED_MS,
+    restMs: () => restFactor * workedMs() + waitedMs(),
+  };
+}
 
 /** `Atomics.wait`, counted. */
 export function blockOn(cells: Int32Array, index: number, value: number, timeoutMs: number): ReturnType<typeof Atomics.wait> {

@@ -18,6 +18,10 @@ interface Call {
   readonly hasSignal: boolean;
 }
 
+export type NamedCall = readonly [name: string, input: readonly unknown[]];
+/** Gives the result of a blocking call. `block` makes the call. */
+type Interceptor = (call: NamedCall, block: () => unknown) => unknown;
+
 export type CallMessage =
   | Call
   | { readonly type: "response"; readonly id: number; readonly response: Response }
@@ -60,6 +64,7 @@ export interface CallsOptions {
 /** What an open question counts beside its input. */
 const QUESTION_BYTES = 512;
 const TICK_MS = 100;
+const ALL = "all";
 /** The name of the error of a call that can get no response. */
 export const THREAD_ENDED = "ThreadEnded";
 
@@ -75,6 +80,7 @@ export class Calls {
   readonly #aborts = new Map<number, AbortController>();
   readonly #timer = setInterval(() => (this.#options.port.isClosed ? this.close() : this.refresh()), TICK_MS);
   #lastId = 0;
+  #interceptor: Interceptor | undefined;
   #endReason: unknown = Object.assign(new Error("the other thread has ended"), { name: THREAD_ENDED });
 
   constructor(options: CallsOptions) {
@@ -82,6 +88,7 @@ export class Calls {
     void options.ended?.then((reason) => {
       this.#endReason = reason;
     });
+    this.functions.set(ALL, (list) => (list as NamedCall[]).map(([name, input]) => this.#functionOf(name)(...input)));
     options.port.listen((message) => this.#receive(message));
   }
 
@@ -115,6 +122,11 @@ export class Calls {
     return resultOf(response);
   }
 
+  /** One question, so that all results are of the same moment. */
+  askAll(list: readonly NamedCall[]): Promise<readonly unknown[]> {
+    return this.ask(ALL, [list]) as Promise<unknown[]>;
+  }
+
   /** A notice that is dropped while too many of its name wait. */
   hint(name: string, input: readonly unknown[]): void {
     this.ask(name, input).catch((error: unknown) => {
@@ -122,7 +134,26 @@ export class Calls {
     });
   }
 
+  get isIntercepted(): boolean {
+    return this.#interceptor !== undefined;
+  }
+
+  /** Until `run` returns, its blocking calls go to `interceptor`. */
+  intercept<Result>(run: () => Result, interceptor: Interceptor): Result {
+    this.#interceptor = interceptor;
+    try {
+      return run();
+    } finally {
+      this.#interceptor = undefined;
+    }
+  }
+
   block(name: string, input: readonly unknown[]): unknown {
+    const block = (): unknown => this.#block(name, input);
+    return this.#interceptor === undefined ? block() : this.#interceptor([name, input], block);
+  }
+
+  #block(name: string, input: readonly unknown[]): unknown {
     const { port, blocking } = this.#options;
     assert(blocking.mayBlock, "TH6: the main thread waits for no other");
     Atomics.store(blocking.isAnswered, 0, 0);
@@ -172,11 +203,15 @@ export class Calls {
     }
   }
 
-  #run({ id, name, input }: Call): unknown {
+  #functionOf(name: string): (...input: unknown[]) => unknown {
     const called = this.functions.get(name);
     assert(called !== undefined, "only what was shared is called");
+    return called;
+  }
+
+  #run({ id, name, input }: Call): unknown {
     const signal = this.#aborts.get(id)?.signal;
-    return called(...(fromPlain(input) as unknown[]), ...(signal === undefined ? [] : [signal]));
+    return this.#functionOf(name)(...(fromPlain(input) as unknown[]), ...(signal === undefined ? [] : [signal]));
   }
 
   async #respond(call: Call): Promise<void> {

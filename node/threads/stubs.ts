@@ -1,19 +1,23 @@
 /** TH6: lets one thread use an object of another through its ordinary interface. A table says how each member crosses, and the compiler
  *  checks that the table has them all. */
 
+import { fewAtATime, withQuestion } from "./ask.ts";
 import type { Calls } from "./calls.ts";
 
 /** - `constant`: copied once.
  *  - `number`, `flag`: read from shared memory, which the owner refreshes. Free to read, and up to 100 ms old.
  *  - `value`: one blocking call reads all values of the object. They serve until the reader's task ends. */
 type FieldCrossing = "constant" | "number" | "flag" | "value";
-/** As in calls.ts. A `hint` is a notice that is dropped while too many wait. */
-type MethodCrossing = "blocking" | "question" | "notice" | "hint";
+/** As in calls.ts. A `hint` is a notice that is dropped while too many wait. `large` is `blocking` with a result of up to megabytes. */
+type MethodCrossing = "blocking" | "large" | "question" | "notice" | "hint";
 
 export type Crossings<T> = { readonly [Key in keyof T]-?: CrossingOf<NonNullable<T[Key]>> };
 type CrossingOf<Member> = [Member] extends [(...input: never[]) => unknown]
   ? MethodCrossing
   : FieldCrossing | ([Member] extends [object] ? Crossings<Member> : never);
+
+/** TH2: so many questions of one `large` method are open at once, so that their responses cannot fill the port. */
+const LARGE_OPEN_MAX = 8;
 
 interface Table {
   readonly [key: string]: FieldCrossing | MethodCrossing | Table;
@@ -65,6 +69,7 @@ export function stubOf<T>(calls: Calls, { name, table, constants, cells }: Share
   let cached: { readonly values: readonly unknown[]; readonly receivedCount: number } | undefined;
 
   function readValues(): readonly unknown[] {
+    if (calls.isIntercepted) return calls.block(name, []) as unknown[];
     if (cached?.receivedCount === calls.receivedCount) return cached.values;
     cached = { values: calls.block(name, []) as unknown[], receivedCount: calls.receivedCount };
     queueMicrotask(() => {
@@ -74,6 +79,8 @@ export function stubOf<T>(calls: Calls, { name, table, constants, cells }: Share
   }
 
   function memberOf(path: string, crossing: Table[string]): PropertyDescriptor {
+    const block = (...input: unknown[]) => calls.block(path, input);
+    const question = (...input: unknown[]) => calls.ask(path, input);
     switch (crossing) {
       case "constant":
         return { value: constants[counts.constants++] };
@@ -87,9 +94,11 @@ export function stubOf<T>(calls: Calls, { name, table, constants, cells }: Share
         return { get: crossing === "flag" ? () => cells[index] === 1 : () => (Number.isNaN(cells[index]) ? undefined : cells[index]) };
       }
       case "blocking":
-        return { value: (...input: unknown[]) => calls.block(path, input) };
+        return { value: withQuestion(block, question) };
+      case "large":
+        return { value: withQuestion(block, fewAtATime(LARGE_OPEN_MAX, question)) };
       case "question":
-        return { value: (...input: unknown[]) => calls.ask(path, input) };
+        return { value: question };
       case "notice":
         return { value: (...input: unknown[]) => calls.notify(path, input) };
       case "hint":

@@ -6,6 +6,7 @@ import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.t
 import type { ServedRoute } from "../../../node/rpc/http/serve.ts";
 import { serveStored } from "../../../node/rpc/http/serve_stored.ts";
 import { executionOrdersOf } from "../../../node/rpc/readers/execution_order.ts";
+import { ask } from "../../../node/threads/ask.ts";
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
@@ -23,12 +24,12 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
-    serveStored(view.core, receiptProofRoute, ({ hash, waitMs = 0, fast }, { req }) => {
+    serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, fast }, { req }) => {
       async function respond() {
         const receipts = view.service?.receipts;
         return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
       }
-      const status = waitMs > 0 && view.service?.receipts?.history !== undefined ? view.core.transaction(hash) : undefined;
+      const status = waitMs > 0 && view.service?.receipts?.history !== undefined ? await ask(view.core, "transaction", hash) : undefined;
       if (status?.status !== "final") return respond();
       return view.service?.waitForProof({ height: status.height, fast, waitMs, signal: req.raw.signal })?.then(respond) ?? respond();
     }),
@@ -62,8 +63,8 @@ async function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: Rec
   const { history } = receipts;
   const certified = receipts.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
-  const status = core.transaction(hash);
-  const stored = status.status === "final" ? core.blockAt(status.height) : undefined;
+  const status = await ask(core, "transaction", hash);
+  const stored = status.status === "final" ? await ask(core, "blockAt", status.height) : undefined;
   if (status.status !== "final" || stored?.operation === undefined)
     return failureResponse(notFound(NOT_FINAL_MESSAGE, "ask /v1/transactions/<hash> where it stands"));
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);

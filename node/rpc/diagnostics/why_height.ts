@@ -5,24 +5,34 @@ import { Height, type ValidatorIndex } from "../../../types/ids.ts";
 import { latestViewsRoute, viewsRoute } from "../../../types/rpc/views.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
 import type { ViewRecord } from "../../driver/view_log.ts";
+import { ask } from "../../threads/ask.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { prefetcherOf } from "../http/serve_polled.ts";
 import { byTime, certifiedMs, fastFinalMs, finalMs, quorumMs, type Validators } from "./view_times.ts";
 import { whyNotFinalOf } from "./why_not_final.ts";
 
-export const viewRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(latestViewsRoute, ({ from, count }) => latestViewsJson(core, core.views.latestFrom(from, count))),
+export function viewRoutes(core: NodeCore): ServedRoute[] {
+  const prefetched = prefetcherOf(core);
+  return [
+    serve(latestViewsRoute, async ({ from, count }) => {
+      const records = await ask(core.views, "latestFrom", from, count);
+      return prefetched(() => latestViewsJson(core, records));
+    }),
 
-  serve(viewsRoute, ({ height = Height.next(core.replica.finalHeight) }) => {
-    const views = core.viewsOf(height);
-    if (views === undefined) {
-      const advice = "ask a node that has run since then; only the latest views are remembered";
-      return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
-    }
-    return { height, ...explainViews(views, votersOf(core)) };
-  }),
-];
+    serve(viewsRoute, async (query) => {
+      const { finalHeight, voters } = await prefetched(() => ({ finalHeight: core.replica.finalHeight, voters: votersOf(core) }));
+      const { height = Height.next(finalHeight) } = query;
+      const views = await ask(core, "viewsOf", height);
+      if (views === undefined) {
+        const advice = "ask a node that has run since then; only the latest views are remembered";
+        return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
+      }
+      return { height, ...explainViews(views, voters) };
+    }),
+  ];
+}
 
 function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
   const { replica, views } = core;

@@ -7,6 +7,7 @@ import { OPERATION_CODE_DESCRIPTIONS, OPERATION_CODES, TRANSACTION_CODE_DESCRIPT
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { type BlockContents, slotsOf, type TransactionContent } from "../../history/contents.ts";
 import { declarationsOf } from "../../modules/declarations.ts";
+import { ask } from "../../threads/ask.ts";
 import type { NodeCore } from "../core.ts";
 
 export interface NamedResults {
@@ -23,10 +24,12 @@ const HINTS = new Map<string, { readonly advice: string }>(
 );
 
 /** The contents of an executed block; undefined if this node does not have it. */
-export function contentsAt(core: Pick<NodeCore, "blockAt" | "contents">, height: Height): BlockContents | undefined {
-  const { block, operation } = core.blockAt(height) ?? {};
+export async function contentsAt(core: Pick<NodeCore, "blockAt" | "contents">, height: Height): Promise<BlockContents | undefined> {
+  const { block, operation } = (await ask(core, "blockAt", height)) ?? {};
   return block && operation && core.contents?.({ block, operation });
 }
+
+export const hasModuleCode = (operationCodes: readonly number[]): boolean => operationCodes.some((code) => code >= ERROR_CODE_FIRST);
 
 /** `content` is called only for a receipt with a module's own code, since reading a sealed transaction means decrypting it. */
 export function nameResults(
@@ -35,7 +38,7 @@ export function nameResults(
   content: () => TransactionContent | undefined,
 ): NamedResults {
   const apis = code === 0 ? undefined : declarationsOf(core.declared);
-  const bytes = apis !== undefined && operationCodes.some((each) => each >= ERROR_CODE_FIRST) ? content()?.operations : undefined;
+  const bytes = apis !== undefined && hasModuleCode(operationCodes) ? content()?.operations : undefined;
   const slots = slotsOf(bytes ?? new Uint8Array(0));
   const all = Array.from({ length: slots.length }, (_, index) => slots.at(index) as Operation);
   // Of several versions, `localErrorsOf` prefers the last one.

@@ -3,6 +3,7 @@
 import { accountRoute } from "../../../types/rpc/chain.ts";
 import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
+import { whenReady } from "../../threads/ask.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -15,11 +16,12 @@ export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): 
     accountRoute,
     adding.map(({ part }) => part.fields),
   );
-  return serve(route, ({ id, asset, fast }) => {
-    const response = core.account({ account: id, asset }, { fast });
-    if (response === undefined) return failureResponse(NO_ACCOUNTS);
-    // The fields of modules follow these in the response.
-    const first = { account: id, asset, record: response.record, nonces: response.nonces };
-    return Object.assign(first, ...adding.map(({ part, view }) => part.read(view, id)), response);
-  });
+  return serve(route, ({ id, asset, fast }) =>
+    whenReady(core.account({ account: id, asset }, { fast }), (response) => {
+      if (response === undefined) return failureResponse(NO_ACCOUNTS);
+      // The fields of modules follow these in the response.
+      const first = { account: id, asset, record: response.record, nonces: response.nonces };
+      return Object.assign(first, ...adding.map(({ part, view }) => part.read(view, id)), response);
+    }),
+  );
 }

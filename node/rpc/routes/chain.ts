@@ -11,6 +11,7 @@ import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
 import { genesisToJson } from "../../config/genesis_file.ts";
+import { ask } from "../../threads/ask.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
 import { busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -34,15 +35,15 @@ export const chainRoutes = (core: NodeCore): ServedRoute[] => [
     return isPruned(first, core) ? failureResponse(pruned(first, core)) : { blocks: await listBlocks(core, from, count) };
   }),
 
-  serveStored(core, blockRoute, ({ heightOrHash }) => {
+  serveStored(core, blockRoute, async ({ heightOrHash }) => {
     const hash = parseHash<BlockHash>(heightOrHash);
-    const height = hash === undefined ? Height.of(Number(heightOrHash)) : core.heightOf(hash);
-    const stored = height === undefined ? undefined : core.blockAt(height);
+    const height = hash === undefined ? Height.of(Number(heightOrHash)) : await ask(core, "heightOf", hash);
+    const stored = height === undefined ? undefined : await ask(core, "blockAt", height);
     return stored === undefined ? failureResponse(missingBlock(heightOrHash, height, core)) : blockOf(stored, core);
   }),
 
-  serveStored(core, certificateRoute, ({ height, fast }, { req }) => {
-    const stored = core.blockAt(height);
+  serveStored(core, certificateRoute, async ({ height, fast }, { req }) => {
+    const stored = await ask(core, "blockAt", height);
     if (stored === undefined) return failureResponse(missingBlock(String(height), height, core));
     const { blockHash, block, finality } = stored;
     // A waiting request must not hold the block's body.
@@ -59,7 +60,7 @@ type ListedBlock = Infer<typeof blockSummary>;
 async function listBlocks(core: NodeCore, from: Height, count: number): Promise<ListedBlock[]> {
   const blocks: ListedBlock[] = [];
   for (let offset = 0; offset < count; offset++) {
-    const summary = from + offset === 0 ? undefined : summaryAt(core, Height.plus(from, offset));
+    const summary = from + offset === 0 ? undefined : await summaryAt(core, Height.plus(from, offset));
     if (summary === undefined && from + offset > 0) break;
     if (summary !== undefined) blocks.push(listedBlockOf(summary, core));
     if (offset % LIST_SLICE === LIST_SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
@@ -67,10 +68,10 @@ async function listBlocks(core: NodeCore, from: Height, count: number): Promise<
   return blocks;
 }
 
-function summaryAt(core: NodeCore, height: Height): BlockSummary | undefined {
-  const recent = core.recentSummary(height);
+async function summaryAt(core: NodeCore, height: Height): Promise<BlockSummary | undefined> {
+  const recent = await ask(core, "recentSummary", height);
   if (recent !== undefined) return recent;
-  const stored = core.blockAt(height);
+  const stored = await ask(core, "blockAt", height);
   return stored && summaryOf(stored);
 }
 

@@ -47,7 +47,8 @@ type Beginning = Pick<Follower, "from" | "filter" | "isHeld">;
 
 export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
   const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
-  const followers = createFollowers({ source: createEventSource(core, modules), heights, followersMax });
+  const source = createEventSource(core, modules, () => followers.wake());
+  const followers = createFollowers({ source, heights, followersMax });
   // SP14: events are made from stored blocks, and carry their certificates.
   core.proofs.checkEachWhile(() => followers.count > 0);
   const joinWith =

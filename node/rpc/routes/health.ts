@@ -9,13 +9,14 @@ import { signerMessage } from "../diagnostics/signer_message.ts";
 import { whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { servePolled } from "../http/serve_polled.ts";
 
 /** Final blocks that a ready node may lack. Peers report their heights only periodically. */
 const BEHIND_MAX = 32;
 
 export const healthRoutes = (core: NodeCore): ServedRoute[] => [
   serve(healthRoute, () => ({ status: "alive" }) as const),
-  serve(readyRoute, (_, context) => {
+  servePolled(core, readyRoute, (_, context) => {
     const reason = signerMessage(core) ?? whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
     if (reason === undefined) return { status: "ready", height: core.replica.executedHeight } as const;
     return context.json(notReady.write({ status: "notReady", reason }) as object, 503, { "retry-after": "1" });

@@ -10,7 +10,8 @@ import { shownOperations } from "../../../types/transactions/operation_json.ts";
 import { OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
 import { slotsOf, type TransactionContent } from "../../history/contents.ts";
 import { declarationsOf } from "../../modules/declarations.ts";
-import type { NodeCore } from "../core.ts";
+import { ask } from "../../threads/ask.ts";
+import type { NodeCore, StoredBlock } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { nameResults } from "../modules/results.ts";
@@ -30,8 +31,10 @@ export const historyRoutes = (core: NodeCore): ServedRoute[] => [
     const wanted = { before: before === undefined ? undefined : locationOf(before), count };
     const [toHeight, locations] = await Promise.all([history.height, history.find(account, wanted)]);
     const transactions: Contents[] = [];
+    let stored: StoredBlock | undefined;
     for (const [at, location] of locations.entries()) {
-      const shown = contentsOf(core, { location, account });
+      if (location.height !== locations[at - 1]?.height) stored = await ask(core, "blockAt", location.height);
+      const shown = contentsOf(core, stored, { location, account });
       if (shown !== undefined) transactions.push(shown);
       if (at % SLICE === SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
     }
@@ -50,10 +53,10 @@ type Contents = Infer<typeof transactionContents>;
 /** With an `account` that did not send the transaction, only the operations that name that account are shown. */
 export function contentsOf(
   core: NodeCore,
+  stored: StoredBlock | undefined,
   { location, account }: { readonly location: TransactionLocation; readonly account: AccountId | undefined },
 ): Contents | undefined {
   const { height, index } = location;
-  const stored = core.blockAt(height);
   const receipt = stored?.operation && receiptAt(stored.operation, index);
   if (stored?.operation === undefined || receipt === undefined) return undefined;
   const { header, transactions } = stored.block;

@@ -5,6 +5,7 @@ import { encodeReplayBlock } from "../../../storage/logs/replay_codec.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
 import { REPLAY_PAGE, replayRoute } from "../../../types/rpc/replay.ts";
+import { ask } from "../../threads/ask.ts";
 import type { NodeCore } from "../core.ts";
 import { busy, failureResponse, pruned } from "../http/errors.ts";
 import type { ServedRoute } from "../http/serve.ts";
@@ -31,7 +32,7 @@ async function readPage(core: NodeCore, from: Height): Promise<Response> {
   if (from < core.oldestHeight) return failureResponse(pruned(from, core));
   const parts: Uint8Array[] = [];
   for (let bytes = 0; bytes < REPLAY_PAGE.bytes && parts.length < REPLAY_PAGE.blocks; ) {
-    const stored = core.blockAt(Height.plus(from, parts.length));
+    const stored = await ask(core, "blockAt", Height.plus(from, parts.length));
     // After state sync, a node has some blocks that it never executed.
     if (
       stored !== undefined &&

@@ -9,11 +9,12 @@ import type { Infer } from "../../../types/schema/index.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ServedRoute } from "../http/serve.ts";
+import { servePolled } from "../http/serve_polled.ts";
 import { describeKeygen, type SealingAnswer } from "../readers/sealing_response.ts";
 
 export const sealingRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(sealingRoute, (_, context) => {
+  servePolled(core, sealingRoute, (_, context) => {
     const answer = core.sealing();
     switch (answer.type) {
       case "off":

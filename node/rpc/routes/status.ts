@@ -11,7 +11,8 @@ import { signerStatusOf } from "../diagnostics/signer_message.ts";
 import { whyNoOwnNodes } from "../diagnostics/why_no_own_nodes.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ServedRoute } from "../http/serve.ts";
+import { servePolled } from "../http/serve_polled.ts";
 import { sealingStatusOf } from "./sealing.ts";
 
 /** The part about builders; null on a chain that takes none. */
@@ -35,7 +36,7 @@ export function statusRoutes(core: NodeCore, modules: readonly HostedModule[]): 
     modules.map(({ node }) => node.status?.fields),
   );
   const ofModules = () => Object.assign({}, ...modules.map((hosted) => hosted.node.status?.read(viewOf(hosted, core))));
-  return [serve(route, () => statusOf(core, ofModules()))];
+  return [servePolled(core, route, () => statusOf(core, ofModules()))];
 }
 
 type Status = ResponseOf<typeof statusRoute>;

@@ -16,7 +16,7 @@ import type { NodeCore, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
-import { contentsAt, nameResults } from "../modules/results.ts";
+import { contentsAt, hasModuleCode, nameResults } from "../modules/results.ts";
 import { statusAfterWait } from "../readers/status_after_wait.ts";
 import { transactionFromJson } from "./transaction_json.ts";
 
@@ -105,7 +105,7 @@ function batchResultOf(result: SubmitResult): ResponseOf<typeof submitBatchRoute
   return { hash: result.hash, status: "refused", code, canRetry, advice, retryAfterMs };
 }
 
-function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCore): ResponseOf<typeof transactionRoute> {
+async function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCore): Promise<ResponseOf<typeof transactionRoute>> {
   switch (status.status) {
     case "pending":
     case "ordered":
@@ -116,7 +116,8 @@ function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCo
     case "final": {
       const { place, ...rest } = status;
       const { lane, position, builder, paid } = place;
-      const { codeName, operationCodeNames, advice } = nameResults(core, status, () => contentsAt(core, status.height)?.(status.index));
+      const contents = hasModuleCode(status.operationCodes) ? await contentsAt(core, status.height) : undefined;
+      const { codeName, operationCodeNames, advice } = nameResults(core, status, () => contents?.(status.index));
       return { hash, ...rest, codeName, operationCodeNames, lane, position, builder: builder ?? null, paid, advice };
     }
   }

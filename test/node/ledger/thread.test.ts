@@ -97,7 +97,7 @@ async function shapesOf(node, { hash, height }) {
   const shapes = {};
   for (const [pattern, methods] of Object.entries((await jsonOf(node, "openapi.json")).paths)) {
     const path = pattern.replace(/\{(\w+)\}/g, (_, name) => known[name] ?? height);
-    if (methods.get === undefined || /\/(events|fatal|health.*|ready)$/.test(path)) continue;
+    if (methods.get === undefined || /\/(events|views|fatal|health.*|ready)$/.test(path)) continue;
     const response = await fetch(`${node.rpcUrl}${path}`);
     const text = await response.text();
     shapes[path] = [response.status, text.startsWith("{") ? Object.keys(JSON.parse(text)) : text.match(/^# TYPE \w+/gm)];
@@ -128,6 +128,41 @@ t.test("TH7: a validator goes on voting while a block or a query holds the ledge
   t.match(JSON.stringify(await whileHeld(() => jsonOf(validator, "modules/slow/queries/heavy"))), '"number":1');
   t.match(await clientOf(validator).note({ number: 2 }, { sealed: true }), { ok: true });
   t.match(await (await fetch(`${validator.rpcUrl}/metrics`)).text(), /thread_busy_seconds_total\{[^}]*thread="ledger"/);
+});
+
+t.test("TH10: polled routes and an event stream do not block the ledger's thread, and a status fits its block", SLOW, async (t) => {
+  const { hash, height } = noted;
+  const waits = async () => Number(/"number":(\d+)/.exec(JSON.stringify(await jsonOf(validator, "modules/slow/queries/waits")))[1]);
+  const ofChain = ["status", "sealing", "members", "views/latest", "blocks?from=1", `blocks/${height}`, `certificates/${height}`];
+  const ofUsers = [
+    `views?height=${height}`,
+    `accounts/${owner}`,
+    `accounts/${owner}/history`,
+    `transactions/${hash}`,
+    `transactions/${hash}/details`,
+  ];
+  const first = await waits();
+  for (const path of ["metrics", ...[...ofChain, ...ofUsers].map((each) => `v1/${each}`)]) {
+    const get = async () => (await fetch(`${validator.rpcUrl}/${path}`)).status;
+    await get();
+    const before = await waits();
+    t.same([await Promise.all([get(), get()]), await waits()], [[200, 200], before], path);
+  }
+  const before = await waits();
+  t.ok(before > first, "the first request of a route is counted");
+  const last = votedHeight + 3;
+  let text = "";
+  for await (const bytes of (await fetch(`${validator.rpcUrl}/v1/events?from=1&types=block`)).body) {
+    text += new TextDecoder().decode(bytes);
+    if (text.includes(`id: ${last}\n`)) break;
+  }
+  t.same(
+    text.match(/^id: \d+$/gm).slice(0, last),
+    Array.from({ length: last }, (_, index) => `id: ${index + 1}`),
+  );
+  const { executedHeight, finalHash, stateRoot } = await jsonOf(validator, "status");
+  t.match(await jsonOf(validator, `blocks/${executedHeight}`), { hash: finalHash, stateRoot });
+  t.equal(await waits(), before);
 });
 
 t.test("TH8, E30: a full node with threads begins from a snapshot that came from the ledger's thread", SLOW, async (t) => {
