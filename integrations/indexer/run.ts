@@ -91,9 +91,9 @@ function withChain<Result>(
   });
 }
 
-async function readChain({ application, config, chain }: Choice, rpc: Rpc, patience: Patience): Promise<ApplicationChain> {
+async function readChain({ application, config, chain, node }: Choice, rpc: Rpc, patience: Patience): Promise<ApplicationChain> {
   const modules = await withApplication(MODULES, application);
-  const { genesis } = await patiently(patience, async () => responseOf(await rpc.genesis({ signal: patience.signal })));
+  const { genesis } = await patiently(patience, async () => responseOf(await rpc.genesis({ signal: patience.signal }), node));
   const chainId = chainIdOf(genesis);
   if (chain !== undefined && parseHash(chain.toLowerCase()) !== chainId)
     throw usageFailure(`the node runs chain ${chainId}, not that of --chain`);

@@ -2,6 +2,7 @@
 
 import type { Answer } from "../../client/http.ts";
 import type { Rpc } from "../../client/rpc.ts";
+import { nameOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { decodeReplayBlocks, type ReplayBlock } from "../../storage/logs/replay_codec.ts";
 import { BLOCK_BYTES_MAX } from "../../types/blocks/block.ts";
@@ -32,8 +33,8 @@ export async function fetchBlocks(rpc: Rpc, from: number, signal?: AbortSignal):
   return responseOf(answer);
 }
 
-export function responseOf<Value>(answer: Answer<Value>): Value {
+export function responseOf<Value>(answer: Answer<Value>, node = "the node"): Value {
   if (answer.ok) return answer.value;
   const { failure } = answer;
-  throw new Unavailable(`the node: ${"message" in failure ? failure.message : "no response in time"}`);
+  throw new Unavailable(`${nameOf(node)}: ${"message" in failure ? failure.message : "no response in time"}`);
 }
