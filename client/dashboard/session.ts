@@ -41,3 +41,9 @@ export function useSession(): Session {
   assert(session !== undefined, "trading components are rendered inside a SessionContext");
   return session;
 }
+
+/** For a task that has ended without a result, so that nobody knows whether it has sent something. */
+export const interrupted = ({ text }: Pick<Done, "text">): Done => ({
+  isDone: false,
+  text: `This was interrupted (${text}). Check your orders and balances before you try again.`,
+});

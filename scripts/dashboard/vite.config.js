@@ -1,6 +1,8 @@
 /** Build settings that keep the page small; node/dashboard/files.ts gives the others. Some packages have a smaller stand-in, and some parts are left out. */
 
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { withoutUnnamedMethods } from "./unused_methods.js";
 
 const fileOf = (path) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -42,6 +44,16 @@ const withoutChartLogo = {
     id.includes("/lightweight-charts/") ? code.replace(/"a#tv-attr-logo\{[^"]*"|'<svg xmlns[^']*'/g, '""') : undefined,
 };
 
+/** One file uses the chart library, and needs few of its methods. */
+const withoutChartMethods = {
+  name: "without-chart-methods",
+  transform(code, id) {
+    if (!id.includes("/lightweight-charts/")) return undefined;
+    const callers = readFileSync(fileOf("../../modules/markets/panel/candle_chart.ts"), "utf8");
+    return withoutUnnamedMethods({ code, program: this.parse(code), callers });
+  },
+};
+
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
 
 /** Vite would build the worker by itself. As a chunk of the page's build it shares the schemas and the route declarations with the page. */
@@ -60,7 +72,11 @@ const withoutDescriptions = {
   name: "without-descriptions",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/(types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/routes)\.ts$/.test(id))
+    if (
+      !/\/(types\/(rpc\/\w+|\w+\/(history_)?routes|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/((history_)?routes|query_outputs))\.ts$/.test(
+        id,
+      )
+    )
       return undefined;
     return code
       .replace(/\.(describe|named)\(\s*("[^"\\]*"|'[^'\\]*'),?\s*\)/g, "")
@@ -68,7 +84,7 @@ const withoutDescriptions = {
   },
 };
 
-/** The page takes the hints of margin's errors from the node, and sends no operation of the other three modules. A
+/** The page has its own words for margin's errors, and sends no operation of the other three modules. A
  *  declaration's hash does not cover the hints. */
 const withoutHints = {
   name: "without-advice",
@@ -134,6 +150,12 @@ const TRADING_TERMS = {
   test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
 };
 
+/** What the pages of trading, the portfolio and options share, for the same reason. */
+const TRADING_PARTS = {
+  name: "trading-parts",
+  test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|dashboard\/notifications)\.tsx?$/,
+};
+
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
 export const settingsOf = ({ folder, plugins }) => ({
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
@@ -142,6 +164,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutTrees,
     withoutPlotHelpers,
     withoutChartLogo,
+    withoutChartMethods,
     withoutDescriptions,
     withoutHints,
     withoutRevisionWarnings,
@@ -158,7 +181,7 @@ export const settingsOf = ({ folder, plugins }) => ({
         chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
         codeSplitting: {
           includeDependenciesRecursively: false,
-          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS],
+          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS, TRADING_PARTS],
         },
       },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },

@@ -4,7 +4,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { VenueJson } from "../../venue_site.ts";
 import { runTask } from "../proof/prove.ts";
 import type { Task, Verdict } from "../proof/questions.ts";
-import type { Done } from "../session.ts";
+import { type Done, interrupted } from "../session.ts";
 import type { Store } from "../store.ts";
 import type { AccountTask } from "./account_tasks.ts";
 import type { AgentTask } from "./agent_tasks.ts";
@@ -14,7 +14,7 @@ import { LoginError } from "./login_error.ts";
 /** Runs a task that sends something. */
 export async function sendTask<Result extends Done>(node: string, task: Task): Promise<Result | Done> {
   const result = await runTask<Result>(node, task);
-  return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+  return "isDone" in result ? result : interrupted(result);
 }
 
 export function chainTasksOf({ modules, catalog }: VenueJson, connection: Store<Connection>) {

@@ -35,14 +35,18 @@ export interface SitePage {
   readonly Page: ComponentType<SitePageProps>;
 }
 
-interface ShellProps {
+export type InboxProps = Pick<SitePageProps, "venue" | "node"> & Pick<Login, "account">;
+
+export interface ShellProps {
+  /** LG13: it stands above every page. */
+  readonly Inbox: ComponentType<InboxProps>;
   readonly venue: VenueJson;
   readonly pages: readonly [SitePage, ...SitePage[]];
   readonly session: CustomerSession;
   readonly connection: Store<Connection>;
 }
 
-export function Shell({ venue, pages, session, connection }: ShellProps) {
+export function Shell({ venue, pages, Inbox, session, connection }: ShellProps) {
   const { page, name } = useStore(route);
   const { node, trouble, isProven } = useStore(connection);
   const login = useStore(session.login);
@@ -75,6 +79,7 @@ export function Shell({ venue, pages, session, connection }: ShellProps) {
           <span class={isProven ? "dot good" : "dot bad"} />
           <span>{isProven ? "Connected" : trouble === undefined ? "Connecting" : "Not connected"}</span>
         </span>
+        {login !== undefined && <Inbox key={login.account} venue={venue} node={node} account={login.account} />}
         {login === undefined ? loginButton : <AccountButton venue={venue} node={node} session={session} login={login} />}
       </header>
       {login !== undefined && venue.modules.includes("rent") && (

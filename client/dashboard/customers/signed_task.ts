@@ -5,6 +5,7 @@ import { ClientError } from "../../modules/errors.ts";
 import { signerOf } from "../proof/signer_of.ts";
 import type { SigningKey } from "../proof/signing_key.ts";
 import type { Node } from "../proof/worker.ts";
+import { UNCONFIRMED, wordsOf } from "../result_words.ts";
 import type { Done } from "../session.ts";
 
 export const clientOf = ({ urls, chainId, checkpoint }: Node, key: SigningKey | undefined): Client =>
@@ -24,8 +25,8 @@ export async function doneOf<Result extends Done>(work: Promise<Result>): Promis
     return await work;
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    if (error.mayHappenUntil !== "never")
-      return { isDone: false, text: "No node has confirmed it yet, and it may still happen. Check your balance before you try again." };
-    return { isDone: false, text: error.reason === "unanswered" ? "No node responds. Try again in a moment." : error.message };
+    if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
+    // LG14: only the message about a wrong input is written for a person.
+    return { isDone: false, text: error.reason === "badInput" ? error.message : wordsOf(error.reason) };
   }
 }

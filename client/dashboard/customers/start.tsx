@@ -6,11 +6,10 @@ import { setWorkerFactory } from "../proof/prove.ts";
 import { pinCatalog } from "../use_catalog.ts";
 import { connect } from "./connection.ts";
 import { type OwnerUpkeep, openSession } from "./customer_session.ts";
-import { Shell, type SitePage } from "./shell.tsx";
+import { Shell, type ShellProps } from "./shell.tsx";
 import { findWallets } from "./wallets.ts";
 
-interface SiteOptions {
-  readonly pages: readonly [SitePage, ...SitePage[]];
+interface SiteOptions extends Pick<ShellProps, "pages" | "Inbox"> {
   readonly upkeep: OwnerUpkeep;
   readonly createWorker: () => Worker;
 }
@@ -37,5 +36,5 @@ export async function startSite(options: SiteOptions): Promise<void> {
   const connection = connect(nodes);
   const session = await openSession(venue, connection, options.upkeep);
   root.replaceChildren();
-  render(<Shell venue={venue} pages={options.pages} session={session} connection={connection} />, root);
+  render(<Shell venue={venue} pages={options.pages} Inbox={options.Inbox} session={session} connection={connection} />, root);
 }

@@ -2,9 +2,11 @@
 
 import { useRef, useState } from "preact/hooks";
 import type { Done } from "../session.ts";
+import { useFresh } from "../use_fresh.ts";
 import { messageOf } from "./login_error.ts";
 
-export function useAction() {
+/** With `expires`, a success is shown only for a while, because the page goes on to show what follows from it. */
+export function useAction({ expires = false } = {}) {
   const [state, setState] = useState<Done | "running" | undefined>(undefined);
   const isRunning = useRef(false);
   async function start(action: () => Promise<Done>): Promise<void> {
@@ -15,9 +17,10 @@ export function useAction() {
     isRunning.current = false;
   }
   const done = typeof state === "object" ? state : undefined;
+  const isShown = useFresh(done) || !expires || !done?.isDone;
   const outcome = (
     <p role="status" class={done?.isDone === false ? "outcome failed" : "outcome"}>
-      {done?.text}
+      {isShown && done?.text}
     </p>
   );
   return { isBusy: state === "running", outcome, run: (action: () => Promise<Done>): void => void start(action) };

@@ -1,4 +1,4 @@
-/** Icons. They accompany text and never replace it. */
+/** Icons. They accompany a text or a label. */
 
 const PATHS = {
   final: "M16 2 28 9v14l-12 7L4 23V9zM10 16.500l4.300 4.300L22.500 12",
@@ -8,6 +8,7 @@ const PATHS = {
   proven: "M4 9l4 4 8-9",
   false: "M4 4l12 12M16 4 4 16",
   lock: "M4 9h12v8H4zM7 9V6c0-4 6-4 6 0v3",
+  bell: "M3 15h14l-2-3V8c0-7-10-7-10 0v4zM8 18h4",
   open: "M10 3v8l4 3",
 } as const;
 

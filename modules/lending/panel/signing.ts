@@ -23,7 +23,18 @@ export interface LendingTask extends LendingAct {
   readonly seed: string;
 }
 
-const HINTS = { subaccountNotFound: "Post collateral first.", noMarginAccount: "Post collateral first." };
+export const LENDING_WORDS = {
+  "subaccountNotFound noMarginAccount": "You have no collateral yet. Post collateral first.",
+  "collateralNotFound poolNotFound": "This asset is not listed for lending. Choose another.",
+  badAmount: "That amount is not possible. Enter no more than you have, and at least 10 to supply or redeem.",
+  marginTooLow: "Your debt and positions need that as margin. Enter less, or repay first.",
+  allowanceUsedUp: "That much cannot leave yet. Enter less, repay what you have borrowed, or wait.",
+  tooManyAssets: "You have as many kinds of collateral as an account may. Release one.",
+  collateralTooSmall: "Your collateral must be worth at least 1,000. Post more, or release all of it.",
+  capReached: "The venue takes no more of this collateral. Post less, or another asset.",
+  poolInsolvent: "The pool has lost its money. Wait until the venue has covered the loss.",
+  tooManyRedemptions: "You have too many redemptions waiting. Wait until one is paid.",
+};
 
 export async function perform({ seed, name, fields }: LendingTask, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
   const account = accountOfRecoveryKey(parseRecoveryKey(seed));
@@ -36,5 +47,5 @@ export async function perform({ seed, name, fields }: LendingTask, { rpc, chainI
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
   const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), HINTS);
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), LENDING_WORDS);
 }

@@ -14,6 +14,8 @@ import { Status, useActivity } from "../../markets/panel/activity.tsx";
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, seedSession, trader } from "../../markets/panel/trader.ts";
 import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
+import { useInbox } from "./notifications/inbox.tsx";
+import { useTradeNotifications } from "./notifications/use_trades.ts";
 import type { ScreenProps } from "./screen/props.ts";
 import { senderOf } from "./screen/send.tsx";
 import { hasMargin } from "./screen/use_venue.ts";
@@ -49,7 +51,22 @@ export function Host({
     identity: <Identity node={node} subaccount={hasMargin({ catalog }) ? subaccount : undefined} />,
     login: testnetId ? { text: "Use a test account", run: (market) => borrow({ node, subaccount }, market, testnetId) } : undefined,
   };
-  return <SessionContext.Provider value={seedSession}>{children(screen)}</SessionContext.Provider>;
+  return (
+    <SessionContext.Provider value={seedSession}>
+      <Notified screen={screen}>{children}</Notified>
+    </SessionContext.Provider>
+  );
+}
+
+function Notified({ screen, children }: Readonly<{ screen: ScreenProps; children: (screen: ScreenProps) => ComponentChildren }>) {
+  const owner = useStore(seedSession.account);
+  const { bell, alerts } = useInbox(owner, useTradeNotifications(screen, owner));
+  return (
+    <>
+      {alerts}
+      {children({ ...screen, bell })}
+    </>
+  );
 }
 
 function Identity({ node, subaccount }: Pick<ScreenProps, "node" | "subaccount">) {
@@ -94,7 +111,7 @@ async function borrow(screen: Pick<ScreenProps, "node" | "subaccount">, market: 
       asset,
       grains: parseGrains(asset, FIRST_DEPOSIT[name]),
     });
-    if (!done.isDone) failures.push(`No ${asset.symbol} was deposited. ${done.text}`);
+    if (!done.isDone) failures.push(`No ${asset.symbol} was moved. ${done.text}`);
   }
   trader.set(lent);
   return { isDone: failures.length === 0, text: failures.join(" ") };

@@ -12,7 +12,7 @@ import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { type Advice, describe } from "../../markets/panel/trading.ts";
+import { describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
 import { triggerCallOf, triggerForVersion } from "../client/calls.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
@@ -24,15 +24,7 @@ interface Sender {
   readonly subaccount: number;
 }
 
-const MARGIN_HINTS: Advice = {
-  freeTooLow: "Equity does not cover the initial margin. Deposit more, or trade less.",
-  subaccountNotFound: "Deposit margin first.",
-  noMarginAccount: "Deposit margin first.",
-  tooManyTriggers: "An account has at most 16 stop and take-profit orders. Cancel one.",
-  triggerReached: "The mark price has already passed the trigger price.",
-  badTrigger: 'It may be below the minimum order or above your limit, or this chain may lack "Remainder rests".',
-  triggerNotFound: "It has fired or ended meanwhile.",
-};
+const MARGIN_WORDS = { freeTooLow: "Your equity does not cover the margin of this order. Move more to Perpetuals, or trade less." };
 
 /** Actions that overlap share one trader, or they could choose the same nonce. */
 const busy = new Map<AccountId, { readonly trader: Trader; users: number }>();
@@ -73,14 +65,15 @@ export async function supportedBy(rpc: Rpc, groups: readonly (readonly Step[])[]
 export async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
   const { rpc, trader, owner, subaccount } = sender;
   const version = await versionFor(rpc, groups.flat());
-  if (version === undefined) return { isDone: false, text: "The node did not respond, so nothing was sent. Try again." };
+  if (version === undefined) return { isDone: false, text: "The venue did not respond, so nothing was sent. Try again." };
   const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, { subaccount, version })))));
-  const done = describe(result, subaccount === 0 ? {} : MARGIN_HINTS);
+  const done = describe(result, subaccount === 0 ? {} : MARGIN_WORDS);
   const steps = groups.flat();
   if (done.isDone && steps.every(({ type }) => type.startsWith("cancel"))) return { ...done, text: "Cancelled." };
   const order = steps.find((step) => step.type === "place")?.order;
+  if (done.isDone && order === undefined) return { ...done, text: "Saved. It is listed under Open orders." };
   if (!done.isDone || order === undefined || result.type !== "executed") return done;
-  const sent = { ...done, order: { market: order.market, subaccount, id: order.id } };
+  const sent = { ...done, text: "The order was sent.", order: { market: order.market, subaccount, id: order.id, price: order.price } };
   // A larger trigger also protects what the order had filled before it was amended. The chain ends the exits that it knows (X264).
   const bracket = steps.flatMap((step) =>
     step.type === "placeTrigger" && step.trigger.size === order.size && !triggerForVersion(step.trigger, version).isExit
@@ -138,7 +131,9 @@ async function move({ rpc, trader, owner, subaccount }: Sender, { from, to, asse
     if (isNotFound(await rpc.subaccount({ owner, number }))) operations.push(openSubaccount({ subaccount: number }));
     operations.push(...(to === "spot" ? [deposit({ asset, grains })] : marginOperation("deposit", { subaccount, asset, grains })));
   }
-  return describe(await trader.send(linked(operations)), { freeTooLow: "Open orders reserve a part. Move less, or cancel them." });
+  return describe(await trader.send(linked(operations)), {
+    freeTooLow: "Less than that is available in Spot. Move less, or cancel open orders.",
+  });
 }
 
 function marginOperation(name: keyof typeof margin.operations, fields: object): readonly Operation[] {

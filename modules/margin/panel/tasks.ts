@@ -43,5 +43,5 @@ export interface SignedTask {
 
 export interface Sent extends Done {
   /** The order that the chain accepted. */
-  readonly order?: { readonly market: number; readonly subaccount: number; readonly id: number };
+  readonly order?: Readonly<Record<"market" | "subaccount" | "id" | "price", number>>;
 }

@@ -25,7 +25,7 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   await page.setViewportSize(DESK);
   await page.goto(address);
   await openPage(page, "Perpetuals");
-  await page.locator(".market-bar", { hasText: /^BTC-PERP10×Mark50,\d00\.0Index50,\d00\.00.*Countdown-?[\d.]+% \d\d:\d\d/ }).waitFor();
+  await page.locator(".market-bar", { hasText: /^BTC-PERP10×Mark50,\d00\.0Index50,\d00\.0.*Countdown-?[\d.]+% \d\d:\d\d/ }).waitFor();
   await findMarket(page);
   await trade(t, page);
   await protect(t, page);
@@ -35,6 +35,7 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   await checkRisk(t, page);
   await openPage(page, "Perpetuals");
   await button(page, "Close BTC-PERP").click();
+  await button(page, "Market close").click();
   await page.getByText("No open positions.").waitFor();
   await restOrders(t, page);
   await checkHistory(t, page);
@@ -63,7 +64,10 @@ async function trade(t: Test, page: Page): Promise<void> {
   await page.getByLabel("Reduce only").check();
   await ticketSays(page, "This would not reduce a position.");
   await page.getByLabel("Reduce only").uncheck();
-  await ticketSays(page, /Taker fee22\.\d\d USDInitial margin5,0\d0\.00 USDLiquidation price42,[\d.]+ USDEncrypted against front-running/);
+  await ticketSays(
+    page,
+    /Taker fee22\.\d\d USDAccount margin0\.00 → 5,0\d0\.00 USDLiquidation price42,[\d.]+ USDEncrypted against front-running/,
+  );
   await page.getByLabel("Take profit / Stop loss").check();
   await field(page, "Stop loss").fill("44000");
   await button(page, "Buy BTC-PERP").click();
@@ -141,7 +145,7 @@ async function restOrders(t: Test, page: Page): Promise<void> {
   await page.getByLabel("Time in force").selectOption("immediateOrCancel");
   await field(page, "Size").fill("4900");
   await button(page, "Buy BTC-PERP").click();
-  await ticketSays(page, "The order found no match at its price and was cancelled.");
+  await ticketSays(page, "The order found no match at 49,000.0 or better, and was cancelled.");
   await page.getByText("No open orders.").waitFor();
 
   await button(page, "Stop").click();
@@ -189,14 +193,15 @@ async function tradeWithoutMargin(t: Test, page: Page): Promise<void> {
   await ticketSays(page, /This order needs \d\d\.00 USD more in Perpetuals/);
   t.equal(await button(page, "Buy BTC-PERP").getAttribute("aria-disabled"), "true");
   await checkLayout(t, page);
-  await field(page, "First deposit (USD)").fill("500");
-  await button(page, "Deposit USD").click();
+  await field(page, "USD to move").fill("500");
+  await button(page, "Move to Perpetuals").click();
   await page.locator(".first-deposit").waitFor({ state: "detached" });
   await page.getByRole("slider", { name: "Leverage" }).fill("2");
   await page.getByRole("slider", { name: "Share" }).fill("100");
   await ticketSays(page, "Order size0.019 BTC");
   await button(page, "Buy BTC-PERP").click();
   await button(page, "Close BTC-PERP").click();
+  await button(page, "Market close").click();
   await page.getByText("No open positions.").waitFor();
 
   await button(page, "Transfer").click();

@@ -5,8 +5,10 @@ import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { bracketIdsOf } from "../client/terms.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
+import { firedTextOf } from "../panel/screen/checks.ts";
+import { closePlanOf, WHOLE_AT_MARKET } from "../panel/screen/close_plan.ts";
 import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
-import { movableOf } from "../panel/screen/own.ts";
+import { movableOf, returnOf, waitingOf } from "../panel/screen/own.ts";
 import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
 import { profitOf, worthOf } from "../panel/screen/profit.ts";
 import { supportedBy, trade } from "../panel/signing.ts";
@@ -61,7 +63,7 @@ t.test("planOf: fees, margin, the liquidation price and the bracket, before send
   t.hasStrict(Object.fromEntries(rows), {
     Value: "5,000.00 USD",
     "Taker fee": "2.50 USD",
-    "Initial margin": "500.00 USD",
+    "Account margin": "0.00 → 500.00 USD",
     // 997.5 + 50 · (p − 100) < 0.05 · 50 · p
     "Liquidation price": "84.26 USD",
     "At the take profit": "+500.00 USD",
@@ -82,6 +84,10 @@ t.test("planOf: fees, margin, the liquidation price and the bracket, before send
 
 t.test("planOf: says why an order cannot be sent", async (t) => {
   const cases = [
+    [{ size: "1" }, { ...ON_SPOT, market: { ...spot, state: "cancelsOnly" } }, /^This market is halted/],
+    [{ size: "1" }, { ...ON_SPOT, market: { ...spot, state: "noTakers" } }, /only post-only/],
+    [{ size: "1" }, { contract: { ...contract, isHalted: true } }, /^This market is halted/],
+    [{ size: "1" }, { contract: { ...contract, status: "stale" } }, /can only reduce/],
     [{ size: "1,5" }, {}, /^The size must be a decimal number/],
     [{ size: "101", unit: "percent" }, {}, /at most 100%/],
     [{ size: "50", unit: "percent" }, { own: NOTHING }, /Nothing is available/],
@@ -213,4 +219,52 @@ t.test("the portfolio: its value at last prices, and its profit over time", asyn
     [9, 43],
     [20, 40],
   ]);
+});
+
+t.test("LG15: an order far from the market asks first", async (t) => {
+  const limit = (side, price) => ({ type: "Limit", size: "1", side, price });
+  const stop = { type: "Stop", size: "1", trigger: "120.01" };
+  const option = { market: { ...perpetual, series: { kind: "call" } }, contract: undefined, mark: 8_000 };
+  const far = [
+    [limit("buy", "105.01"), {}, "5.0% above the mark of 100.00. It may fill at a much worse"],
+    [limit("sell", "90"), {}, "10.0% below the mark"],
+    [limit("buy", "49"), {}, "unlikely to fill"],
+    [limit("buy", "200"), ON_SPOT, "above the market price of 99.95"],
+    [limit("buy", "121"), option, "above the mark of 80.00"],
+    [{ size: "1" }, { contract: { ...contract, mark: 9_400 } }, "above the mark of 94.00"],
+    [{ ...stop, stopLimit: "130" }, {}, "above the trigger price"],
+  ];
+  for (const [entry, setting, question] of far) t.match(plan(entry, setting), { steps: Array, question });
+  for (const [entry, setting] of [[limit("buy", "105")], [limit("buy", "50")], [stop], [{ size: "1" }], [{ size: "1" }, option]])
+    t.match(plan(entry, setting), { steps: Array, question: undefined });
+});
+
+t.test("LG15: a position closes in part, at a limit, or with more slippage", async (t) => {
+  const bids = [9_850, 9_700, 8_999].map((price) => ({ price, size: 1_000 }));
+  const position = { size: 4_000, mark: 10_000, cost: 380 * USD };
+  const close = (entry, more) =>
+    closePlanOf({ ...WHOLE_AT_MARKET, ...entry }, { market: perpetual, contract, position, book: { ...book, bids }, ...more });
+  const profitAt = (entry, more) => close(entry, more).rows.at(-1)[1];
+  const order = { side: "sell", size: 1_000, isReduceOnly: true, mode: "immediateOrCancel" };
+  t.match(close({ size: "25%" }), { order: { ...order, price: 9_900 }, offer: { ...order, price: 9_850 }, warning: /^Nothing.*1.50%/ });
+  t.match(close({}), { offer: { price: 9_700 }, warning: /2.000 ETH would fill/ }, "X77: no price beyond the band is offered");
+  t.match(close({ slippage: "20" }), { offer: undefined, warning: /^Only 2.000 ETH.*Use a limit order/ });
+  t.match(close({ size: "2", slippage: "3" }), { order: { price: 9_700, size: 2_000 }, offer: undefined, warning: undefined });
+  t.equal(profitAt({ size: "2", slippage: "3" }), "+5.50 USD");
+  t.match(close({ type: "Limit", price: "110" }).order, { mode: "limit", price: 11_000, size: 4_000, isReduceOnly: true });
+  const short = { position: { ...position, size: -4_000 } };
+  t.match([close({}, short).order, profitAt({}, short)], [{ side: "buy", price: 10_100 }, "-20.00 USD"]);
+  for (const entry of [{ size: "4.001" }, { size: "0%" }, { size: "101%" }, { slippage: "1,5" }, { slippage: "-1" }])
+    t.match(close(entry), { order: undefined, warning: String });
+  t.match(close({}, { contract: { ...contract, isHalted: true } }), { order: undefined, warning: /halted/ });
+});
+
+t.test("the account: waiting profit, the return on margin, and a stop that has not filled", async (t) => {
+  const releases = [30, 20].map((grains) => ({ grains }));
+  const waiting = (equity) => waitingOf({ equity, paidIn: 100, withdrawable: Math.min(100, equity) }, releases).map(({ grains }) => grains);
+  t.same([150, 140, 110, 90].map(waiting), [[30, 20], [30, 10], [10], []]);
+  t.equal(returnOf({ profit: -10, cost: 1_000 }, 100_000), -0.1);
+  const fired = (hasFired) =>
+    firedTextOf(CATALOG, { health: { triggers: [{ market: 1, kind: "stop", size: 1, limit: 9_000, hasFired }] } });
+  t.match([fired(true), fired(false)], [/has fired, but has not fully filled at 90.00/, undefined]);
 });

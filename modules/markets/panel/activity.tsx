@@ -2,6 +2,7 @@
 
 import { useRef, useState } from "preact/hooks";
 import type { Done } from "../../../client/dashboard/session.ts";
+import { useFresh } from "../../../client/dashboard/use_fresh.ts";
 import { capitalized } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
 
@@ -33,10 +34,12 @@ export function useActivity<Result extends Done = Done>(): Activity<Result> {
   return { done, isBusy: running.size > 0, run: (doing, work) => void run(doing, work) };
 }
 
+/** A success expires. A failure stays until the next action, and work under way, whose text ends with "…", until its result. */
 export function Status({ done }: { readonly done: Done | undefined }) {
+  const isShown = useFresh(done) || !done?.isDone || done.text.endsWith("…");
   return (
     <p role="status" class={done?.isDone === false ? "failed" : ""}>
-      {done?.text}
+      {isShown && done?.text}
     </p>
   );
 }

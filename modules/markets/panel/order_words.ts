@@ -5,9 +5,10 @@ import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
 import { type OrderPreview, type PreviewedOrder, previewOrder } from "../../../client/market_preview.ts";
 import { InputError } from "../../../client/units.ts";
+import type { GoneReason } from "../../../types/markets/market_event.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
-import { smallFundsIn, uncut } from "./numbers.ts";
+import { priceIn, smallFundsIn, uncut } from "./numbers.ts";
 import type { Outcome } from "./responses.ts";
 
 /** What the user has entered in the form. A market order ignores `price`. */
@@ -42,7 +43,8 @@ export function estimateOf(market: MarketInfo, draft: Draft, known: Pick<Preview
   }
 }
 
-function rowsOf({ base, quote, isContract }: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
+function rowsOf(market: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
+  const { base, quote, isContract } = market;
   const { immediate, reserve, makerFee } = preview;
   const money = (amount: string, asset = quote): string => `${smallFundsIn(asset, amount)} ${asset.symbol}`;
   const price = (decimal: string): string => `${grouped(decimal)} ${quote.symbol}`;
@@ -52,7 +54,11 @@ function rowsOf({ base, quote, isContract }: MarketInfo, { side, mode }: Draft, 
   const rows: [string, string][] = mode === "market" ? [["Worst price", price(preview.price)]] : [];
   if (trades) {
     if (!isWhole) rows.push(["Fills now", `${grouped(immediate.size)} ${base.symbol}`]);
-    rows.push(["Average price", price(immediate.averagePrice)], ["Value", money(immediate.value)], ["Taker fee", money(immediate.fee)]);
+    rows.push(
+      ["Average price", `${priceIn(market, immediate.averagePrice)} ${quote.symbol}`],
+      ["Value", money(immediate.value)],
+      ["Taker fee", money(immediate.fee)],
+    );
     if (!isContract) rows.push([side === "buy" ? "You pay" : "You receive", money(immediate.total)]);
   } else if (rests) {
     const isRebate = makerFee.startsWith("-");
@@ -63,30 +69,34 @@ function rowsOf({ base, quote, isContract }: MarketInfo, { side, mode }: Draft, 
 }
 
 function warningOf({ state }: MarketInfo, { mode }: Draft, { immediate, size }: OrderPreview): string | undefined {
-  if (state === "cancelsOnly") return "The market accepts only cancels now.";
   if (mode === "postOnly") return immediate && "This price would trade at once, so a post-only order would be cancelled.";
   if (state === "noTakers") return "The market accepts only post-only orders now.";
   if (mode === "limit" || immediate?.size === size) return undefined;
   if (mode === "fillOrKill" || immediate === undefined) return "The book cannot fill this order at its price, so it would be cancelled.";
+  if (mode === "market") return "The book can fill only a part within 1% of its best price. To trade beyond that, use a limit order.";
   return "The book can fill only a part of this order. The rest would be cancelled.";
 }
 
-const ENDS: Readonly<Record<string, string>> = {
-  unfilled: "found no match at its price and was cancelled",
-  paused: "ended because the guards paused the subaccount",
-  lossLimit: "ended at the loss limit",
-  wouldTake: "would have traded at once, so it was cancelled",
+const ENDS: Readonly<Record<Exclude<GoneReason, "unfilled">, string>> = {
   cancelled: "was cancelled",
-  time: "has expired",
-  band: "was cancelled, because its price is too far from the market's",
-  sameOwner: "was cancelled, because it would have traded with your own order",
-  money: "was cancelled for lack of funds or margin",
-  marketClosed: "was cancelled, because the market does not trade now",
+  paused: "was cancelled, because your account's guards have paused trading. You can still reduce positions",
+  lossLimit: "was cancelled, because it would have passed your loss limit. Check its price",
+  wouldTake: "was cancelled, because it would have traded at once. Change its price, or send it without Post only",
+  time: "has expired. Place a new one",
+  silence: "was cancelled by your dead man's switch. Place a new one",
+  room: "was cancelled, because the venue is at its capacity. Try again",
+  band: "was cancelled, because its price is too far from the market's. Choose a nearer one",
+  sameOwner: "was cancelled, because it would have traded with your own order. Cancel that one first",
+  money: "was cancelled for lack of funds or margin. Add some, or trade less",
+  marketClosed: "was cancelled, because the market does not trade now. Try again when it reopens",
 };
 
-export function outcomeText(market: MarketInfo, { filledSize, openSize, averagePrice, why }: Outcome): string {
+/** LG14. `limit` is named, since the trader has typed no price for a market order. */
+export function outcomeText(market: MarketInfo, { filledSize, openSize, averagePrice, why }: Outcome, limit: number): string {
   const filled = `Filled ${sizeText(market, filledSize)} ${market.base.symbol} at ${priceText(market, averagePrice ?? 0)} ${market.quote.symbol}`;
   if (openSize === 0) return `${filled}.`;
-  const rest = why === undefined ? "is open in the book" : (ENDS[why] ?? `has ended (${why})`);
+  const unfilled = (): string => `found no match at ${priceText(market, limit)} or better, and was cancelled. Try again with a wider limit`;
+  const rest =
+    why === undefined ? "is open in the book" : why === "unfilled" ? unfilled() : (ENDS[why as keyof typeof ENDS] ?? "has ended");
   return filledSize === 0 ? `The order ${rest}.` : `${filled}. The remainder ${rest}.`;
 }

@@ -46,13 +46,13 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await page.getByText(/the minimum in ETH\/USD is 10 USD: at [\d.]+ that takes at least [\d.]+ ETH/).waitFor();
   t.equal(await buy.getAttribute("aria-disabled"), "true");
   await size.fill("2");
-  await page.locator(".costs", { hasText: /Value[\d.]+ USDTaker fee[\d.]+ USDYou pay[\d.]+ USD/ }).waitFor();
+  await page.locator(".costs", { hasText: /Value[\d.]+ USDTaker fee<?[\d.]+ USDYou pay[\d.]+ USD/ }).waitFor();
   await buy.click();
   await page.getByText(/Filled 2\.0+ ETH at [\d.]+ USD\./).waitFor();
   await page.getByRole("row", { name: "ETH Spot 2 2 0 verified" }).waitFor();
   await page.getByRole("tab", { name: "Fills" }).click();
   await page
-    .getByRole("row", { name: /ETH\/USD Buy \w+ [\d.]+ [\d.]+ [\d.]+ [\d.]+ verified$/ })
+    .getByRole("row", { name: /ETH\/USD Buy \w+ [\d.]+ [\d.]+ [\d.]+ <?[\d.]+ verified$/ })
     .first()
     .waitFor();
 
@@ -66,6 +66,7 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await price.fill("7");
   await size.fill("2");
   await buy.click();
+  await page.getByRole("button", { name: "Send anyway" }).click();
   await page.getByRole("tab", { name: "Open orders (1)" }).waitFor();
   await page.reload();
   await page.getByRole("tab", { name: "Open orders (1)" }).click();
@@ -76,7 +77,7 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await page.getByRole("combobox", { name: "Asset" }).selectOption("ETH");
   await page.getByRole("combobox", { name: "From" }).selectOption("spot");
   await page.getByLabel("Amount").fill("0.001");
-  await page.getByRole("button", { name: "Move" }).click();
+  await page.getByRole("button", { name: "Move", exact: true }).click();
   await page.getByText("Moved 0.001 ETH from Spot to Main account.").waitFor();
   t.pass("a transfer opens the main account in an asset that it never had");
   await page.keyboard.press("Escape");
@@ -154,7 +155,7 @@ async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
   await page.getByRole("button", { name: "Transfer" }).click();
   await page.getByRole("combobox", { name: "From" }).selectOption("spot");
   await page.getByLabel("Amount").fill("0.05");
-  await page.getByRole("button", { name: "Move" }).click();
+  await page.getByRole("button", { name: "Move", exact: true }).click();
   await page.getByText("Moved 0.05 USD from Spot to Main account.").waitFor();
   await page.unrouteAll({ behavior: "wait" });
 }

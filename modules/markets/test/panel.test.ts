@@ -3,6 +3,7 @@
 import t from "tap";
 import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
 import { countToAsk, mergeCandles } from "../panel/candle_window.ts";
+import { percentText, priceIn, signed, smallFundsIn } from "../panel/numbers.ts";
 import { estimateOf, outcomeText } from "../panel/order_words.ts";
 
 const [market] = CATALOG.markets;
@@ -65,4 +66,16 @@ t.test("mergeCandles: the newest candle is always there, in ascending order, and
     [undefined, 1_000, 60_000, 1e9].map((elapsedMs) => countToAsk("1s", elapsedMs)),
     [600, 11, 70, 600],
   );
+});
+
+t.test("numbers: no negative zero, and no more digits than a trader reads", async (t) => {
+  t.strictSame(
+    [-0.00001, -0.0125, 12].map((share) => signed(percentText(share, 2))),
+    ["0.00%", "-1.25%", "+1,200.00%"],
+  );
+  t.strictSame(
+    ["-0.000043", "0.004", "0", "1.854574"].map((amount) => smallFundsIn(market.quote, amount)),
+    ["-<0.01", "<0.01", "0.00", "1.85"],
+  );
+  t.equal(priceIn({ tickSize: "0.5" }, "59968.155"), "59,968.2");
 });

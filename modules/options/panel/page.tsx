@@ -52,14 +52,16 @@ export function Page({ feed, node, route: { name } }: PageProps) {
       <p role="status" class="stalled">
         {verdict.state === "final" ? warning || undefined : `${verdict.word}. ${verdict.sentence}`}
       </p>
-      <div class="venue series">
-        <section class="panel candles" aria-label="Option chain">
-          {chain && <Chain chain={chain} chosen={chosen.market} />}
-        </section>
-        <Host feed={feed} node={node}>
-          {(screen) => <Trade screen={screen} market={chosen} />}
-        </Host>
-      </div>
+      <Host feed={feed} node={node}>
+        {(screen) => (
+          <div class="venue series">
+            <section class="panel candles" aria-label="Option chain">
+              {chain && <Chain chain={chain} chosen={chosen.market} />}
+            </section>
+            <Trade screen={screen} market={chosen} mark={stored?.series.find(({ market }) => market === chosen.market)?.mark} />
+          </div>
+        )}
+      </Host>
     </>
   );
 }

@@ -1,5 +1,6 @@
 /** A margin account with its Greeks, positions and orders: the trader's own, or any that is named. */
 
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Catalog, findTradedAsset } from "../../../client/catalog.ts";
 import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
@@ -10,12 +11,16 @@ import type { AccountId } from "../../../types/ids.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
 import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
+import { priceIn, signed } from "../../markets/panel/numbers.ts";
 import { heldOf } from "../../markets/panel/responses.ts";
 import { options } from "../api.ts";
 import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../client/views.ts";
 import type { Greeks } from "../wire/greeks.ts";
 
+export type CloseButtonOf = (position: Output<"portfolio">["positions"][number]) => ComponentChildren;
+
 interface PortfolioProps {
+  readonly closeButtonOf: CloseButtonOf;
   readonly node: string;
   readonly catalog: Catalog;
   readonly own: AccountId | undefined;
@@ -27,7 +32,7 @@ const EVERY_MS = 1_000;
 const readPortfolio = t.object(options.queries.portfolio.output).read;
 const greekCells = (greeks: Greeks): string[] => GREEK_NAMES.map((name) => greekText(greeks[name]));
 
-export function Portfolio({ node, catalog, own, subaccount, cancel }: PortfolioProps) {
+export function Portfolio({ node, catalog, own, subaccount, cancel, closeButtonOf }: PortfolioProps) {
   const [typed, setTyped] = useState("");
   const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
   const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
@@ -57,28 +62,35 @@ export function Portfolio({ node, catalog, own, subaccount, cancel }: PortfolioP
           </label>
         )}
       </div>
-      {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} />}
+      {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} closeButtonOf={closeButtonOf} />}
       {stored === null && <p class="soft">Subaccount {subaccount} holds no margin.</p>}
       {orders.length > 0 && <Table title="Orders" heads="Order|Limit|Action" rows={orders} />}
     </>
   );
 }
 
-function Holdings({ catalog, id, stored }: Readonly<{ catalog: Catalog; id: MarginAccountId; stored: Output<"portfolio"> }>) {
+type HoldingsProps = Pick<PortfolioProps, "catalog" | "closeButtonOf"> & Readonly<{ id: MarginAccountId; stored: Output<"portfolio"> }>;
+
+function Holdings({ catalog, id, stored, closeButtonOf }: HoldingsProps) {
   // The catalog is read less often than the account, and may lack a new contract for a moment.
   if (!stored.underlyings.every(({ perpetual }) => catalog.markets.some(({ market }) => market === perpetual))) return null;
   if (!catalog.traded.some(({ asset }) => asset === stored.asset)) return null;
   const view = portfolioViewOf(catalog, id, stored);
   const money = (amount: string): string => fundsIn(findTradedAsset(catalog, stored.asset), amount);
+  function entryText(number: number, price: string): string {
+    const market = catalog.markets.find((each) => each.market === number);
+    return market === undefined ? grouped(price) : priceIn(market, price);
+  }
   const sums = view.greeks.map((each) => [each.perpetual, ...greekCells(each), each.worstLoss === undefined ? "–" : money(each.worstLoss)]);
   const positions = view.positions.map(({ market, kind, side, size, symbol, entryPrice, mark, profit, greeks }) => [
     <a key="name" href={`#/${kind === "perpetual" ? "perpetuals" : "options"}/${market}`}>
       {capitalized(side)} {grouped(size)} {symbol}
     </a>,
-    grouped(entryPrice),
+    entryText(market, entryPrice),
     grouped(mark),
-    money(profit),
+    signed(money(profit)),
     ...greekCells(greeks),
+    stored.positions.filter((each) => each.market === market && each.size !== 0).map(closeButtonOf),
   ]);
   return (
     <>
@@ -91,7 +103,7 @@ function Holdings({ catalog, id, stored }: Readonly<{ catalog: Catalog; id: Marg
         ]}
       />
       <Table title="Greeks" heads="Underlying|Delta|Gamma|Vega|Theta|Worst loss" rows={sums} />
-      <Table title="Positions" heads="Position|Entry price|Mark|Profit|Delta|Gamma|Vega|Theta" rows={positions} />
+      <Table title="Positions" heads="Position|Entry price|Mark|Profit|Delta|Gamma|Vega|Theta|Action" rows={positions} />
     </>
   );
 }

@@ -3,42 +3,52 @@
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { MARGIN_SUBACCOUNT } from "../../margin/client/terms.ts";
+import { CloseButton } from "../../margin/panel/screen/closing.tsx";
 import type { ScreenProps } from "../../margin/panel/screen/props.ts";
-import { useSender } from "../../margin/panel/screen/send.tsx";
+import { Result, useSender } from "../../margin/panel/screen/send.tsx";
 import { Ticket, useDraft } from "../../margin/panel/screen/ticket.tsx";
 import { useOwn } from "../../margin/panel/screen/use_own.ts";
 import { useBook } from "../../margin/panel/screen/use_venue.ts";
-import { Status, useActivity } from "../../markets/panel/activity.tsx";
+import type { Sent } from "../../margin/panel/tasks.ts";
+import { useActivity } from "../../markets/panel/activity.tsx";
 import { Book } from "../../markets/panel/book.tsx";
 import { trader } from "../../markets/panel/trader.ts";
-import { Portfolio } from "./portfolio.tsx";
+import { type CloseButtonOf, Portfolio } from "./portfolio.tsx";
 
 interface TradeProps {
   readonly screen: ScreenProps;
   readonly market: MarketInfo;
+  readonly mark: number | undefined;
 }
 
-export function Trade({ screen, market }: TradeProps) {
+export function Trade({ screen, market, mark }: TradeProps) {
   const { node, catalog, subaccount = MARGIN_SUBACCOUNT } = screen;
   const who = useStore(trader);
   const sender = useSender(screen);
-  const managing = useActivity();
+  const managing = useActivity<Sent>();
   const cancel = (order: Readonly<Record<"market" | "id", number>>): void =>
     managing.run(`Cancelling order ${order.id}…`, () => sender.trade(market, [{ type: "cancel", order }]));
+  const closeButtonOf: CloseButtonOf = (position) => {
+    const held = who && catalog.markets.find((each) => each.market === position.market);
+    return (
+      held && <CloseButton key={held.market} screen={screen} activity={managing} market={held} contract={undefined} position={position} />
+    );
+  };
   return (
     <>
-      <Order key={market.market} screen={screen} market={market} />
+      <Order key={market.market} screen={screen} market={market} mark={mark} />
       <section class="panel account" aria-label="Your account">
+        {screen.bell}
         {screen.identity}
-        <Portfolio node={node} catalog={catalog} own={who?.account} subaccount={subaccount} cancel={cancel} />
-        <Status done={managing.done} />
+        <Portfolio node={node} catalog={catalog} own={who?.account} subaccount={subaccount} cancel={cancel} closeButtonOf={closeButtonOf} />
+        <Result {...screen} done={managing.done} />
       </section>
     </>
   );
 }
 
 /** What was typed for one series is not kept for the next. */
-function Order({ screen, market }: TradeProps) {
+function Order({ screen, market, mark }: TradeProps) {
   const draft = useDraft(market);
   const { book, staleSinceMs } = useBook(screen.node, market);
   const { own, isLoggedIn } = useOwn(screen, [market.quote]);
@@ -51,6 +61,7 @@ function Order({ screen, market }: TradeProps) {
         screen={screen}
         draft={draft}
         market={market}
+        mark={mark}
         book={book}
         own={own}
         isLoggedIn={isLoggedIn}

@@ -30,6 +30,11 @@ export async function checkPage(t: Test, address: string, { call, account }: Rea
   await page.getByRole("button", { name: `Buy ${call}` }).click();
   await table("Positions").getByText(`Long 2.000 ${call}`).waitFor();
   t.match(await table("Greeks").textContent(), /BTC-PERP1\.0\d\d0\.000\d+/);
+  await page.getByRole("button", { name: `Close ${call}` }).click();
+  await page.getByRole("button", { name: "25%" }).click();
+  await page.getByRole("button", { name: "Close at 1,200.0" }).waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Notifications, 1 unread" }).waitFor();
   await checkLayout(t, page);
   t.notMatch(await page.locator("main").ariaSnapshot(), /\b(tick|lot|grain)s?\b|asset \d|market \d/i);
   await page.setViewportSize(DESK);

@@ -1,16 +1,20 @@
 /** The pages of the customers' site. Trading and the portfolio are the dashboard's own components. */
 
-import type { MarketInfo, TradedAsset } from "../../../client/catalog.ts";
-import type { SitePage, SitePageProps } from "../../../client/dashboard/customers/shell.tsx";
-import type { Source } from "../../../modules/custody/panel/transfers/context.ts";
+import { findAsset, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import type { InboxProps, SitePage, SitePageProps } from "../../../client/dashboard/customers/shell.tsx";
+import { moneyOf, type Source } from "../../../modules/custody/panel/transfers/context.ts";
 import { TransfersPage } from "../../../modules/custody/panel/transfers/page.tsx";
-import { movableOf, type Own, POCKET_NAMES } from "../../../modules/margin/panel/screen/own.ts";
+import { useTransferNotifications } from "../../../modules/custody/panel/transfers/use_notifications.ts";
+import { useInbox } from "../../../modules/margin/panel/notifications/inbox.tsx";
+import { useTradeNotifications } from "../../../modules/margin/panel/notifications/use_trades.ts";
+import { holdingOf, movableOf, type Own, POCKET_NAMES } from "../../../modules/margin/panel/screen/own.ts";
 import { Portfolio } from "../../../modules/margin/panel/screen/portfolio.tsx";
 import { TradingScreen } from "../../../modules/margin/panel/screen/screen.tsx";
 import { senderOf } from "../../../modules/margin/panel/screen/send.tsx";
 import { TransferButton } from "../../../modules/margin/panel/screen/transfer.tsx";
 import { useOwn } from "../../../modules/margin/panel/screen/use_own.ts";
 import type { Pocket } from "../../../modules/margin/panel/tasks.ts";
+import { cashText } from "../../../modules/markets/panel/numbers.ts";
 
 const linkOf = ({ symbol }: MarketInfo): string => `#/trade/${symbol.replace("/", "-")}`;
 const screenOf = ({ node, trouble }: SitePageProps) => ({ node, trouble, linkOf, depositLink: "#/transfers" });
@@ -19,12 +23,15 @@ const screenOf = ({ node, trouble }: SitePageProps) => ({ node, trouble, linkOf,
 function Transfers(props: SitePageProps) {
   const { venue, node } = props;
   const { catalog } = venue;
-  const asset = catalog.traded.find((each) => each.asset === (venue.custody?.asset ?? catalog.feeAsset));
+  const number = venue.custody?.asset ?? catalog.feeAsset;
+  const asset = catalog.traded.find((each) => each.asset === number);
   const { own } = useOwn({ node, catalog }, []);
   const pockets = own?.health === undefined ? (["spot"] as const) : (["spot", "margin"] as const);
   const sources = own === undefined || asset === undefined ? [] : pockets.map((from) => sourceOf(props, { own, asset, from }));
+  const balanceText = (units: bigint): string =>
+    asset === undefined ? moneyOf(findAsset(catalog, number), units) : cashText(asset, units / 10n ** BigInt(asset.grainDigits));
   return (
-    <TransfersPage {...props} sources={sources}>
+    <TransfersPage {...props} sources={sources} areSourcesKnown={own !== undefined || asset === undefined} balanceText={balanceText}>
       <TransferButton node={node} asset={asset} />
     </TransfersPage>
   );
@@ -35,8 +42,11 @@ function sourceOf(
   { own, asset, from }: Readonly<{ own: Own; asset: TradedAsset; from: Pocket }>,
 ): Source {
   const grain = 10n ** BigInt(asset.grainDigits);
+  const { free = 0, reserved = 0 } = holdingOf(own, asset) ?? {};
+  const equity = own.health?.asset === asset.asset ? own.health.equity : 0;
   return {
     name: POCKET_NAMES[from],
+    total: BigInt(from === "spot" ? free + reserved : equity) * grain,
     available: BigInt(movableOf(own, from, asset, venue.catalog)) * grain,
     move(seed, amount) {
       // The customer has answered the prompt already.
@@ -44,6 +54,18 @@ function sourceOf(
       return sender.move({ from, to: "main", asset, grains: Number((amount + grain - 1n) / grain) });
     },
   };
+}
+
+/** One list for trades and transfers. The file's catalog also has the markets that were settled since it was written. */
+export function Inbox({ venue, node, account }: InboxProps) {
+  const trades = useTradeNotifications({ node, catalog: venue.catalog }, account);
+  const { bell, alerts } = useInbox(account, [...trades, ...useTransferNotifications(venue, node, account)]);
+  return (
+    <>
+      {bell}
+      {alerts}
+    </>
+  );
 }
 
 export const PAGES: readonly [SitePage, ...SitePage[]] = [

@@ -18,11 +18,12 @@ export async function checkLayout(t: Test, page: Page): Promise<void> {
   const [before, { hash }] = [page.viewportSize(), new URL(page.url())];
   for (const screen of SCREENS) {
     await page.setViewportSize(screen);
-    let errors: readonly string[];
-    let frames = 0;
-    do errors = await page.evaluate(findClipped);
-    while (errors.length > 0 && ++frames < FRAMES_MAX);
-    t.same(errors, [], `${hash} fits ${screen.width} px`);
+    t.same(await clippedOf(page), [], `${hash} fits ${screen.width} px`);
+    // A phone shows one pane of the trading screen at a time. A tap on Buy would also change the order.
+    for (const pane of (await page.locator(".dock").isVisible()) ? ["book", "positions", "ticket", "chart"] : []) {
+      await page.locator("[data-pane]").evaluate((element, name) => element.setAttribute("data-pane", name), pane);
+      t.same(await clippedOf(page), [], `so does its ${pane}`);
+    }
     const { SCREENSHOTS } = process.env;
     const file = `${hash.replace(/\W+/g, "-").slice(1, 24) || "overview"}-${screen.width}.png`;
     if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, file), fullPage: true });
@@ -33,6 +34,14 @@ export async function checkLayout(t: Test, page: Page): Promise<void> {
     `${hash} names its controls`,
   );
   await page.setViewportSize(before);
+}
+
+async function clippedOf(page: Page): Promise<readonly string[]> {
+  let errors: readonly string[];
+  let frames = 0;
+  do errors = await page.evaluate(findClipped);
+  while (errors.length > 0 && ++frames < FRAMES_MAX);
+  return errors;
 }
 
 /** Runs in the page. Lists the numbers and controls that reach beyond the screen, a scrolling box, their panel or their cell. */

@@ -105,9 +105,9 @@ async function checkFirstSteps(t: Test, page: Page): Promise<void> {
   await button("Use a test account").click();
   await page.getByLabel("Loan (USD)").fill("10");
   await button("Borrow").click();
-  t.match(await page.locator(".account .failed").textContent(), "Failed: subaccount not found. Post collateral first.");
+  t.match(await page.locator(".account .failed").textContent(), "You have no collateral yet. Post collateral first.");
   await openPage(page, "Markets");
-  await button("Deposit USD").click();
+  await button("Move to Spot").click();
   await page.locator(".holdings tr", { hasText: /^USDSpot10,000\.00/ }).waitFor();
   await page.getByRole("heading", { level: 1 }).getByRole("button").click();
   t.match(await page.getByRole("table", { name: "Markets" }).textContent(), /\/USD.*-PERP|-PERP.*\/USD/, "one list has both kinds");

@@ -133,6 +133,7 @@ async function walletJourney(t: Test, { testnet, url, contract, clientOf, wallet
   await page.reload();
   await steps.untilPaid(page);
   await checkLayout(t, page);
+  await checkNotified(page);
   t.same([await contract.balanceOf(address), wallet.prompts], [tokens - 100n * USD, 2]);
 
   const stored = await storageOf(page);
@@ -149,6 +150,14 @@ async function walletJourney(t: Test, { testnet, url, contract, clientOf, wallet
   await until(async () => (await clientOf(seed).markets.agents()).length === 0);
   for (const { key } of agents) await until(async () => !(await clientOf().balance({ account: key })).isOpen);
   t.same(customer.errors, []);
+}
+
+/** LG13: the page has been reloaded since the deposit. */
+async function checkNotified(page: Page): Promise<void> {
+  await button(page, /^Notifications/).click();
+  const hasText = /Withdrawal arrived\. 900\.00 USD.*Sold 0\.010.*Bought 0\.010.*Deposit arrived\. 1,000\.00 USD/;
+  await page.getByRole("dialog").filter({ hasText }).waitFor();
+  await page.keyboard.press("Escape");
 }
 
 async function loseConnection(page: Page): Promise<void> {

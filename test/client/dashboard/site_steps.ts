@@ -68,13 +68,13 @@ export async function beginMove(page: Page, choice: string): Promise<string> {
 export async function deposit(page: Page, amount: string): Promise<void> {
   await page.getByLabel("Amount (USD)").fill(amount);
   await page.keyboard.press("Enter");
-  await outcomeOf(page, ".transfer-form", /is on its way/);
+  await outcomeOf(page, ".transfer-form", /was submitted/);
 }
 
 /** Moves all but the money for fees into the margin account. */
 export async function fundMargin(page: Page): Promise<void> {
   await visit(page, "Trade");
-  await button(page, "Deposit USD").click();
+  await button(page, "Move to Perpetuals").click();
   await outcomeOf(page, ".ticket", /^Moved /);
 }
 
@@ -87,7 +87,7 @@ export async function buyWithStop(page: Page): Promise<void> {
   // On a busy machine the reporters are late at times, and the contract then takes no new position.
   for (let tries = 0; tries < 60; tries++) {
     await button(page, "Buy BTC-PERP").click();
-    if ((await outcomeOf(page, ".ticket", /^Filled 0\.010 BTC|market accepts only cancels/)).startsWith("Filled")) return;
+    if ((await outcomeOf(page, ".ticket", /^Filled 0\.010 BTC|waiting for a reliable price/)).startsWith("Filled")) return;
     await page.waitForTimeout(1_000);
   }
   throw new Error("the contract's price stays stale");
@@ -96,8 +96,8 @@ export async function buyWithStop(page: Page): Promise<void> {
 /** The ticket offers the funds of the margin account. */
 export async function buySpot(page: Page): Promise<void> {
   await page.goto(new URL("#/trade/ETH-USD", page.url()).href);
-  await page.getByRole("textbox", { name: "First deposit (USD)" }).fill("30");
-  await button(page, "Deposit USD").click();
+  await page.getByRole("textbox", { name: "USD to move" }).fill("30");
+  await button(page, "Move to Spot").click();
   await page.locator(".first-deposit").waitFor({ state: "detached" });
   await page.getByRole("textbox", { name: "Size", exact: true }).fill("0.005");
   await button(page, "Buy ETH").click();
@@ -106,6 +106,7 @@ export async function buySpot(page: Page): Promise<void> {
 
 export async function closePosition(page: Page): Promise<void> {
   await button(page, "Close BTC-PERP").click();
+  await button(page, "Market close").click();
   await positions(page).waitFor({ state: "detached" });
 }
 
@@ -120,7 +121,7 @@ export async function withdraw(page: Page, { amount, to }: { readonly amount: st
   if (to !== undefined) await page.getByLabel(/^Recipient/).fill(to);
   await page.getByLabel("Amount (USD)").fill(amount);
   await page.keyboard.press("Enter");
-  await outcomeOf(page, ".transfer-form", /is on its way/);
+  await outcomeOf(page, ".transfer-form", /was submitted/);
 }
 
 export const untilPaid = (page: Page) => page.getByRole("table", { name: "Latest transfers" }).getByText("Paid").waitFor();

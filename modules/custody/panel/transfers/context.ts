@@ -15,6 +15,8 @@ import type { Transfers } from "./tasks.ts";
 /** A subaccount, such as that of perpetuals. Amounts are in smallest units. */
 export interface Source {
   readonly name: string;
+  /** With what orders and positions use. */
+  readonly total: bigint;
   /** What can leave it now, as one node reports it. */
   readonly available: bigint;
   /** Moves at least this much to the main account. */
@@ -23,6 +25,8 @@ export interface Source {
 
 export interface TransfersContext {
   readonly sources: readonly Source[];
+  /** Cuts a balance as the trading pages do. Amounts that are sent keep all digits. */
+  readonly balanceText: (units: bigint) => string;
   readonly node: string;
   readonly session: CustomerSession;
   readonly login: Login;

@@ -62,7 +62,7 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
   const { session, login, terms, asset, evm, sent } = context;
   const [text, setText] = useState("");
   const [step, setStep] = useState("");
-  const { run, isBusy, outcome } = useAction();
+  const { run, isBusy, outcome } = useAction({ expires: true });
   const { wallet, address } = payer;
 
   async function deposit(): Promise<Done> {
@@ -86,7 +86,7 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
     await contract.deposit({ from: address, account: login.account, amount, onStage, signal: waiting.signal }).catch((error: unknown) => {
       if (!waiting.signal.aborted) throw error;
     });
-    return { isDone: true, text: `${moneyOf(asset, amount)} is on its way. You may close this page.` };
+    return { isDone: true, text: `Your deposit of ${moneyOf(asset, amount)} was submitted. You may close this page.` };
   }
 
   const submit = (event: SubmitEvent): void => {

@@ -13,7 +13,7 @@ import { useStore } from "../../../../client/dashboard/store.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { Claims } from "./claim.tsx";
-import { moneyOf, type Source, type TransfersContext } from "./context.ts";
+import type { TransfersContext } from "./context.ts";
 import { Deposit } from "./deposit.tsx";
 import { type Payer, readEvmSide, USUAL_TIMES, useLatest } from "./evm_side.ts";
 import { ExitAddress } from "./exit_address.tsx";
@@ -24,7 +24,8 @@ import type { Transfers, TransfersTask } from "./tasks.ts";
 import { Withdraw } from "./withdraw.tsx";
 
 /** `children` move funds between the account, spot and perpetuals. */
-type PageProps = SitePageProps & { readonly sources: readonly Source[]; readonly children: ComponentChildren };
+type PageProps = SitePageProps &
+  Pick<TransfersContext, "sources" | "balanceText"> & { readonly areSourcesKnown: boolean; readonly children: ComponentChildren };
 type OwnProps = PageProps & { readonly login: Login; readonly asset: AssetInfo };
 
 const CHAIN_EVERY_MS = 2_000;
@@ -69,7 +70,7 @@ export function TransfersPage(props: PageProps) {
 }
 
 function OwnTransfers(props: OwnProps) {
-  const { venue, node, login, asset, sources, children } = props;
+  const { venue, node, login, asset, sources, balanceText, children } = props;
   // LG10: it counts cold money, which a withdrawal revives.
   const question: AccountTask = {
     type: "mainBalance",
@@ -80,17 +81,20 @@ function OwnTransfers(props: OwnProps) {
   const proven = useVerdict<bigint | undefined>(node, question, login.account, CHAIN_EVERY_MS);
   const balance = proven?.ok === true ? (proven.value ?? 0n) : undefined;
   const account = (
-    <section class="panel own-balance" aria-label="Main account">
-      <h2>Main account</h2>
-      <strong>{balance === undefined ? "–" : moneyOf(asset, balance)}</strong>
-      <Seal checked={proven} what="The balance" />
-      <p class="soft">Deposits arrive here. Your first order offers to move them to its market.</p>
-      <dl>
-        {sources.map(({ name, available }) => [
-          <dt key={name}>Available in {name}</dt>,
-          <dd key={`${name} amount`}>{moneyOf(asset, available)}</dd>,
-        ])}
-      </dl>
+    <section class="panel own-balance" aria-label="Balance">
+      <h2>Total balance</h2>
+      <strong>
+        {balance === undefined || !props.areSourcesKnown ? "–" : balanceText(sources.reduce((sum, { total }) => sum + total, balance))}
+      </strong>
+      <dl>{sources.map(({ name, total }) => [<dt key={name}>{name}</dt>, <dd key={`${name} amount`}>{balanceText(total)}</dd>])}</dl>
+      <section aria-label="Main account">
+        <dl>
+          <dt>Main account</dt>
+          <dd>{balance === undefined ? "–" : balanceText(balance)}</dd>
+        </dl>
+        <Seal checked={proven} what="The main account's balance" />
+      </section>
+      <p class="soft">Deposits arrive in the main account, which also pays fees. Your first order offers to move them to its market.</p>
       <div>{children}</div>
     </section>
   );
@@ -121,6 +125,7 @@ function WithCustody(
   const sent = sentDepositsOf(`${venue.chainId}:${login.account}`);
   const context: TransfersContext = {
     sources,
+    balanceText: props.balanceText,
     node,
     session,
     login,

@@ -97,8 +97,8 @@ async function read({ account }: TransfersTask, node: Node): Promise<Transfers> 
 }
 
 async function withdraw({ seed, to, amount, feeMax }: WithdrawalTask, node: Node): Promise<Done> {
-  const receipt = await custodyOf(node, seed).withdraw({ to, amount, feeMax });
-  return { isDone: true, text: `${receipt.amount.text} is on its way. You may close this page.` };
+  await custodyOf(node, seed).withdraw({ to, amount, feeMax });
+  return { isDone: true, text: "Your withdrawal was submitted. You may close this page." };
 }
 
 async function cancel({ seed, id }: CancelTask, node: Node): Promise<Done> {

@@ -14,7 +14,7 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
   const { node, session, terms, asset, balance, transfers, payer, evm, times, sources } = context;
   const [text, setText] = useState("");
   const [typed, setTyped] = useState<string | undefined>(undefined);
-  const { run, isBusy, outcome } = useAction();
+  const { run, isBusy, outcome } = useAction({ expires: true });
   const recipient = typed ?? payer?.address ?? "";
   const [from, setFrom] = useState<string | undefined>(undefined);
   const richest = sources.find(({ available }) => available > (balance ?? 0n) && sources.every((other) => other.available <= available));
@@ -26,7 +26,7 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
     const [amount, to] = [unitsOf(asset, text), recipientOf(context, recipient)];
     if (max === undefined || cost === undefined || transfers === undefined)
       return { isDone: false, text: "Your balance is not known yet. Try again in a moment." };
-    if (amount > max) return { isDone: false, text: `You can withdraw up to ${moneyOf(asset, max)} from there at once.` };
+    if (amount > max) return { isDone: false, text: `You can withdraw up to ${context.balanceText(max)} from there at once.` };
     const { withdrawalFee: feeMax, isUnderRepair } = transfers;
     if (isUnderRepair) return { isDone: false, text: "You can withdraw again when the repair has ended." };
     // The source must not change under the form while its funds move.
@@ -75,7 +75,7 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
         </label>
         <dl>
           <dt>Withdrawable</dt>
-          <dd>{max === undefined ? "–" : moneyOf(asset, max)}</dd>
+          <dd>{max === undefined ? "–" : context.balanceText(max)}</dd>
           <dt>Current fee, on top</dt>
           <dd>{transfers === undefined ? "–" : moneyOf(asset, transfers.withdrawalFee)}</dd>
         </dl>

@@ -4,12 +4,12 @@ import { findTradedAsset, type TradedAsset } from "../../../../client/catalog.ts
 import { usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
-import { cashText, orDash, signed, toneOf } from "../../../markets/panel/numbers.ts";
-import { HEALTH_WORDS, healthViewOf } from "../../client/views.ts";
+import { cashText, orDash, percentText, signed, toneOf } from "../../../markets/panel/numbers.ts";
+import { healthViewOf } from "../../client/views.ts";
 import { withdrawalsOutput } from "../../wire/query_outputs.ts";
 import type { Pocket } from "../tasks.ts";
 import { type Figure, Figures } from "./controls.tsx";
-import { holdingOf, mainGrainsOf, type Own, POCKET_NAMES } from "./own.ts";
+import { holdingOf, mainGrainsOf, type Own, POCKET_NAMES, waitingOf } from "./own.ts";
 import type { ScreenProps } from "./props.ts";
 import { TransferButton } from "./transfer.tsx";
 import { loadQuery } from "./use_venue.ts";
@@ -54,7 +54,7 @@ function Margin({ screen: { node, catalog }, own }: { readonly screen: ScreenPro
   const view = healthViewOf(catalog, own, { ...health, positions: [], triggers: [] });
   const profit = own.positions.reduce((sum, each) => sum + each.profit, 0);
   const { equity, initial, maintenance } = health;
-  const ratio = maintenance === 0 ? "0.00%" : equity <= 0 ? "–" : `${((100 * maintenance) / equity).toFixed(2)}%`;
+  const ratio = maintenance === 0 ? "0.00%" : equity <= 0 ? "–" : percentText(maintenance / equity, 2);
   const figures: Figure[] = [
     ["Perpetuals equity", cashText(asset, equity), "strong"],
     ["Unrealized profit", signed(cashText(asset, profit)), toneOf(profit)],
@@ -64,16 +64,17 @@ function Margin({ screen: { node, catalog }, own }: { readonly screen: ScreenPro
     [`Leverage, ${view.mode}`, view.leverage ? `${orDash(view.leverage)}×` : "–"],
     ["Withdrawable", cashText(asset, health.withdrawable)],
   ];
+  const releases = waitingOf(health, withdrawals?.releases ?? []).filter(({ grains }) => grains >= asset.unit / 100);
   const waiting = withdrawals?.frozenUntilMs ? "Frozen profit" : "Profit";
   return (
     <>
       {view.status !== "healthy" && (
         <p role="alert" class="failed">
-          This account is {HEALTH_WORDS[view.status]}. Add margin, or reduce a position.
+          This account is {view.status === "called" ? "close to liquidation" : "being liquidated"}. Add margin, or reduce a position.
         </p>
       )}
       <Figures look="estimate" figures={figures} />
-      {withdrawals?.releases.map(({ grains, atMs }) => (
+      {releases.map(({ grains, atMs }) => (
         <p key={atMs} class="dim">
           {waiting} of {cashText(asset, grains)} can be withdrawn from {dateText(atMs)}.
         </p>

@@ -1,7 +1,7 @@
-/** The steps that close a position, protect it, and amend or cancel an order. It is pure. Each function may throw InputError. */
+/** The steps that protect a position, and amend or cancel an order. It is pure. Each function may throw InputError. */
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
-import { previewOrder, priceBeyond, SLIPPAGE_PPM } from "../../../../client/market_preview.ts";
+import { previewOrder } from "../../../../client/market_preview.ts";
 import { InputError } from "../../../../client/units.ts";
 import { ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
 import { bracketIdsOf, checkStopLoss, type TriggerTerms, termsFor, triggerOf } from "../../client/terms.ts";
@@ -35,13 +35,6 @@ export function checkedTriggerOf(market: MarketInfo, terms: TriggerTerms, mark: 
   if (kind === "stop" && (side === "buy" ? limit < triggerPrice : limit > triggerPrice))
     throw new InputError(`the limit of a stop that ${side}s must not be ${side === "buy" ? "below" : "above"} its trigger price`);
   return trigger;
-}
-
-/** A market order that trades within 1 % of the mark. */
-export function closingOf({ market, size, mark }: Position): readonly Step[] {
-  const side = size > 0 ? "sell" : "buy";
-  const order = { market, side, price: priceBeyond(side, mark, SLIPPAGE_PPM), size: Math.abs(size), id: nextOrderId() } as const;
-  return [{ type: "place", order: { ...order, mode: "immediateOrCancel", isReduceOnly: true } }];
 }
 
 /** The take-profit orders or the stops of a position, in the order in which the mark reaches them. */

@@ -1,7 +1,7 @@
 /** The small controls of the trading screen: tabs, choices, amounts, named figures and a dialog. */
 
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 
 interface ChoiceProps<Name extends string> {
   readonly label: string;
@@ -116,7 +116,7 @@ export function Dialog({
       ref={frame}
       class={`sheet ${look}`}
       aria-label={title}
-      onClose={close}
+      onClose={({ currentTarget }) => currentTarget.isConnected && close()}
       onPointerDown={({ target }) => target === frame.current && close()}
     >
       <div>
@@ -134,14 +134,19 @@ export function Dialog({
 
 /** A preference that survives a reload, where the browser allows storage. */
 export function useRemembered(name: string): readonly [value: string | undefined, remember: (value: string) => void] {
-  const key = `sealstone-${name}`;
-  const [value, setValue] = useState(() => withStorage((storage) => storage.getItem(key)) ?? undefined);
+  const key = keyOf(name);
+  const stored = useMemo(() => recall(name), [name]);
+  const [changed, setChanged] = useState<Readonly<Record<string, string>>>({});
   const remember = (next: string): void => {
-    setValue(next);
+    setChanged({ ...changed, [key]: next });
     withStorage((storage) => storage.setItem(key, next));
   };
-  return [value, remember];
+  return [changed[key] ?? stored, remember];
 }
+
+export const recall = (name: string): string | undefined => withStorage((storage) => storage.getItem(keyOf(name))) ?? undefined;
+
+const keyOf = (name: string): string => `sealstone-${name}`;
 
 function withStorage<Result>(use: (storage: Storage) => Result): Result | undefined {
   try {

@@ -4,6 +4,8 @@ import { useState } from "preact/hooks";
 import type { MarketInfo } from "../../../../client/catalog.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
+import { questionOf } from "./checks.ts";
+import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Dialog } from "./controls.tsx";
 import type { Own } from "./own.ts";
 import type { ScreenProps } from "./props.ts";
@@ -16,6 +18,8 @@ export interface Edit {
   readonly market: MarketInfo;
   readonly fields: readonly [Field, Field];
   readonly note: string;
+  /** In ticks. An order that is far from it asks first. */
+  readonly reference?: number;
   /** Undefined if the order or the position has ended meanwhile. May throw InputError. */
   stepsOf(values: readonly [string, string], latest: Own): readonly Step[] | undefined;
 }
@@ -35,19 +39,27 @@ interface EditingProps extends Pick<TableProps, "screen" | "own"> {
   readonly close: (sent?: Sent) => void;
 }
 
-export function Editing({ screen, own, edit: { title, market, fields, note, stepsOf }, close }: EditingProps) {
+export function Editing({ screen, own, edit: { title, market, fields, note, reference = 0, stepsOf }, close }: EditingProps) {
   const sender = useSender(screen);
   const activity = useActivity();
   const [values, setValues] = useState([fields[0].value, fields[1].value] as readonly [string, string]);
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
+  const { ask, dialog } = useConfirmation();
+  const send = ({ isConfirmed }: { readonly isConfirmed: boolean }): void =>
     activity.run("Sending…", async () => {
       const steps = stepsOf(values, own);
-      if (steps === undefined) return { isDone: false, text: "It has ended meanwhile." };
+      if (steps === undefined) return { isDone: false, text: "It has ended meanwhile. Check Order history." };
+      const question = isConfirmed ? undefined : questionOf(market, steps, reference);
+      if (question !== undefined) {
+        ask(question, () => send({ isConfirmed: true }));
+        return { isDone: true, text: "" };
+      }
       const sent = steps.length === 0 ? { isDone: true, text: "Nothing was changed." } : await sender.trade(market, steps);
       if (sent.isDone) close(sent);
       return sent;
     });
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    send({ isConfirmed: false });
   };
   return (
     <Dialog title={title} close={() => close()}>
@@ -68,6 +80,7 @@ export function Editing({ screen, own, edit: { title, market, fields, note, step
         </button>
         <Status done={activity.done} />
       </form>
+      {dialog}
     </Dialog>
   );
 }

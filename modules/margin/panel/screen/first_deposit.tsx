@@ -58,12 +58,8 @@ export function FirstDeposit({ screen, market, side, own, plan: { shortfall }, a
       <p>
         {text} {POCKET_NAMES[from]} has {cashText(asset, movable)} to move.
       </p>
-      <Amount
-        label={`${isEmpty ? "First deposit" : "Deposit"} (${symbol})`}
-        value={amount}
-        edit={(next) => setTyped({ symbol, amount: next })}
-      />
-      <button type="submit">Deposit {symbol}</button>
+      <Amount label={`${symbol} to move`} value={amount} edit={(next) => setTyped({ symbol, amount: next })} />
+      <button type="submit">Move to {POCKET_NAMES[to]}</button>
     </form>
   );
 }

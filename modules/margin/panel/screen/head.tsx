@@ -6,10 +6,10 @@ import { MARKET_STATE_WORDS } from "../../../../client/dashboard/explorer/market
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { usePolled } from "../../../../client/dashboard/use_polled.ts";
-import { amountText, numberText } from "../../../../client/dashboard/words.ts";
-import { formatPercent } from "../../../../client/units.ts";
+import { numberText } from "../../../../client/dashboard/words.ts";
+import { formatPercent, formatUnits } from "../../../../client/units.ts";
 import { t } from "../../../../types/schema/index.ts";
-import { grainsIn, signed, toneOf } from "../../../markets/panel/numbers.ts";
+import { grainsIn, percentText, priceIn, signed, toneOf } from "../../../markets/panel/numbers.ts";
 import type { Ticker } from "../../../markets/panel/responses.ts";
 import { leverageMaxOf } from "../../client/preview.ts";
 import type { StoredContract } from "../../client/views.ts";
@@ -30,10 +30,9 @@ const KINDS = ["All", "Perpetuals", "Spot"] as const;
 const readFeed = t.object({ timeMs: t.u64, price: t.u64, decimals: t.u8 }).read;
 
 const priceOrDash = (market: MarketInfo, ticks: number | null | undefined): string => (ticks ? priceText(market, ticks) : "–");
-const percentOf = ({ change, open }: Partial<Ticker> = {}): string =>
-  open ? `${signed(((100 * (change ?? 0)) / open).toFixed(2))}%` : "–";
+const percentOf = ({ change, open }: Partial<Ticker> = {}): string => (open ? signed(percentText((change ?? 0) / open, 2)) : "–");
 /** X32: the chain quotes the rate for 8 hours. */
-const hourlyRateOf = ({ fundingPpm }: StoredContract): string => `${(fundingPpm / 80_000).toFixed(4)}%`;
+const hourlyRateOf = ({ fundingPpm }: StoredContract): string => percentText(fundingPpm / 8e6, 4);
 
 /** A sum of ticks · lots, in whole units of the quote asset if it is large. */
 function valueText({ quote, tickValue }: MarketInfo, sum: bigint): string {
@@ -94,7 +93,7 @@ function useContractFigures(node: string, market: MarketInfo, contract: StoredCo
   const { fundingPpm, openInterest } = contract;
   const funding = `${formatPercent(fundingPpm)} for 8 hours; longs pay if it is positive. Funding accrues every second, and the history sums it when the hour ends.`;
   return [
-    ["Index", feed?.price ? amountText(BigInt(feed.price), feed.decimals) : "–", "", "The median of the reporters' prices"],
+    ["Index", feed?.price ? priceIn(market, formatUnits(feed.price, feed.decimals)) : "–", "", "The median of the reporters' prices"],
     ["Open interest", interestText(market, contract), "", `${sizeText(market, openInterest)} ${market.base.symbol}`],
     [
       "Funding 1h / Countdown",

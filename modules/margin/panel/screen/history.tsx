@@ -6,14 +6,14 @@ import { useVerdict } from "../../../../client/dashboard/proof/prove.ts";
 import { asShown, Seal } from "../../../../client/dashboard/proof/seal.tsx";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
-import { countOf } from "../../../../client/dashboard/words.ts";
+import { countOf, dateText } from "../../../../client/dashboard/words.ts";
 import type { ProvenEvent } from "../../../../client/market_proof.ts";
 import { HISTORY_PAGE_MAX } from "../../../../types/markets/history_routes.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { FillQuestion } from "../../../markets/panel/tasks.ts";
 import { Choice } from "./controls.tsx";
 import type { TableProps } from "./editing.tsx";
-import { csvOf, type FillClaim, HISTORIES, type History, headsOf, type Page, timeText } from "./history_rows.ts";
+import { csvOf, type FillClaim, HISTORIES, type History, headsOf, type Page } from "./history_rows.ts";
 import { hasMargin } from "./use_venue.ts";
 
 interface PastProps extends Pick<TableProps, "screen" | "own"> {
@@ -101,7 +101,7 @@ export function Past({ screen, own, tab, isSpot }: PastProps) {
       </div>
       <Table key={name} label={tab} heads={isProven ? [...heads, "Proof"] : heads} rows={rows} />
       {rows.length === 0 && !next && <p class="empty">{missing}</p>}
-      {page && !next && page.knownFromMs > 0 && <p class="empty">This node's history starts at {timeText(page.knownFromMs)}.</p>}
+      {page && !next && page.knownFromMs > 0 && <p class="empty">This node's history starts at {dateText(page.knownFromMs)}.</p>}
     </>
   );
 }
@@ -118,7 +118,7 @@ async function exportCsv(
   link.click();
   // The download has started by then.
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-  const start = all.knownFromMs > 0 ? ` from ${timeText(all.knownFromMs)} on` : "";
+  const start = all.knownFromMs > 0 ? ` from ${dateText(all.knownFromMs)} on` : "";
   return { isDone: true, text: `Exported ${all.next === null ? "" : "only the newest "}${countOf(all.entries.length, "row")}${start}.` };
 }
 

@@ -2,7 +2,7 @@
 
 import { type Catalog, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { spelledOut } from "../../../../client/dashboard/explorer/reasons.ts";
-import { capitalized, grouped } from "../../../../client/dashboard/words.ts";
+import { capitalized, dateText, grouped } from "../../../../client/dashboard/words.ts";
 import { formatUnits } from "../../../../client/units.ts";
 import { orderHistoryRoute, tradeHistoryRoute } from "../../../../types/markets/history_routes.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
@@ -44,11 +44,6 @@ export interface History {
   read(json: unknown, catalog: Catalog): Page<Row> | undefined;
 }
 
-const TIME = new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium" });
-
-/** Local time, as in "2026-12-30 14:05:09". */
-export const timeText = (timeMs: number): string => TIME.format(timeMs);
-
 const text = (words: string, tone = ""): Cell => ({ exact: words, shown: capitalized(words), tone });
 const number = (exact: string, shown = grouped(exact)): Cell => ({ exact, shown, isNumber: true });
 const NONE: Cell = { exact: "", shown: "–" };
@@ -79,7 +74,7 @@ function pageOf<Entry extends { readonly market: number; readonly timeMs: number
   const rows = entries.map((entry) => {
     const market = catalog.markets.find((each) => each.market === entry.market);
     const row = market && rowOf(entry, market);
-    const time = { exact: new Date(entry.timeMs).toISOString(), shown: timeText(entry.timeMs), tone: "dim" };
+    const time = { exact: new Date(entry.timeMs).toISOString(), shown: dateText(entry.timeMs), tone: "dim" };
     return { ...row, cells: [time, text(market?.symbol ?? `market ${entry.market}`), ...(row?.cells ?? [])] };
   });
   return page && { next: page.next, knownFromMs: page.knownFromMs, entries: rows };

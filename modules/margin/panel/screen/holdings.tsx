@@ -39,7 +39,7 @@ export function Holdings({ screen, own, isLoggedIn, contracts = [], isSpot }: Ho
   function content() {
     if (own === undefined) return <p class="empty">{isLoggedIn ? "Loading…" : "Log in to see your account."}</p>;
     const table = { screen, own, send, edit: setEdit };
-    if (tab === "Positions") return <Positions {...table} proofs={proofs} />;
+    if (tab === "Positions") return <Positions {...table} contracts={contracts} activity={activity} proofs={proofs} />;
     if (tab === "Open orders") return <Orders {...table} contracts={contracts} />;
     if (tab === "Balances") return <Balances {...table} proofs={proofs} />;
     return <Past key={`${tab} ${own.owner} ${own.subaccount}`} {...table} tab={tab} isSpot={isSpot} />;
@@ -50,6 +50,7 @@ export function Holdings({ screen, own, isLoggedIn, contracts = [], isSpot }: Ho
       <header>
         <Tabs<Tab> label="Your account" names={names} chosen={tab} choose={setTab} counts={counts} />
         <ProofSummary proofs={proofs} />
+        {screen.bell}
       </header>
       <div key={tab} role="tabpanel" aria-label={tab}>
         {content()}

@@ -3,13 +3,13 @@
 import { formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
-import { capitalized, numberText } from "../../../../client/dashboard/words.ts";
+import { capitalized, dateText, numberText } from "../../../../client/dashboard/words.ts";
 import { grainsIn } from "../../../markets/panel/numbers.ts";
 import { type StoredContract, TRIGGER_WORDS } from "../../client/views.ts";
 import type { Step, Trigger } from "../tasks.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf } from "./changes.ts";
+import { middleOf } from "./checks.ts";
 import type { Edit, TableProps } from "./editing.tsx";
-import { timeText } from "./history_rows.ts";
 import type { OpenOrder } from "./own.ts";
 
 interface OrdersProps extends TableProps {
@@ -91,7 +91,7 @@ function ofTrigger({ contracts }: OrdersProps, trigger: Trigger, market: MarketI
   };
 }
 
-function rowOf({ screen, send, edit }: OrdersProps, waiting: Waiting) {
+function rowOf({ screen, send, edit, contracts }: OrdersProps, waiting: Waiting) {
   const { market, side, type, size, price, limit, condition, placedMs, cancelling, stepsOf } = waiting;
   const name = `${type.split(",")[0]} ${side} of ${sizeText(market, size)} ${market.symbol} at ${priceText(market, price)}`;
   const isTrigger = condition !== "–";
@@ -105,6 +105,7 @@ function rowOf({ screen, send, edit }: OrdersProps, waiting: Waiting) {
     note: isTrigger
       ? "The limit price keeps its distance from the trigger price."
       : "A new price or a larger size loses the place in the queue.",
+    reference: contracts.find((each) => each.market === market.market)?.mark ?? middleOf(market.bid, market.ask),
     stepsOf,
   };
   return [
@@ -119,7 +120,7 @@ function rowOf({ screen, send, edit }: OrdersProps, waiting: Waiting) {
     priceText(market, limit),
     grainsIn(market.quote, BigInt(size) * BigInt(price) * BigInt(market.tickValue)),
     condition,
-    placedMs === null ? "–" : timeText(placedMs),
+    placedMs === null ? "–" : dateText(placedMs),
     <>
       <button type="button" aria-label={`Amend ${name}`} onClick={() => edit(amendment)}>
         Amend

@@ -49,3 +49,16 @@ export function movableOf(own: Own, pocket: Pocket, asset: TradedAsset, { feeAss
   const reserve = asset.asset === feeAsset ? FEE_RESERVE_UNITS * asset.unit : 0;
   return Math.max(0, Math.min(2 ** 52 - 1, mainGrainsOf(own, asset) - reserve));
 }
+
+/** X160: the profit that still waits. `releases` may be older than `health`, so they are cut to the equity that cannot leave yet. */
+export function waitingOf({ equity, paidIn, withdrawable }: Health, releases: Output<"withdrawals">["releases"]): typeof releases {
+  let left = equity - Math.max(paidIn, withdrawable);
+  return releases.flatMap((release) => {
+    const grains = Math.min(left, release.grains);
+    left -= grains;
+    return grains > 0 ? [{ ...release, grains }] : [];
+  });
+}
+
+/** Profit as a share of the initial margin at the entry price. */
+export const returnOf = ({ profit, cost }: Position, initialPpm: number): number => profit / ((cost * initialPpm) / 1e6);

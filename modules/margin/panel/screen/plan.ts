@@ -6,7 +6,7 @@ import { priceBeyond, SLIPPAGE_PPM } from "../../../../client/market_preview.ts"
 import { formatPercent, InputError, parseDecimal } from "../../../../client/units.ts";
 import type { OrderMode } from "../../../../types/markets/market_operation.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
-import { cashText, fundsIn, signed, smallFundsIn } from "../../../markets/panel/numbers.ts";
+import { cashText, fundsIn, grainsIn, signed, smallFundsIn } from "../../../markets/panel/numbers.ts";
 import { type Estimate, estimateOf } from "../../../markets/panel/order_words.ts";
 import type { ShownBook } from "../../../markets/panel/responses.ts";
 import { leverageMaxOf, lotsMaxOf, lotsOf, type MarginState, previewPosition } from "../../client/preview.ts";
@@ -15,6 +15,7 @@ import type { StoredContract } from "../../client/views.ts";
 import { ratesAt } from "../../wire/fee_tiers.ts";
 import type { Step } from "../tasks.ts";
 import { checkedTriggerOf, freeTriggerIds } from "./changes.ts";
+import { farTextOf, haltOf, middleOf, questionOf } from "./checks.ts";
 import { holdingOf, type Own, positionOf } from "./own.ts";
 
 /** The fields of the ticket. Those that its type does not show are ignored. */
@@ -60,12 +61,16 @@ export interface Setting {
   readonly book: ShownBook | undefined;
   readonly own: Own | undefined;
   readonly leverage: number;
+  /** Of a future or an option. */
+  readonly mark?: number | undefined;
 }
 
 export interface Plan extends Pick<Estimate, "rows" | "warning"> {
   /** Undefined if the entry cannot be sent. */
   readonly steps?: readonly Step[] | undefined;
   readonly lots?: number;
+  /** What the trader must confirm first. */
+  readonly question?: string | undefined;
   /** What the subaccount lacks for this order. */
   readonly shortfall?: { readonly asset: TradedAsset; readonly grains: number } | undefined;
 }
@@ -77,6 +82,9 @@ const NO_CONTRACT = { mark: 0, initialPpm: 1e6, currentInitialPpm: 1e6, maintena
 /** `id` is that of the new order. */
 export function planOf(entry: Entry, listed: Setting, id: number): Plan {
   const setting = withOwnFees(listed);
+  // A stop waits outside the book, so it can be set for the reopening.
+  const halt = entry.type === "Stop" ? undefined : haltOf(setting.market, setting.contract);
+  if (halt !== undefined) return { rows: [], warning: halt };
   if (entry.size.trim() === "" || priceOf(entry)?.trim() === "") return { rows: [], warning: undefined };
   try {
     const { market, contract } = setting;
@@ -113,11 +121,16 @@ function orderPlanOf(entry: Entry, setting: Setting, id: number): Plan {
   const holding = market.isContract ? undefined : holdingOf(own, market.quote);
   const { order, ...estimate } = estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book, holding });
   if (order === undefined) return estimate;
-  const plan: Plan = { ...estimate, steps: [{ type: "place", order: { ...order, market: market.market, id, isReduceOnly } }] };
+  if (market.state === "noTakers" && order.mode !== "postOnly") return estimate;
+  const steps: readonly Step[] = [{ type: "place", order: { ...order, market: market.market, id, isReduceOnly } }];
+  const reference = contract?.mark ?? setting.mark ?? middleOf(book?.bids[0]?.price, book?.asks[0]?.price);
+  const plan: Plan = { ...estimate, steps, question: questionOf(market, steps, reference) };
   if (!market.isContract) return withSpotFunds(plan, order, setting);
   // The query `health` lists no positions in futures and options, so only the chain can check an order in those.
   if (contract === undefined) return withOptionFee(plan, market);
   requireReducible(entry, setting);
+  if ((contract.status === "stale" || contract.status === "grace") && !opposesPosition(entry, setting))
+    throw new InputError("this market is waiting for a reliable price. Until then you can only reduce a position");
   return withBracket(withMargin(plan, entry, { ...setting, contract }), entry, { ...setting, contract, order, id });
 }
 
@@ -168,10 +181,12 @@ function lotsMeant(entry: Entry, setting: Setting): number {
   throw new InputError(largest === 0 ? "nothing is available for this order" : "this share is less than the smallest size");
 }
 
-/** The chain would answer "insufficient free balance". */
-function requireReducible(entry: Entry, { market, own }: Setting): void {
-  const lots = positionOf(own, market.market)?.size ?? 0;
-  if (isReducing(entry, market) && (entry.side === "buy" ? lots >= 0 : lots <= 0)) throw new InputError("this would not reduce a position");
+const opposesPosition = ({ side }: Entry, { market, own }: Setting): boolean =>
+  (positionOf(own, market.market)?.size ?? 0) * (side === "buy" ? 1 : -1) < 0;
+
+/** The chain would report a lack of margin. */
+function requireReducible(entry: Entry, setting: Setting): void {
+  if (isReducing(entry, setting.market) && !opposesPosition(entry, setting)) throw new InputError("this would not reduce a position");
 }
 
 /** X11: a buy reserves its value at the limit, and the highest fee. */
@@ -201,7 +216,7 @@ function withMargin(plan: Plan, entry: Entry, setting: Perpetual): Plan {
   const liquidation = preview.isCovered && preview.liquidationPrice ? `${grouped(preview.liquidationPrice)} ${quote.symbol}` : "–";
   const rows: Plan["rows"] = [
     ...plan.rows,
-    ["Initial margin", `${fundsIn(quote, preview.initialMargin)} ${quote.symbol}`],
+    ["Account margin", `${grainsIn(quote, state.health?.initial ?? 0)} → ${fundsIn(quote, preview.initialMargin)} ${quote.symbol}`],
     ["Liquidation price", liquidation],
   ];
   if (own === undefined || preview.isCovered || entry.isReduceOnly) return { ...plan, rows };
@@ -217,7 +232,7 @@ function withMargin(plan: Plan, entry: Entry, setting: Perpetual): Plan {
   const shortfall = { asset: quote, grains: Math.max(1, Math.ceil(margin + cost - equity)) };
   if (leverage < leverageMaxOf(contract)) return { rows, shortfall, warning: `This needs more margin than is available at ${leverage}×.` };
   // At the highest leverage the chain decides, since collateral and options may cover more than the preview knows.
-  return { rows, shortfall, steps: state.health && plan.steps, warning: "This needs more margin than is available." };
+  return { ...plan, rows, shortfall, steps: state.health && plan.steps, warning: "This needs more margin than is available." };
 }
 
 /** X36: the least initial margin of a position, in units of the quote asset. */
@@ -236,7 +251,7 @@ function withBracket(plan: Plan, entry: Entry, setting: Perpetual & { readonly o
     contract.mark,
   );
   // X70: reduce-only triggers end when the position closes or changes sides, so these would end as the order fills.
-  if (triggers.length > 0 && (positionOf(setting.own, market.market)?.size ?? 0) * (order.side === "buy" ? 1 : -1) < 0)
+  if (triggers.length > 0 && opposesPosition(entry, setting))
     throw new InputError("a take profit or a stop loss cannot go with an order against your position; set them after it has filled");
   const rows = triggers.map(({ kind, triggerPrice }) => {
     const grains = BigInt((order.side === "buy" ? 1 : -1) * (triggerPrice - ticks)) * BigInt(order.size) * BigInt(market.tickValue);
@@ -262,5 +277,6 @@ function stopPlanOf(entry: Entry, setting: Perpetual): Plan {
     ["Taker fee", `${fee} ${market.quote.symbol}`],
   ];
   const steps: readonly Step[] = [{ type: "placeTrigger", trigger }];
-  return { ...withMargin({ rows, steps, warning: undefined }, entry, setting), steps: own?.health && steps };
+  const question = farTextOf(market, { side, price: trigger.limit }, { name: "trigger price", ticks: trigger.triggerPrice });
+  return { ...withMargin({ rows, steps, warning: undefined }, entry, setting), question, steps: own?.health && steps };
 }

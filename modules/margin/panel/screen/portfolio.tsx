@@ -5,12 +5,14 @@ import { formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { dateText } from "../../../../client/dashboard/words.ts";
 import { cashText, signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import { fundingPaymentsRoute, marginFillsRoute } from "../../wire/history_routes.ts";
 import { Account } from "./account.tsx";
+import { firedTextOf } from "./checks.ts";
 import { Choice, type Figure, Figures } from "./controls.tsx";
 import { readPages } from "./history.tsx";
-import { marginPathOf, timeText } from "./history_rows.ts";
+import { marginPathOf } from "./history_rows.ts";
 import { Holdings } from "./holdings.tsx";
 import { Loading, Notice, staleTextOf } from "./notice.tsx";
 import { type Own, POCKET_NAMES } from "./own.ts";
@@ -44,7 +46,7 @@ function Overview(screen: ScreenProps) {
   const stale = staleTextOf(screen, [venue, trading]);
   return (
     <div class={stale === undefined ? "screen portfolio" : "screen portfolio stale"}>
-      <Notice text={stale} />
+      <Notice text={stale ?? firedTextOf(catalog, own)} />
       <header class="panel market-bar">
         <h1>Portfolio</h1>
         <Figures
@@ -147,8 +149,8 @@ function Curve({ profit: { curve, net }, quote }: { readonly profit: Profit; rea
         <span>{signed(cashText(quote, low))}</span>
       </p>
       <figcaption>
-        <span>{timeText(fromMs)}</span>
-        <span>{timeText(toMs)}</span>
+        <span>{dateText(fromMs)}</span>
+        <span>{dateText(toMs)}</span>
       </figcaption>
     </figure>
   );

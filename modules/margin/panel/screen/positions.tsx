@@ -1,26 +1,46 @@
 /** The tables of positions and of balances, each with its proof. */
 
 import type { ComponentChildren } from "preact";
-import { formatGrains, formatPrice, type MarketInfo } from "../../../../client/catalog.ts";
+import { formatPrice, type MarketInfo } from "../../../../client/catalog.ts";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
-import { grouped } from "../../../../client/dashboard/words.ts";
-import { grainsIn, signed, smallFundsIn, toneOf, uncut } from "../../../markets/panel/numbers.ts";
-import { entryPriceOf } from "../../client/views.ts";
-import type { Pocket, Trigger } from "../tasks.ts";
-import { closingOf, protectingOf, protectionOf } from "./changes.ts";
+import type { Activity } from "../../../markets/panel/activity.tsx";
+import { grainsIn, percentText, priceIn, signed, toneOf, uncut } from "../../../markets/panel/numbers.ts";
+import { entryPriceOf, type StoredContract } from "../../client/views.ts";
+import type { Pocket, Sent, Trigger } from "../tasks.ts";
+import { protectingOf, protectionOf } from "./changes.ts";
+import { CloseButton } from "./closing.tsx";
 import type { Edit, TableProps } from "./editing.tsx";
-import { type Health, holdingOf, mainGrainsOf, POCKET_NAMES, type Position } from "./own.ts";
+import { type Health, holdingOf, mainGrainsOf, POCKET_NAMES, type Position, returnOf } from "./own.ts";
 import { ProofSeal, type Proofs } from "./proofs.tsx";
 
-const HEADS = ["Market", "Size", "Value", "Entry price", "Mark", "Profit", "Liq. price", "Funding", "TP / SL", "Proof", "Action"];
+const HEADS = [
+  "Market",
+  "Size",
+  "Value",
+  "Entry price",
+  "Mark",
+  "Profit (on margin)",
+  "Liq. price",
+  "Funding",
+  "TP / SL",
+  "Proof",
+  "Action",
+];
 
-export function Positions({ screen, own, proofs, send, edit }: TableProps & { readonly proofs: Proofs }) {
+interface PositionsProps extends TableProps {
+  readonly proofs: Proofs;
+  readonly contracts: readonly StoredContract[];
+  readonly activity: Activity<Sent>;
+}
+
+export function Positions({ screen, own, proofs, contracts, activity, edit }: PositionsProps) {
   const { health, positions } = own;
   if (health === undefined || positions.length === 0) return <p class="empty">No open positions.</p>;
   const rows = positions.map((position) => {
     const market = screen.catalog.markets.find((each) => each.market === position.market);
     if (market === undefined) return [`Market ${position.market}, whose terms this page does not have`];
+    const contract = contracts.find((each) => each.market === position.market);
     const { symbol, quote } = market;
     const { size, mark, profit, cost, liquidationPrice, fundingPaid } = position;
     const takeProfit = protectionText(market, health, position, "takeProfit");
@@ -33,13 +53,14 @@ export function Positions({ screen, own, proofs, send, edit }: TableProps & { re
         {size > 0 ? "Long" : "Short"} {sizeText(market, Math.abs(size))}
       </span>,
       grainsIn(quote, BigInt(Math.abs(size)) * BigInt(mark) * BigInt(market.tickValue)),
-      grouped(entryPriceOf(market, position)),
+      priceIn(market, entryPriceOf(market, position)),
       priceText(market, mark),
       <span key="profit" class={toneOf(profit)}>
-        {signed(grainsIn(quote, profit))} {cost > 0 && `(${signed(((100 * profit) / cost).toFixed(2))}%)`}
+        {signed(grainsIn(quote, profit))}{" "}
+        {contract && cost > 0 && `(${signed(percentText(returnOf(position, contract.currentInitialPpm), 2))})`}
       </span>,
       liquidationPrice === 0 ? "–" : priceText(market, liquidationPrice),
-      signed(smallFundsIn(quote, formatGrains(quote, -fundingPaid))),
+      signed(grainsIn(quote, -fundingPaid)),
       <button
         key="protect"
         type="button"
@@ -55,14 +76,7 @@ export function Positions({ screen, own, proofs, send, edit }: TableProps & { re
         what="The size of this position"
         was={(lots: number) => sizeText(market, lots)}
       />,
-      <button
-        key="close"
-        type="button"
-        aria-label={`Close ${symbol}`}
-        onClick={() => send(`Closing ${symbol}…`, market, [closingOf(position)])}
-      >
-        Close
-      </button>,
+      <CloseButton key="close" screen={screen} activity={activity} market={market} contract={contract} position={position} />,
     ];
   });
   return <Table label="Positions" heads={HEADS} rows={rows} keys={positions.map(({ market }) => market)} />;

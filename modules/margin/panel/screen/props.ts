@@ -18,6 +18,8 @@ export interface ScreenProps {
   readonly subaccount?: number | undefined;
   /** Stands below the account's figures. */
   readonly identity?: ComponentChildren;
+  /** Opens the notifications, on a page whose header does not. */
+  readonly bell?: ComponentChildren;
   /** Replaces the ticket's button "Log in". */
   readonly login?: { readonly text: string; readonly run: (market: MarketInfo) => Promise<Done> } | undefined;
 }

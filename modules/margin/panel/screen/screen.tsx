@@ -13,7 +13,9 @@ import { Candles } from "../../../markets/panel/candles.tsx";
 import { Tape } from "../../../markets/panel/tape.tsx";
 import type { StoredContract } from "../../client/views.ts";
 import { Account } from "./account.tsx";
+import { firedTextOf, haltOf } from "./checks.ts";
 import { Tabs, useRemembered } from "./controls.tsx";
+import { Dock, type Pane } from "./dock.tsx";
 import { Head } from "./head.tsx";
 import { Holdings } from "./holdings.tsx";
 import { Loading, Notice, staleTextOf } from "./notice.tsx";
@@ -35,11 +37,9 @@ export interface TradingScreenProps extends ScreenProps {
 const NO_BANDS: readonly Band[] = [];
 const LINES_MAX = 40;
 
-const WARNINGS: Readonly<Record<StoredContract["status"], string | undefined>> = {
-  live: undefined,
-  stale: "The index is not valid. The mark stays, and orders may only reduce a position.",
-  grace: "Grace period: nothing trades or is liquidated. You can deposit, cancel and place reducing orders.",
-  settling: "The contract is being settled at its last mark.",
+const WARNINGS: Readonly<Partial<Record<StoredContract["status"], string>>> = {
+  stale: "This market is waiting for a reliable price. The mark stays, and orders may only reduce a position.",
+  grace: "Grace period: nothing trades or is liquidated. You can add margin, cancel and place reducing orders.",
 };
 
 export function TradingScreen(props: Mounted<TradingScreenProps>) {
@@ -85,11 +85,17 @@ function Market({ screen, venue, market, trading }: MarketProps) {
   const [depthTab, setDepthTab] = useState<"Order book" | "Trades">("Order book");
   const [chosenSpan = "", setSpan] = useRemembered("candles");
   const span = Object.hasOwn(SPANS_MS, chosenSpan) ? (chosenSpan as Span) : (screen.span ?? "15m");
+  const [pane, show] = useState<Pane>("chart");
+  const choosePrice = (ticks: number): void => {
+    draft.choosePrice(ticks);
+    show("ticket");
+  };
+  const count = own?.positions.length ? ` (${own.positions.length})` : "";
   const stale = staleTextOf(screen, [live, venue, trading]);
   const ticket = { screen, draft, isLoggedIn, market, contract, own, book: live.book, isStale: stale !== undefined };
   return (
-    <div class={stale === undefined ? "screen" : "screen stale"}>
-      <Notice text={stale ?? (contract && warningOf(contract))} />
+    <div class={stale === undefined ? "screen" : "screen stale"} data-pane={pane}>
+      <Notice text={stale ?? haltOf(market, contract) ?? firedTextOf(screen.catalog, own) ?? (contract && warningOf(contract))} />
       <Head screen={screen} venue={venue} market={market} contract={contract} />
       <Candles node={node} market={market} span={span} setSpan={setSpan} lines={linesOf(market, own)} bands={screen.bands ?? NO_BANDS} />
       <section class="panel depths" aria-label="Order book and trades">
@@ -98,7 +104,7 @@ function Market({ screen, venue, market, trading }: MarketProps) {
           {depthTab === "Trades" ? (
             <Tape key={node} node={node} market={market} />
           ) : (
-            <Book market={market} book={live.book} choosePrice={draft.choosePrice} />
+            <Book market={market} book={live.book} choosePrice={choosePrice} />
           )}
         </div>
       </section>
@@ -107,12 +113,13 @@ function Market({ screen, venue, market, trading }: MarketProps) {
         <Account screen={screen} own={own} quote={market.quote} pocket={market.isContract ? "margin" : "spot"} />
       </div>
       <Holdings screen={screen} own={own} isLoggedIn={isLoggedIn} contracts={venue.contracts} isSpot={!market.isContract} />
+      <Dock pane={pane} show={show} draft={draft} holdings={market.isContract ? `Positions${count}` : "Balances"} />
     </div>
   );
 }
 
 function warningOf({ status, isHalted, breakerUntilMs }: StoredContract): string | undefined {
-  if (isHalted && status !== "settling") return "The market is halted.";
+  if (isHalted) return "The market accepts only post-only orders now.";
   if (status === "live" && breakerUntilMs > 0) return "Many positions were liquidated, so the contract trades in an auction every 5 s.";
   return WARNINGS[status];
 }

@@ -1,9 +1,10 @@
 /** Signs actions through the session, and reports what became of them. */
 
+import { useMemo } from "preact/hooks";
 import type { MarketInfo, TradedAsset } from "../../../../client/catalog.ts";
 import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import type { Done, Session, Signed } from "../../../../client/dashboard/session.ts";
-import { useSession } from "../../../../client/dashboard/session.ts";
+import { interrupted, useSession } from "../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { fundsText } from "../../../../client/dashboard/units.ts";
 import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
@@ -37,7 +38,7 @@ export function senderOf(session: Pick<Session, "trade" | "asOwner">, props: Pic
     async (key) => {
       const task: SignedTask = { type: "signed", key, subaccount, act };
       const result = await runTask<Sent>(node, task);
-      return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+      return "isDone" in result ? result : interrupted(result);
     };
   return {
     trade: ({ isContract }, ...groups) =>
@@ -59,7 +60,7 @@ export function Result({ node, catalog, done }: Pick<ScreenProps, "node" | "cata
   const path = owner && order && `/v1/accounts/${owner}/subaccounts/${order.subaccount}/orders/${order.id}`;
   const { value: outcome } = usePolled(path, loadJson(node + path, outcomeOf), EVERY_MS);
   const market = catalog.markets.find((each) => each.market === order?.market);
-  if (!outcome || market === undefined) return <Status done={done} />;
-  const isRefused = outcome.filledSize === 0 && outcome.why !== undefined && outcome.why !== "cancelled";
-  return <Status done={{ isDone: !isRefused, text: outcomeText(market, outcome) }} />;
+  const text = outcome && market && order && outcomeText(market, outcome, order.price);
+  const isDone = !outcome?.openSize || outcome.why === undefined || outcome.why === "cancelled";
+  return <Status done={useMemo(() => (text ? { isDone, text } : done), [done, text])} />;
 }

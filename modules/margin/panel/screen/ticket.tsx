@@ -13,6 +13,7 @@ import { cashText, toneOf, uncut } from "../../../markets/panel/numbers.ts";
 import { leverageMaxOf } from "../../client/preview.ts";
 import type { Sent } from "../tasks.ts";
 import { nextOrderId } from "./changes.ts";
+import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Choice, type Figure, Figures, useRemembered } from "./controls.tsx";
 import { FirstDeposit } from "./first_deposit.tsx";
 import { holdingOf, positionOf } from "./own.ts";
@@ -63,6 +64,7 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
   const session = useSession();
   const sender = useSender(screen);
   const activity = useActivity<Sent>();
+  const { ask, dialog } = useConfirmation();
   const [chosen, remember] = useRemembered(`leverage-${market.symbol}`);
   const leverageMax = contract === undefined ? 1 : leverageMaxOf(contract);
   const setting = { ...known, leverage: Math.max(1, Math.min(leverageMax, Math.floor(Number(chosen)) || LEVERAGE_DEFAULT)) };
@@ -72,33 +74,21 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
     event.preventDefault();
     const { steps } = planOf(entry, setting, nextOrderId());
     if (!canSend || steps === undefined) return;
-    activity.run("Sending the order…", async () => {
+    const send = async (): Promise<Sent> => {
       const sent = await sender.trade(market, steps);
       if (sent.isDone) clear(entry);
       return sent;
-    });
+    };
+    ask(plan.question, () => activity.run("Sending the order…", send));
   };
   const { login } = screen;
   const logIn = (): void => (login ? activity.run("Logging in…", () => login.run(market)) : session.logIn());
   const fields = { entry, edit, market, contract };
-  const names = ["Value", "Taker fee", ...(contract ? ["Initial margin", "Liquidation price"] : [])];
+  const names = ["Value", "Taker fee", ...(contract ? ["Account margin", "Liquidation price"] : [])];
   return (
     <section class={`panel ticket to-${entry.side}`} aria-label="Order ticket">
       <form onSubmit={submit}>
-        <Choice
-          label="Order type"
-          look="tabs"
-          names={contract ? (["Market", "Limit", "Stop"] as const) : (["Market", "Limit"] as const)}
-          chosen={entry.type}
-          choose={(type) => edit({ type })}
-        />
-        <Choice
-          label="Side"
-          look="sides"
-          names={["Buy", "Sell"]}
-          chosen={capitalized(entry.side)}
-          choose={(name) => edit({ side: name === "Buy" ? "buy" : "sell" })}
-        />
+        <TypeAndSide {...fields} />
         <Figures look="estimate" figures={fundsOf(entry, setting)} />
         <Prices {...fields} book={known.book} />
         <Size {...fields} share={plan.lots === undefined ? 0 : plan.lots / (largestOf(entry, setting) || Number.POSITIVE_INFINITY)} />
@@ -123,7 +113,19 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
       )}
       <Figures look="estimate costs" figures={plan.rows.length > 0 ? plan.rows : names.map((name) => [name, "–"])} />
       <Notes {...fields} />
+      {!isStale && dialog}
     </section>
+  );
+}
+
+function TypeAndSide({ entry, edit, contract }: FieldsProps) {
+  const types = contract ? (["Market", "Limit", "Stop"] as const) : (["Market", "Limit"] as const);
+  const chooseSide = (name: string): void => edit({ side: name === "Buy" ? "buy" : "sell" });
+  return (
+    <>
+      <Choice label="Order type" look="tabs" names={types} chosen={entry.type} choose={(type) => edit({ type })} />
+      <Choice label="Side" look="sides" names={["Buy", "Sell"]} chosen={capitalized(entry.side)} choose={chooseSide} />
+    </>
   );
 }
 
