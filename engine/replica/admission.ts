@@ -14,7 +14,7 @@ import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
 import { orderedPayable, sealedPayable } from "./builders/promises.ts";
-import { armTimer, type Context, keyHeightOf, recountWork } from "./context.ts";
+import { armTimer, type Context, keyHeightOf } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitReadinessProof } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
@@ -30,9 +30,7 @@ export function acceptTransactions(context: Context, { source, transactions }: E
   drainFinalQueue(context);
   context.entrance.enter(transactions, source.type === "client" ? "self" : "relayed", () => {
     if (source.type === "client") admitOwn(context, transactions);
-    else for (const transaction of transactions) admit(context, transaction, "relayed");
-    // A block may have named them while they waited for their quotes.
-    if (transactions.some(({ hash }) => context.blocks.bodies.find(hash) !== undefined)) recountWork(context);
+    else context.blocks.work.noteWaiting(transactions.filter((transaction) => admit(context, transaction, "relayed") === undefined));
   });
 }
 
@@ -47,6 +45,7 @@ function admitOwn(context: Context, transactions: readonly ParsedTransaction[]):
     if (rows.isHeld(row)) rows.retire(row);
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
+    if (context.blocks.bodies.find(transaction.hash) !== undefined) context.blocks.work.noteWaiting([rows.isWaiting(row) ? row : transaction]);
     (context.urgent.mayOvertake(transaction) ? urgent : accepted).push(transaction);
     if (!rows.isWaiting(row)) context.republisher.note(transaction.hash, context.nowMs);
   }

@@ -15,7 +15,7 @@ import { senderNameAt } from "../mempool/sender_names.ts";
 import { ALREADY_FINAL, admit } from "./admission.ts";
 import { offerRowsToBodies, offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
-import { armTimer, type Context, recountWork } from "./context.ts";
+import { armTimer, type Context } from "./context.ts";
 import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
 import { keepOwnRowsWithin } from "./own_rows.ts";
@@ -98,8 +98,7 @@ function admitRows(context: Context, { objects }: Arrival, held: Held, quotes: r
   const left = batches.admit(ordinary);
   if (rows.hasSenders && backlog.isAlert) for (const row of ordinary) if (rows.isWaiting(row)) backlog.noteArrival(row, { isOwn: false });
   keepOwnRowsWithin(context, 0);
-  // A block has named them while they waited for their quotes.
-  if ((held.batches[0]?.holders.length ?? 0) > 0) recountWork(context);
+  if (held.batches.some(({ holders }) => holders.length > 0)) context.blocks.work.noteWaiting(ordinary);
   if (left.length === 0 && ordinary === payable) return;
   held.rows.forEach((row, index) => {
     if (!isHeld(row, index)) return;
@@ -114,6 +113,7 @@ function admitObjects(context: Context, { input, author, objects, refusals }: Ar
   const { source, transactions, hashes } = input;
   for (const [position, transaction] of [...objects].sort(([first], [second]) => first - second)) {
     const refusal = admit(context, transaction, source.type === "client" ? "self" : author);
+    if (refusal === undefined) context.blocks.work.noteWaiting([transaction]);
     if (refusal !== undefined) refusals.set(position, refusal);
     else if (source.type === "client") context.republisher.note(transaction.hash, context.nowMs);
     else if (typeof author === "number" && !context.urgent.has(transaction.hash)) context.batches.notePooled(author, transaction);

@@ -6,6 +6,7 @@ import { type HashColumn, type HashWords, joinColumns } from "../../../types/col
 import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import type { BatchRows } from "../../mempool/batch_rows.ts";
+import type { Pooled } from "../../mempool/selection.ts";
 import type { Bodies, Body } from "./bodies.ts";
 
 export interface PoolCounts {
@@ -29,6 +30,8 @@ export interface PendingWork {
   setTip(blockHash: BlockHash): void;
   /** Invalidates the counts after finality or a change in the pools; they are recomputed on demand. */
   recount(heads: FinalHeads): void;
+  /** M10: these have just begun to wait. A block may have named them while they waited for their quotes. */
+  noteWaiting(admitted: readonly Pooled[]): void;
   isAvailable(pools: PoolCounts): boolean;
   /** May the next block carry anything? */
   readonly mayCarry: boolean;
@@ -45,28 +48,38 @@ export interface PendingWork {
   carriedBy(tip: BlockHash, finalHash: BlockHash): Carried;
 }
 
+/** A faulty leader may repeat a transaction of an earlier block. So a counted row gets a mark, and a counted object's hash is kept. */
+interface CarriedCounts {
+  open: number;
+  sealed: number;
+  readonly mark: number;
+  readonly objects: Set<TransactionHash>;
+}
+
 /** The contents of the blocks between the executed head and the tip. */
 interface UnderWay {
   readonly bodies: readonly Body[];
   /** All their transactions. */
   readonly transactionCount: number;
   /** How many of them are in the pools; counted only when `transactionCount` is not enough. */
-  carried: PoolCounts | undefined;
+  carried: CarriedCounts | undefined;
   /** View of the first unfinalized block with content. */
   readonly contentView: View | undefined;
   /** E5: a closing block waits to become final. */
   readonly isEnding: boolean;
 }
 
-/** Up to this many blocks are searched one by one for a transaction; with more, their hashes are merged first. */
-const LISTS_ASKED_MAX = 3;
-
-export function createPendingWork(sources: {
+interface Sources {
   readonly bodies: Bodies;
   readonly rows: BatchRows;
   readonly isPooled: (hash: TransactionHash, pool: keyof PoolCounts) => boolean;
-}): PendingWork {
-  const { bodies, rows, isPooled } = sources;
+}
+
+/** Up to this many blocks are searched one by one for a transaction; with more, their hashes are merged first. */
+const LISTS_ASKED_MAX = 3;
+
+export function createPendingWork(sources: Sources): PendingWork {
+  const { bodies, rows } = sources;
   let tip: BlockHash | undefined;
   let heads: FinalHeads = { executedHeight: Height.ZERO, finalHeight: Height.ZERO };
   let underWay: UnderWay | undefined;
@@ -104,30 +117,19 @@ export function createPendingWork(sources: {
 
   function isMoreThanCarried(under: UnderWay, pool: keyof PoolCounts, count: number): boolean {
     if (count === 0 || count > under.transactionCount) return count > 0;
-    under.carried ??= countCarried(under.bodies);
+    under.carried ??= countCarried(under.bodies, sources, ++countNumber);
     return count > under.carried[pool];
   }
 
-  function countCarried(under: readonly Body[]): PoolCounts {
-    const carried = { open: 0, sealed: 0 };
-    // A faulty leader may repeat a transaction of an earlier block.
-    const counted = new Set<TransactionHash>();
-    const mark = ++countNumber;
-    for (const { transactions } of under) {
-      for (let position = 0, { length } = transactions; position < length; position++) {
-        const pooled = transactions.pooledAt(position);
-        const row = typeof pooled === "number" ? pooled : rows.rowAt(transactions.hashes, position);
-        if (rows.isWaiting(row)) {
-          if (rows.mark(row, mark)) carried.open++;
-        } else if (pooled !== undefined && !rows.isHeld(row))
-          counted.add((typeof pooled === "number" ? rows.transactionOf(pooled) : pooled).hash);
+  function noteWaiting(admitted: readonly Pooled[]): void {
+    if (underWay?.carried === undefined) return;
+    for (const { transactions } of underWay.bodies) {
+      const { hashes } = transactions;
+      for (const pooled of hashes.length > 0 ? admitted : []) {
+        const isNamed = typeof pooled === "number" ? hashes.hasAt(rows.hashes, pooled) : hashes.indexOf(pooled.hash) >= 0;
+        if (isNamed) countOnce(underWay.carried, pooled, sources);
       }
     }
-    for (const hash of counted) {
-      if (isPooled(hash, "open")) carried.open++;
-      else if (isPooled(hash, "sealed")) carried.sealed++;
-    }
-    return carried;
   }
 
   /** How far the next block would be ahead of execution. */
@@ -159,6 +161,7 @@ export function createPendingWork(sources: {
       heads = next;
       underWay = undefined;
     },
+    noteWaiting,
     isAvailable({ open, sealed }) {
       const behind = lag();
       if (behind > EXECUTION_LAG_MAX) return false;
@@ -177,6 +180,33 @@ export function createPendingWork(sources: {
     carriedByTip: (finalHash) => carriedBy(tip, finalHash),
     carriedBy,
   };
+}
+
+function countCarried(under: readonly Body[], sources: Sources, mark: number): CarriedCounts {
+  const { rows } = sources;
+  const carried: CarriedCounts = { open: 0, sealed: 0, mark, objects: new Set() };
+  for (const { transactions } of under) {
+    for (let position = 0, { length } = transactions; position < length; position++) {
+      const pooled = transactions.pooledAt(position);
+      // Whatever enters a pool is offered to the bodies first.
+      if (pooled === undefined) continue;
+      const row = typeof pooled === "number" ? pooled : rows.rowAt(transactions.hashes, position);
+      if (rows.isWaiting(row)) countOnce(carried, row, sources);
+      else if (!rows.isHeld(row)) countOnce(carried, typeof pooled === "number" ? rows.transactionOf(pooled) : pooled, sources);
+    }
+  }
+  return carried;
+}
+
+function countOnce(carried: CarriedCounts, pooled: Pooled, { rows, isPooled }: Sources): void {
+  if (typeof pooled === "number") {
+    if (rows.isWaiting(pooled) && rows.mark(pooled, carried.mark)) carried.open++;
+    return;
+  }
+  const pool = isPooled(pooled.hash, "open") ? "open" : isPooled(pooled.hash, "sealed") ? "sealed" : undefined;
+  if (pool === undefined || carried.objects.has(pooled.hash)) return;
+  carried.objects.add(pooled.hash);
+  carried[pool]++;
 }
 
 function carriedIn(under: readonly Body[]): Carried {
