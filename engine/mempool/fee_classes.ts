@@ -34,14 +34,13 @@ interface FeeClass {
 export function createFeeClasses(): FeeClasses {
   /** Only non-empty classes. */
   const classes = new Map<number, FeeClass>();
-  let laneSequence = 0;
 
-  function laneOf(sender: string, feeClass: number): SenderLane {
+  function laneOf({ transaction: { sender }, firstArrival }: PoolEntry, feeClass: number): SenderLane {
     if (!classes.has(feeClass)) classes.set(feeClass, { heap: createSenderHeap(), lanes: new Map() });
     const { heap, lanes } = classes.get(feeClass) as FeeClass;
     const known = lanes.get(sender);
     if (known !== undefined) return known;
-    const lane: SenderLane = { sender, feeClass, sequence: laneSequence++, newest: undefined, weight: 0, position: 0 };
+    const lane: SenderLane = { sender, feeClass, sequence: firstArrival, newest: undefined, weight: 0, position: 0 };
     lanes.set(sender, lane);
     heap.insert(lane);
     return lane;
@@ -60,7 +59,7 @@ export function createFeeClasses(): FeeClasses {
 
     const cheaper = [...classes.keys()].filter((each) => each < feeClass).sort((left, right) => left - right);
     for (const each of cheaper) {
-      for (const lane of (classes.get(each) as FeeClass).heap.lanes) {
+      for (const lane of (classes.get(each) as FeeClass).heap.byWeight()) {
         if (lane.sender === sender) continue;
         for (let entry = lane.newest; entry !== undefined; entry = entry.older) if (evict(entry)) return evictions;
       }
@@ -80,7 +79,7 @@ export function createFeeClasses(): FeeClasses {
 
   return {
     insert(entry, feeClass) {
-      const lane = laneOf(entry.transaction.sender, feeClass);
+      const lane = laneOf(entry, feeClass);
       entry.lane = lane;
       entry.older = lane.newest;
       entry.newer = undefined;
@@ -95,6 +94,7 @@ export function createFeeClasses(): FeeClasses {
       const feeClass = classes.get(lane.feeClass);
       assert(feeClass !== undefined, "a class is held while it holds something");
       if (entry.older !== undefined) entry.older.newer = entry.newer;
+      else if (entry.newer !== undefined) lane.sequence = entry.newer.firstArrival;
       if (entry.newer === undefined) lane.newest = entry.older;
       else entry.newer.older = entry.older;
       entry.lane = undefined;

@@ -111,12 +111,16 @@ class BoundedPool implements OpenPool {
     return { ok: true, evicted: vacancy.evictions.map((entry) => entry.transaction) };
   }
 
-  requeue(transactions: readonly ParsedTransaction[]): void {
-    for (const transaction of transactions) {
+  takeArrival(): number {
+    return this.#addedCount++;
+  }
+
+  requeue(moved: readonly Pick<PoolEntry, "transaction" | "firstArrival">[]): void {
+    for (const { transaction, firstArrival } of moved) {
       const known = this.#byHash.get(transaction.hash);
       const feeClass = known?.lane?.feeClass;
       if (known !== undefined) this.#drop(known);
-      this.#insert(transaction, known?.promised ?? this.#fees.feeOf(transaction), feeClass);
+      this.#insert(transaction, known?.promised ?? this.#fees.feeOf(transaction), { feeClass, firstArrival });
     }
   }
 
@@ -268,9 +272,10 @@ class BoundedPool implements OpenPool {
     return outbid === undefined ? POOL_REFUSALS.poolFull : { evictions: outbid, promised: offer };
   }
 
-  #insert(transaction: ParsedTransaction, promised: bigint, feeClass = this.#fees.classOf(transaction, promised)): void {
+  #insert(transaction: ParsedTransaction, promised: bigint, kept?: { feeClass: number | undefined; firstArrival: number }): void {
     const entry: PoolEntry = {
       transaction,
+      firstArrival: kept?.firstArrival ?? this.#addedCount,
       arrival: this.#addedCount++,
       promised,
       weight: weightOf(transaction),
@@ -280,7 +285,7 @@ class BoundedPool implements OpenPool {
       older: undefined,
       newer: undefined,
     };
-    this.#classes.insert(entry, feeClass);
+    this.#classes.insert(entry, kept?.feeClass ?? this.#fees.classOf(transaction, promised));
     if (transaction.sender !== "") this.#noteSender(entry);
     if (this.#newest === undefined) this.#oldest = entry;
     else this.#newest.next = entry;

@@ -73,7 +73,9 @@ export interface OpenPool extends Pool {
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   add(transaction: ParsedTransaction): AddResult;
   /** M13: puts these behind all others, unchecked. One that waits here already keeps its promise and its fee class. */
-  requeue(transactions: readonly ParsedTransaction[]): void;
+  requeue(moved: readonly Pick<PoolEntry, "transaction" | "firstArrival">[]): void;
+  /** M13: counts a transaction that waits as a row, and returns its number in the order of arrival. */
+  takeArrival(): number;
   /** Does a transaction of this sender and nonce wait here? */
   hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean;
   countOf(sender: string): number;

@@ -1,5 +1,5 @@
 /** Finds the sender that holds most of a fee class. A binary max-heap that tracks each sender's position, so lookup is O(1) and every
- *  change O(log senders). Ties go to the sender that came first, so the order is deterministic. */
+ *  change O(log senders). Ties go to the sender with the oldest transaction, so the order follows from what waits. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -10,6 +10,8 @@ export interface PoolEntry {
   readonly weight: number;
   /** How many transactions the pool had taken before it. */
   readonly arrival: number;
+  /** Its `arrival` when it began to wait, here or as a row (M13). */
+  readonly firstArrival: number;
   /** M6: what its sender has promised to pay for it. */
   promised: bigint;
   /** Set while the entry is in a fee class. */
@@ -25,8 +27,8 @@ export interface PoolEntry {
 export interface SenderLane {
   readonly sender: string;
   readonly feeClass: number;
-  /** Arrival number of the lane; breaks ties. */
-  readonly sequence: number;
+  /** The first arrival of its oldest entry; breaks ties. */
+  sequence: number;
   newest: PoolEntry | undefined;
   weight: number;
   position: number;
@@ -34,8 +36,8 @@ export interface SenderLane {
 
 export interface SenderHeap {
   readonly heaviest: SenderLane | undefined;
-  /** The heaviest first, the others roughly by weight. */
-  readonly lanes: readonly SenderLane[];
+  /** The heaviest first. It visits only what is read. */
+  byWeight(): Iterable<SenderLane>;
   insert(lane: SenderLane): void;
   remove(lane: SenderLane): void;
   /** Call after `lane.weight` changed. */
@@ -85,7 +87,15 @@ export function createSenderHeap(): SenderHeap {
     get heaviest() {
       return lanes[0];
     },
-    lanes,
+    *byWeight() {
+      // The children of those that were read, the heaviest last.
+      const next = lanes.slice(0, 1);
+      for (let lane = next.pop(); lane !== undefined; lane = next.pop()) {
+        yield lane;
+        for (const child of lanes.slice(2 * lane.position + 1, 2 * lane.position + 3))
+          next.splice(next.findLastIndex((other) => isHeavier(child, other)) + 1, 0, child);
+      }
+    },
     insert(lane) {
       place(lane, lanes.length);
       rise(lane);

@@ -45,7 +45,8 @@ function admitOwn(context: Context, transactions: readonly ParsedTransaction[]):
     if (rows.isHeld(row)) rows.retire(row);
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
-    if (context.blocks.bodies.find(transaction.hash) !== undefined) context.blocks.work.noteWaiting([rows.isWaiting(row) ? row : transaction]);
+    if (context.blocks.bodies.find(transaction.hash) !== undefined)
+      context.blocks.work.noteWaiting([rows.isWaiting(row) ? row : transaction]);
     (context.urgent.mayOvertake(transaction) ? urgent : accepted).push(transaction);
     if (!rows.isWaiting(row)) context.republisher.note(transaction.hash, context.nowMs);
   }
@@ -121,7 +122,7 @@ function addOpen(context: Context, transaction: ParsedTransaction, part: Priorit
 function addRow({ pool, batches, backlog }: Context, transaction: ParsedTransaction, row: Row): AddResult {
   const refusal = pool.refusalOf(transaction);
   if (refusal !== undefined) return { ok: false, refusal };
-  batches.rows.admit(row, pool.addedCount);
+  batches.rows.admit(row, pool.takeArrival());
   backlog.noteArrival(row, { isOwn: true });
   return { ok: true, evicted: [] };
 }

@@ -5,6 +5,7 @@ import type { ParsedTransaction } from "../../types/application.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { isPlain, type Row } from "../mempool/batch_rows.ts";
 import { isUsual, type Quote } from "../mempool/quote.ts";
+import type { PoolEntry } from "../mempool/sender_heap.ts";
 import type { Context } from "./context.ts";
 
 /** Fewer cost less as objects than as a batch. */
@@ -73,12 +74,11 @@ export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
 function moveOwnRows(context: Context, isMoved: (sender: string) => boolean): void {
   const { batches, pool, quotes, republisher, nowMs } = context;
   const { rows } = batches;
-  const moved: ParsedTransaction[] = [];
+  const moved: Pick<PoolEntry, "transaction" | "firstArrival">[] = [];
   const objects = new Map<Row, ParsedTransaction>();
   let entry = pool.oldest;
   function takePooledBefore(arrival: number): void {
-    for (; entry !== undefined && entry.arrival < arrival; entry = entry.next)
-      if (isMoved(entry.transaction.sender)) moved.push(entry.transaction);
+    for (; entry !== undefined && entry.arrival < arrival; entry = entry.next) if (isMoved(entry.transaction.sender)) moved.push(entry);
   }
   for (const row of batches.ownRows()) {
     if (!isMoved(rows.senderOf(row))) continue;
@@ -87,7 +87,7 @@ function moveOwnRows(context: Context, isMoved: (sender: string) => boolean): vo
     quotes.set(transaction, quotes.find(row) as Quote);
     republisher.note(transaction.hash, nowMs);
     objects.set(row, transaction);
-    moved.push(transaction);
+    moved.push({ transaction, firstArrival: rows.pooledBefore(row) });
   }
   takePooledBefore(Number.POSITIVE_INFINITY);
   pool.requeue(moved);

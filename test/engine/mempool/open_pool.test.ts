@@ -220,7 +220,7 @@ t.test("M1 M2 M3 M4 M5: random use: codes, content, order and totals equal those
       } else {
         const expected = plain.add(subject);
         const got = codeOf(pool, shape);
-        // Ties for the heaviest sender are broken by arrival of the sender, which the plain pool does not know.
+        // Ties for the heaviest sender are broken by arrival, which the plain pool does not know.
         if (expected === "unclear") plain.held = pool.select({ ...wide, height: Height.of(0) });
         else if (got !== expected) throw new Error(`${got} instead of ${expected}`);
       }

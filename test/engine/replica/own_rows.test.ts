@@ -46,15 +46,13 @@ function run(seed, ownRowsMin) {
     cluster.run({ forMs: 20_000, until: () => node.replica.status.executedHeight >= other.status.executedHeight });
     cluster.run({ forMs: 50 });
     const results = node.effects.slice(from).filter(({ type }) => type === "admitted" || type === "dropped");
-    log.push(...results.map(({ type, hash, refusal }) => `${type} ${refusal?.code} ${refusal?.code === "evicted" ? "" : hash}`).sort());
-    // A full pool holds no rows. Which of equally heavy senders it evicts first depends on the history of its heap.
-    if (results.some(({ refusal }) => refusal?.code === "evicted")) break;
+    log.push(...results.map(({ type, hash, refusal }) => `${type} ${refusal?.code} ${hash}`).sort());
     log.push(`waiting ${[1, 2, 3, 4, 5].map((each) => node.replica.waitingNoncesOf(userOf(each))).join(" ")}`);
   }
   return log;
 }
 
-t.test("M13, M2: as rows and as objects, the same transactions are admitted, refused and dropped, and as many evicted", async (t) => {
+t.test("M13, M2: as rows and as objects, the same transactions are admitted, refused, dropped and evicted", async (t) => {
   const { moveOut } = BatchRows.prototype;
   t.teardown(() => Object.assign(BatchRows.prototype, { moveOut }));
   let movedCount = 0;

@@ -171,6 +171,27 @@ t.test("createPendingWork: what the tip carries is no work, what a lost view lea
   t.equal(work.isAvailable(open(0)), false, "final: nothing left");
 });
 
+t.test("M10: a carried transaction whose quote comes late is counted once, and no other is counted again", async (t) => {
+  const bodies = createBodies(emptyBatches());
+  const pooled = new Set([a.hash]);
+  const asked = new Set();
+  const work = createPendingWork({ bodies, rows: emptyBatches().rows, isPooled: (hash) => asked.add(hash) && pooled.has(hash) });
+  const proposal = proposalOf([a, b], { parentHash: hashOf("0") });
+  bodies.open({ blockHash: hashOf("1"), proposal, from, find: (hash) => (hash === a.hash ? a : b) });
+  work.setTip(hashOf("1"));
+  t.equal(work.isAvailable(open(1)), false);
+  const other = { ...a, hash: hashOf("f") };
+  pooled.add(other.hash);
+  work.noteWaiting([a, other]);
+  t.equal(work.isAvailable(open(2)), true, "no block carries the other");
+  pooled.delete(other.hash);
+  pooled.add(b.hash);
+  asked.clear();
+  work.noteWaiting([b]);
+  t.equal(work.isAvailable(open(2)), false);
+  t.same([...asked], [b.hash]);
+});
+
 t.test("createPendingWork: beyond the execution lag nothing is work, whatever waits; a sealed lane ends earlier", async (t) => {
   const bodies = createBodies(emptyBatches());
   const work = createPendingWork({ bodies, rows: emptyBatches().rows, isPooled: () => false });
