@@ -10,7 +10,7 @@ import { FAULT_CODES } from "./refusals.ts";
 export interface PeerContext {
   /** E19: a fresh key may replace the live one, and honest peers may learn of it earlier or later than we do. */
   readonly canKeyChange?: boolean;
-  /** FE15: a plan that waits for its height may lower the fees, and honest peers may execute it before we do. */
+  /** FE15: a plan for the fees waits or has just taken effect, and honest peers may execute it before or after us. */
   readonly canFeesChange?: boolean;
   readonly finalHeight: () => Height;
   /** The highest final height that a peer has reported; undefined before the first report. */

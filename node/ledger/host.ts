@@ -22,6 +22,7 @@ import type { EngineCore } from "../rpc/engine_core.ts";
 import { createNodeCore } from "../rpc/node_core.ts";
 import { startRpc } from "../rpc/setup.ts";
 import { type Cleanup, runCleanups } from "../shutdown.ts";
+import { FeePlans } from "./fee_plans.ts";
 import type { ChainAccess, LedgerFacts, LedgerHost, LedgerOptions, ModuleProtocols } from "./interface.ts";
 
 export interface HostOptions extends LedgerOptions {
@@ -79,6 +80,9 @@ export class Host implements LedgerHost, LedgerFacts {
   /** For each step of the start, the last cleanup before it. */
   readonly #cleanupBefore = new Map<string, string | undefined>();
   readonly #meters = createMeters(() => performance.now());
+  readonly #feePlans = new FeePlans(
+    () => this.started.application.ledger?.modules.upgrades.pending?.modules.some(({ id }) => id === fees.id) === true,
+  );
   readonly #proofConditions: (() => boolean)[];
   #running: { readonly access: ChainAccess; readonly modules: ModuleHost } | undefined;
   #historyThread: HistoryThread | undefined;
@@ -91,6 +95,7 @@ export class Host implements LedgerHost, LedgerFacts {
     this.started = started;
     this.#cleanups = cleanups;
     this.#proofConditions = [started.application.isCertifiedStale];
+    started.application.listen(this.#feePlans);
     this.server = new LedgerServer(started.application.application, options.suite);
     this.builder = options.config.builder && {
       onProposal: (proposal) => this.#builder?.agent.onProposal(proposal),
@@ -105,7 +110,7 @@ export class Host implements LedgerHost, LedgerFacts {
   }
 
   get canFeesChange(): boolean {
-    return this.started.application.ledger?.modules.upgrades.pending?.modules.some(({ id }) => id === fees.id) === true;
+    return this.#feePlans.canFeesChange;
   }
 
   get expectedUrgentPerSecond(): number | undefined {
