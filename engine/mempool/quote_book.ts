@@ -35,7 +35,7 @@ export interface QuoteTerms {
 /** What a replica offers its driver, also between steps. */
 export interface QuoteQueries {
   /** The `done` of a fetch may run within a later step, so it must only note that the quotes have come. */
-  readonly quotes: Pick<QuoteBook, "fetch" | "find" | "check" | "feesOf">;
+  readonly quotes: Pick<QuoteBook, "fetch" | "hasRoomFor" | "find" | "check" | "feesOf">;
   /** Has it arrived, and waits for its quote? */
   isEntering(hash: TransactionHash): boolean;
   /** As the application's query. */
@@ -94,6 +94,10 @@ export class QuoteBook {
     return age >= (isVolatile || refusals !== undefined ? 1 : QUOTE_BLOCKS) || height < this.repricedHeight;
   }
 
+  hasRoomFor(source: QuoteSource): boolean {
+    return (this.#askedBytes.get(source) ?? 0) < this.#freeBytes / FREE_PARTS;
+  }
+
   /** Quotes those that have no current quote, and then calls `done`. Beyond the source's bound they get none. */
   fetch(transactions: readonly ParsedTransaction[], terms: QuoteTerms, done?: () => void): void {
     const lacking = transactions.filter((transaction) => needsQuote(transaction) && !this.#isQuoted(transaction, terms));
@@ -106,7 +110,7 @@ export class QuoteBook {
   /** `done` gets a quote for each, or at once undefined if the source has too much waiting. It keeps none of them. */
   ask(all: readonly Quotable[], { claims, source }: QuoteTerms, done: (quotes: readonly Quote[] | undefined) => void): void {
     if (all.length === 0) return done([]);
-    if ((this.#askedBytes.get(source) ?? 0) >= this.#freeBytes / FREE_PARTS) return done(undefined);
+    if (!this.hasRoomFor(source)) return done(undefined);
     const height = this.#options.height();
     const unread = new Set<string>();
     for (const { sender } of all) if (sender !== "" && !this.senders.keep(sender, height)) unread.add(sender);

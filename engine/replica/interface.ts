@@ -46,6 +46,7 @@ import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
+import type { BodyQueries } from "./blocks/bodies.ts";
 import type { LeaseEffect, LeaseInput, LeaseStatus, RemoteBallot } from "./lease/interface.ts";
 import type { LedgerReply } from "./ledger/messages.ts";
 
@@ -353,7 +354,7 @@ export interface SealingStatus {
   readonly openings: readonly DecryptionStatus[];
 }
 
-export interface Replica extends QuoteQueries {
+export interface Replica extends QuoteQueries, BodyQueries {
   step(input: ReplicaInput, moment: Moment): Step;
   /** SP3: the driver no longer reads the blocks of any step so far, so the memory of their transactions may be used again. */
   noteSaved(): void;
@@ -369,8 +370,6 @@ export interface Replica extends QuoteQueries {
   readonly urgentTotal: number;
   /** Serves requests for data that only the replica holds: pooled and proposed transactions, and TCs. */
   answer(request: SyncRequest): SyncResponse | undefined;
-  /** A block that is held whole in memory, final or not. */
-  heldBlock(blockHash: BlockHash): Block | undefined;
   /** Verifies what the block's hash does not cover: the proposer's signature and the parent's certificate. */
   isJustified(block: Block): boolean;
   /** True if the transaction is pooled here. One that is only in an unfinalized block is not: that block may be abandoned. */

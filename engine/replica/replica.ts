@@ -109,6 +109,7 @@ class Machine implements Replica {
 
   readonly answer: Replica["answer"] = (request) => answer(this.#context, request);
   readonly heldBlock: Replica["heldBlock"] = (blockHash) => heldBlock(this.#context, blockHash);
+  readonly bodyStateOf: Replica["bodyStateOf"] = (blockHash) => this.#context.blocks.bodies.get(blockHash)?.state;
   readonly isJustified: Replica["isJustified"] = (block) => this.#context.isJustified(block);
   readonly noteSaved: Replica["noteSaved"] = () => this.#context.batches.noteSaved();
   readonly isPending: Replica["isPending"] = (hash) => {

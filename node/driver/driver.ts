@@ -51,6 +51,8 @@ export interface DriverStatistics {
 
 /** The number of rounds in which signed messages are fed back before the driver yields to the event loop. */
 export const FEEDBACK_ROUNDS_MAX = 16;
+/** V11: after so long, only signed messages get another round. Other threads may always have new results, and the sockets must be read. */
+const TURN_MS = 10;
 
 interface Waiting {
   readonly durables: Durable[];
@@ -89,8 +91,11 @@ export function createDriver(options: DriverOptions): Driver {
   }
 
   async function runTurn(): Promise<void> {
+    const endMs = now().nowMs + TURN_MS;
+    let isFedBack = true;
     for (let round = 0; round < FEEDBACK_ROUNDS_MAX && state === "running"; round++) {
       options.onRound?.();
+      if (!isFedBack && now().nowMs > endMs) return;
       const inputs = queue.takeAll();
       if (inputs.length === 0) return;
       const waiting: Waiting = { durables: [], effects: [] };
@@ -98,6 +103,7 @@ export function createDriver(options: DriverOptions): Driver {
       const durable = mergeDurable(waiting.durables);
       if (durable !== undefined) await saveOrFail(durable);
       performAll(waiting.effects);
+      isFedBack = feedback.length > 0;
       queue.pushFirst(feedback);
       feedback = [];
     }

@@ -3,14 +3,17 @@
  *  a response: accepted, or a rejection with a code.
  *  FE6, W7: a priority transaction overtakes those of other senders, and keeps its position among those of its own. */
 
+import { hashEach, isHashed } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { AdmissionControl } from "./admission_control.ts";
+import { addressOf } from "./client_addresses.ts";
 import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import type { Applicant, PriorityRequest, Quoter } from "./priority_admission.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
+import { RequestParts } from "./request_parts.ts";
 import {
   type Candidate,
   type Checked,
@@ -22,8 +25,8 @@ import {
 import type { Arrival } from "./transaction_tracker.ts";
 
 export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "urgent" | "isPending" | "limits"> {
-  /** Parses a transaction of any kind. */
-  readonly parse: (bytes: Uint8Array) => ParseResult;
+  /** Parses a transaction of any kind. W16: another thread may have computed its `hash`. */
+  readonly parse: (bytes: Uint8Array, hash?: TransactionHash) => ParseResult;
   /** `refusalOf`, `submissionOf` and `isFinal` read these quotes. */
   readonly quote?: Quoter | undefined;
   /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
@@ -74,19 +77,21 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
   const lines = new Map<string, Entered[]>();
   /** By sender: admits the next slice of its request that has some left. */
   const unfinished = new Map<string, () => boolean>();
+  const unread = new RequestParts(QUOTED_TOGETHER);
   let admissionCount = 0;
   let isStopped = false;
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     if (encoded.length === 0) return [];
-    const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
+    const { promise, resolve, reject } = Promise.withResolvers<readonly SubmitResult[]>();
     const arrivedAtMs = performance.now();
     const results = new Array<SubmitResult>(encoded.length);
     const priority = urgent?.request(release);
     let request: OpenRequest | undefined;
-    for (let start = 0; start < encoded.length; start += QUOTED_TOGETHER) {
-      if (start > 0) await nextTurn();
-      const parsed = encoded.slice(start, start + QUOTED_TOGETHER).map((bytes) => options.parse(bytes));
+    const hashes = isHashed(encoded) ? hashEach(encoded) : undefined;
+
+    async function admitPart(start: number): Promise<void> {
+      const parsed = encoded.slice(start, start + QUOTED_TOGETHER).map((bytes, index) => options.parse(bytes, hashes?.at(start + index)));
       const transactions = parsed.filter((each) => each.ok).map(({ transaction }) => transaction);
       const quoted = options.quote?.(transactions);
       if (quoted !== undefined) await quoted;
@@ -99,6 +104,8 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
         return first < parsed.length;
       });
     }
+
+    unread.add(addressOf(connection), encoded.length, (start) => void admitPart(start).catch(reject));
     return promise;
   }
 

@@ -1,6 +1,7 @@
 /** Leads a client's request to the way that fits it: as batches (client_batches.ts), or one transaction at a time
  *  (transaction_ingress.ts). The event loop gets a turn after each batch, so that a large request never delays consensus. */
 
+import { hashEach, isHashed, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { joinColumns } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -26,6 +27,7 @@ export function createClientRequests(parts: {
     for (let start = 0; start < transactions.length; ) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
       const batch = transactions.slice(start, batchEndOf(transactions, start));
+      if (isHashed(transactions)) noteHashes(batch, hashEach(transactions).part(start, start + batch.length));
       results.push(new Promise((resolve) => batches.admit(batch, request, resolve)));
       start += batch.length;
     }

@@ -25,9 +25,11 @@ import { defaultVerifiers, ownCores } from "../threads/count.ts";
 import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimits, createAdmissionControl } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
+import { createHashedParser } from "./hashed_parser.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
 import { PriorityAdmission, type Quoter } from "./priority_admission.ts";
 import { PriorityChecks } from "./priority_checks.ts";
+import { createQuoter } from "./quoter.ts";
 import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers, type SignatureWorkersOptions } from "./signature_workers.ts";
 import { submissionOf } from "./submission.ts";
@@ -96,7 +98,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
-function createPriorityAdmission(machine: Machine, workers: SignatureWorkers): PriorityAdmission {
+function createPriorityAdmission(machine: Machine, workers: SignatureWorkers, quote: Quoter): PriorityAdmission {
   const { replica } = machine;
   let hookSignatureCount = 0;
   const checks = new PriorityChecks({
@@ -111,20 +113,8 @@ function createPriorityAdmission(machine: Machine, workers: SignatureWorkers): P
     hookSignatureCount += replica.quotes.find(transaction)?.hookSignatureCount ?? 0;
     return replica.priorityCapacityFor(transaction);
   };
-  return new PriorityAdmission(checks, roomFor, quoterOf(replica));
+  return new PriorityAdmission(checks, roomFor, quote);
 }
-
-const quoterOf =
-  (replica: Replica): Quoter =>
-  (transactions, source) => {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    let isQuoted = false;
-    replica.quotes.fetch(transactions, { claims: "unverified", source: source ?? "unverified" }, () => {
-      isQuoted = true;
-      resolve();
-    });
-    return isQuoted ? undefined : promise;
-  };
 
 export function createNodeIngress(parts: {
   readonly config: Pick<NodeConfig, "signatures">;
@@ -137,9 +127,10 @@ export function createNodeIngress(parts: {
 }): TransactionIngress {
   const { machine, workers, network, tracker, admissionControl, submit } = parts;
   const { replica, store, unproven, keygen } = machine;
+  const quote = createQuoter(replica.quotes);
   return createTransactionIngress({
-    parse: (bytes) => replica.parse(bytes),
-    quote: quoterOf(replica),
+    parse: createHashedParser(plainReaderOf(machine.application), replica.parse),
+    quote,
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
     // E45: a node that is behind may not have executed the plan that gave the chain members.
@@ -153,7 +144,7 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
-    urgent: createPriorityAdmission(machine, workers),
+    urgent: createPriorityAdmission(machine, workers, quote),
     submissionOf: (transaction, connection, address) =>
       submissionOf(replica.quotes, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
@@ -221,6 +212,7 @@ export function createNodeBatchIngress(parts: {
   const awaited = createAwaitedBatches({
     waitMsMax: machine.identity.genesis.parameters.deltaMsMin / 2,
     isPending: (hash) => machine.replica.isPending(hash) || machine.replica.isEntering(hash),
+    bodyStateOf: (blockHash) => machine.replica.bodyStateOf(blockHash),
     submit,
     nowMs: () => performance.now(),
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),

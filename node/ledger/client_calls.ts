@@ -1,6 +1,7 @@
 /** TH7: a client's transactions between the RPC server's thread and the engine. A request crosses as one question, and so does a wait for
  *  a result. Neither blocks the ledger. */
 
+import { hashEach, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
@@ -23,7 +24,8 @@ interface Admission {
 }
 
 export interface ClientCalls {
-  admit(transactions: readonly Uint8Array[], connection: string): Promise<Admission>;
+  /** W16: the RPC server's thread computes the hashes, which its order links need anyway. */
+  admit(transactions: readonly Uint8Array[], hashes: HashColumn, connection: string): Promise<Admission>;
   statusAfter(hash: TransactionHash, wait?: Omit<WaitOptions, "signal">, signal?: AbortSignal): Promise<TransactionStatus | undefined>;
 }
 
@@ -36,10 +38,12 @@ const CLOSED_ADDRESSES_MAX = 4_096;
 /** The engine's side. */
 export function clientCallsOf(core: ClientCore & Pick<NodeCore, "transaction" | "acceptedAtMs">): ClientCalls {
   return {
-    async admit(transactions, connection) {
+    async admit(transactions, hashes, connection) {
       const startMs = performance.now();
       // Y3: a pooled transaction must not keep the whole message in memory.
-      const results = await core.submit(transactions.map(copyToSlab), connection);
+      const copies = transactions.map(copyToSlab);
+      noteHashes(copies, hashes);
+      const results = await core.submit(copies, connection);
       const known = new Set<number>();
       for (const [position, { hash, refusal }] of results.entries()) {
         if (refusal === undefined && (core.acceptedAtMs(hash) ?? Number.NEGATIVE_INFINITY) < startMs) known.add(position);
@@ -69,7 +73,7 @@ export function clientCoreOf(calls: ClientCalls): ClientCore & Pick<NodeCore, "l
 
   return {
     async submit(transactions, connection = "") {
-      const admission = await calls.admit(transactions, connection).catch(refusalFor);
+      const admission = await calls.admit(transactions, hashEach(transactions), connection).catch(refusalFor);
       if ("code" in admission) return transactions.map(() => ({ hash: undefined, refusal: admission }));
       const { results, known } = admission;
       closed.set(addressOf(connection), { refusal: admission.closed, untilMs: performance.now() + CLOSED_MS });

@@ -1,8 +1,8 @@
 /** D11: under load a proposal overtakes the batches that it names, which are still in transit or in signature verification. Requesting
  *  them at once would make the busiest node receive and verify them twice. So while batches are arriving, a request for transactions
- *  waits briefly, and then asks only for what is still missing. */
+ *  waits briefly, and then asks only for what is still missing. So does a request for whole blocks near the tip. */
 
-import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { RequestEffect } from "./sync_client.ts";
 
@@ -21,11 +21,12 @@ const CHECKS_WAITS_MAX = 4;
 export function createAwaitedBatches(options: {
   readonly waitMsMax: number;
   readonly isPending: (hash: TransactionHash) => boolean;
+  readonly bodyStateOf: Replica["bodyStateOf"];
   readonly submit: (input: ReplicaInput) => void;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }): AwaitedBatches {
-  const { waitMsMax, nowMs } = options;
+  const { waitMsMax, nowMs, bodyStateOf } = options;
   const checking = new Set<Promise<boolean>>();
   let checkedAtMs = Number.NEGATIVE_INFINITY;
   const areArriving = (): boolean => checking.size > 0 || nowMs() - checkedAtMs < waitMsMax;
@@ -44,6 +45,27 @@ export function createAwaitedBatches(options: {
     return missing;
   }
 
+  /** Undefined unless the checks under way may make this request for blocks needless. */
+  function blockWaitOf({ request, candidates }: RequestEffect): { readonly ms: number; isNeedless(): boolean } | undefined {
+    // A certificate from one peer has overtaken the proposal from another.
+    if (request.type === "block" && candidates.length === 0 && bodyStateOf(request.hash) === undefined)
+      return { ms: waitMsMax, isNeedless: () => bodyStateOf(request.hash) !== undefined };
+    if (request.type !== "blocks" || request.openingsFrom > 0 || request.hashes.some((hash) => bodyStateOf(hash) !== "incomplete"))
+      return undefined;
+    return { ms: CHECKS_WAITS_MAX * waitMsMax, isNeedless: () => request.hashes.every((hash) => bodyStateOf(hash) === "valid") };
+  }
+
+  async function askForBlocks(effect: RequestEffect, ask: (effect: RequestEffect) => void): Promise<void> {
+    const wait = blockWaitOf(effect);
+    if (wait === undefined) return ask(effect);
+    const ahead = [...checking];
+    for (const endMs = nowMs() + wait.ms; nowMs() < endMs && ahead.some((batch) => checking.has(batch)); ) {
+      await options.sleep(waitMsMax / LOOKS);
+      if (wait.isNeedless()) return options.submit({ type: "requestFailed", requestId: effect.requestId, unhelpful: [] });
+    }
+    ask(effect);
+  }
+
   return {
     note(result) {
       checking.add(result);
@@ -55,7 +77,8 @@ export function createAwaitedBatches(options: {
     },
     async perform(effect, ask) {
       const { request, requestId } = effect;
-      if (request.type !== "transactions" || !areArriving()) return ask(effect);
+      if (!areArriving()) return ask(effect);
+      if (request.type !== "transactions") return askForBlocks(effect, ask);
       const hashes = await stillMissing(request.hashes);
       if (hashes.length > 0) ask({ ...effect, request: { ...request, hashes } });
       else options.submit({ type: "requestFailed", requestId, unhelpful: [] });

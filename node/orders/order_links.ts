@@ -2,9 +2,10 @@
  *  no certificate, so it never has one checked (SP14). */
 
 import type { WebSocket } from "ws";
-import { hashTransaction } from "../../crypto/hashes.ts";
+import { hashTransaction, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { AddressShares } from "../../types/collections/address_shares.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
 import { Height } from "../../types/ids.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
@@ -155,6 +156,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
   /** Never rejects. */
   async #submit({ connection, transactions, orders }: Gathered): Promise<void> {
     const startMs = performance.now();
+    noteHashes(transactions, hashesOf(orders));
     const results = await this.#core.submit(transactions, connection);
     for (const [index, order] of orders.entries()) {
       const { link, number, hash } = order;

@@ -2,7 +2,7 @@
  *  hash covers is checked on arrival, and its decryption results at execution. Decryption results that exceed one response come in parts
  *  from a single peer, so that a bad one can be attributed (failure 7). */
 
-import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../crypto/hashes.ts";
+import { bidHashOf, bodyRootOf, hashEach, hashHeader, listsRootOf } from "../../../crypto/hashes.ts";
 import { type Block, decryptionCountOf, type Proposal } from "../../../types/blocks/block.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
@@ -238,7 +238,7 @@ export function isBodyUnderRoot(block: Block): boolean {
   const { header } = block;
   return (
     block.transactions.length === header.transactionCount &&
-    bodyRootOf(block.transactions.map(hashTransaction)) === header.bodyRoot &&
+    bodyRootOf(hashEach(block.transactions)) === header.bodyRoot &&
     listsRootOf(block.lists) === header.listsRoot &&
     bidHashOf(block.bid) === header.bidHash
   );

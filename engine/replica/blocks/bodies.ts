@@ -29,6 +29,14 @@ export interface Body {
   graceEndMs: number | undefined;
 }
 
+/** What a replica tells its driver about bodies, also between steps. */
+export interface BodyQueries {
+  /** A block that is held whole in memory, final or not. */
+  heldBlock(blockHash: BlockHash): Block | undefined;
+  /** Undefined if its proposal is not held. */
+  bodyStateOf(blockHash: BlockHash): Body["state"] | undefined;
+}
+
 export interface Bodies {
   get(blockHash: BlockHash): Body | undefined;
   /** Starts collecting a body; `find` supplies transactions that are already held outside of batches. */

@@ -13,7 +13,7 @@ import { createVerifierPool } from "../verifier_pool.ts";
 import type { SignatureWorkerEvent } from "../verifiers.ts";
 import { type AdmissionJob, type AdmissionReport, type AdmissionSetup, type JobResult, unpackChecks } from "./messages.ts";
 
-export const admissionPart: Part<AdmissionSetup, AdmissionJob, AdmissionReport> = async ({ setup, port }) => {
+export const admissionPart: Part<AdmissionSetup, readonly AdmissionJob[], AdmissionReport> = async ({ setup, port }) => {
   const suite = setup.takesSealed ? await (await import("../../machine/sealing_backend.ts")).loadSealingBackend() : undefined;
   /** D6: an author sends a batch again while it waits. */
   const verified = createRecentHashes(INGRESS_LIMITS.verifiedMax);
@@ -43,7 +43,7 @@ export const admissionPart: Part<AdmissionSetup, AdmissionJob, AdmissionReport> 
     report(results, { id, others, hashes });
   }
 
-  port.listen((job) => {
+  function begin(job: AdmissionJob): void {
     const { id, urgency } = job;
     if (job.type === "checks") return pool.enqueue(unpackChecks(job.checks), (verdicts) => conclude(id, verdicts), urgency);
     const transactions = unpack(job.transactions);
@@ -55,6 +55,8 @@ export const admissionPart: Part<AdmissionSetup, AdmissionJob, AdmissionReport> 
       conclude(id, verdicts, hashes.bytes);
     }
     pool.enqueue(checks, onVerdicts, urgency);
-  });
+  }
+
+  port.listen((jobs) => jobs.forEach(begin));
   return pool;
 };

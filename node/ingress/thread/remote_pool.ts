@@ -20,7 +20,7 @@ export function startRemotePool(threads: Pick<Threads, "start">, options: Verifi
   const tableSetup = options.hasTables === true && count > 0 ? createTableSetup(count) : undefined;
   const reportCount = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const takesSealed = options.checkSeal !== undefined;
-  const { port, stop } = threads.start<AdmissionSetup, AdmissionJob, AdmissionReport>({
+  const { port, stop } = threads.start<AdmissionSetup, readonly AdmissionJob[], AdmissionReport>({
     name: "admission",
     setup: { count, batchDeadlineMs, busyCells, tableSetup, reportCount, takesSealed, workerFile: options.workerFile.href },
     bytesMax: PORT_BYTES_MAX,
@@ -28,6 +28,8 @@ export function startRemotePool(threads: Pick<Threads, "start">, options: Verifi
   const open = new Map<number, Load & { readonly done: (result: JobResult) => void }>();
   const waiting = { count: 0, bytes: 0 };
   const counts = { worker: 0, inline: 0 };
+  const unsent: AdmissionJob[] = [];
+  const unsentBuffers: ArrayBuffer[] = [];
   let nextId = 0;
   let receivedCount = 0;
   let progressAtMs = 0;
@@ -37,7 +39,15 @@ export function startRemotePool(threads: Pick<Threads, "start">, options: Verifi
     open.set(job.id, { count: checkCount, bytes: MESSAGE_BYTES + bytes.length, done });
     waiting.count += checkCount;
     waiting.bytes += MESSAGE_BYTES + bytes.length;
-    port.send(job, { bytes: bytes.length, transfer: [bytes.buffer] });
+    unsentBuffers.push(bytes.buffer);
+    if (unsent.push(job) === 1) queueMicrotask(flush);
+  }
+
+  /** Jobs that begin together go in one message, since each message may have to wake the thread. */
+  function flush(): void {
+    if (unsent.length === 0) return;
+    const transfer = unsentBuffers.splice(0);
+    port.send(unsent.splice(0), { bytes: transfer.reduce((sum, { byteLength }) => sum + byteLength, 0), transfer });
   }
 
   port.listen((report) => {
@@ -74,7 +84,10 @@ export function startRemotePool(threads: Pick<Threads, "start">, options: Verifi
         ({ others, hashes }) => done({ hashes: new HashColumn(hashes as Uint8Array), isValid: others.length === 0 }),
       );
     },
-    poll: () => port.poll(),
+    poll() {
+      port.poll();
+      flush();
+    },
     waiting,
     counts,
     tables: tableSetup && new TableState(tableSetup),

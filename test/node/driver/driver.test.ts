@@ -32,7 +32,7 @@ interface Bench {
 /** A driver around a scripted machine and a store whose writes finish when the test says so; `trace` is the order of everything. */
 function bench(
   script: (input: ReplicaInput) => Step,
-  options: { readonly isSaveInstant?: boolean; readonly onRound?: () => void } = {},
+  options: { readonly isSaveInstant?: boolean; readonly onRound?: () => void; readonly nowMs?: () => number } = {},
 ): Bench {
   const trace: string[] = [];
   const halts: unknown[] = [];
@@ -56,7 +56,7 @@ function bench(
         return done.promise.then(() => void trace.push("synced"));
       },
     },
-    now: () => momentAt(TimestampMs.of(0)),
+    now: () => momentAt(TimestampMs.of(options.nowMs?.() ?? 0)),
     inputs,
     perform: (effect) => performTraced(effect, trace),
     onRound: options.onRound,
@@ -292,4 +292,17 @@ t.test("V11: what is submitted before a round is stepped in the same turn", asyn
   driver.start();
   await turnOfLoop();
   t.strictSame([trace.length, driver.statistics.turns], [3, 1]);
+});
+
+t.test("V11: results that never end leave the event loop a turn after 10 ms", async (t) => {
+  const { driver, submit, trace } = bench(() => ({ effects: [] }), {
+    onRound: () => submit({ type: "prove" }),
+    nowMs: () => 3 * trace.length,
+  });
+  driver.start();
+  await turnOfLoop();
+  t.strictSame([trace.length, driver.statistics.turns], [4, 1]);
+  await turnOfLoop();
+  t.strictSame([trace.length, driver.statistics.turns], [8, 2]);
+  await driver.stop();
 });

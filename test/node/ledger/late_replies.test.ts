@@ -2,8 +2,11 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
+import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
 import { createFollowers } from "../../../node/events/followers.ts";
+import { createQuoter } from "../../../node/ingress/quoter.ts";
 import { coreOfStub } from "../../../node/ledger/core_stub.ts";
+import { FeePlans } from "../../../node/ledger/fee_plans.ts";
 import { blockOn } from "../../../node/threads/blocked_time.ts";
 import { QueueFullError } from "../../../node/threads/calls.ts";
 import { errorFromData, errorToData } from "../../../node/threads/errors.ts";
@@ -22,6 +25,53 @@ t.test("FE6: of requests whose quotes come together, only that of another sender
   quoted.resolve();
   for (let turn = 0; turn < 5; turn++) await settle();
   t.same(hashes().flat(), [...orders.slice(0, 64), 159, ...orders.slice(64), 151].map(hashOf));
+});
+
+t.test("FE6, W16: a request stays behind all parts of its sender's long one, whose hashes are not computed again", async (t) => {
+  const hashedHere = [];
+  const { ingress, hashes } = bench({
+    parse(bytes, hash) {
+      if (hash === undefined) hashedHere.push(bytes);
+      return { ok: true, transaction: { bytes, hash: hash ?? hashTransaction(bytes), sender: bytes.length === 1 ? "other" : "maker" } };
+    },
+    limits: { admissionsMax: 3_000, verifiedMax: 3_000, repeatedBytesMax: 100_000 },
+  });
+  const orders = Array.from({ length: 2_100 }, (_, index) => Uint8Array.of(index, index >> 8));
+  const ofOrders = hashEach(orders).slice();
+  const cancel = new Uint8Array(3);
+  const other = new Uint8Array(1);
+  void ingress.fromClient(orders, "192.0.2.1 1");
+  void ingress.fromClient([cancel], "192.0.2.1 2");
+  void ingress.fromClient([other], "192.0.2.2 1");
+  for (let turn = 0; turn < 40; turn++) await settle();
+  t.same(hashes().flat(), [...ofOrders.slice(0, 64), hashTransaction(other), ...ofOrders.slice(64), hashTransaction(cancel)]);
+  t.same(hashedHere, [other, cancel]);
+});
+
+t.test("M10, FE6: beyond the bound of quotes, requests wait in their order and all get theirs", async (t) => {
+  const open = [];
+  const quoted = new Set();
+  const hasRoomFor = () => open.length < 2;
+  const quote = createQuoter({ hasRoomFor, fetch: ([name], _, done) => (hasRoomFor() ? open.push({ name, done }) : done()) });
+  const resumed = [];
+  for (const name of "abcde") void Promise.resolve(quote([name])).then(() => resumed.push(quoted.has(name) && name));
+  for (let next = open.shift(); next !== undefined; next = open.shift()) {
+    quoted.add(next.name);
+    next.done();
+    await settle();
+  }
+  t.same(resumed, [..."abcde"]);
+});
+
+t.test("FE15: a fee may be low in good faith while a plan waits, and for 128 blocks from its last", async (t) => {
+  let height = 0;
+  const plans = new FeePlans(() => height >= 10 && height < 20);
+  const heights = [];
+  for (; height < 200; height++) {
+    plans.onExecuted();
+    if (plans.canFeesChange) heights.push(height);
+  }
+  t.same([heights[0], heights.at(-1), heights.length], [10, 146, 137]);
 });
 
 t.test("NM7: a module on the ledger's thread can tell a busy peer from a silent one", async (t) => {

@@ -51,3 +51,30 @@ t.test("D11: checks that are under way are waited for, up to a bound", async (t)
   t.equal(await outcome({ a: 90, b: 90 }, stuck), "requestFailed at 90");
   t.equal(await outcome({}, stuck), "asks for ab at 250");
 });
+
+t.test("D11: a block is not fetched if the checks under way bring it; catch-up and a leader's parent do not wait", async (t) => {
+  const block = { type: "block", hash: "a" };
+  const blocks = { type: "blocks", hashes: ["a"], openingsFrom: 0 };
+  for (const [request, before, after, expected] of [
+    [block, undefined, "incomplete", "requestFailed at 20"],
+    [block, undefined, undefined, "asks at 50"],
+    [block, "incomplete", "valid", "asks at 0"],
+    [blocks, "incomplete", "valid", "requestFailed at 20"],
+    [blocks, "incomplete", "incomplete", "asks at 200"],
+    [blocks, undefined, "valid", "asks at 0"],
+    [blocks, "valid", "valid", "asks at 0"],
+  ]) {
+    let nowMs = 0;
+    const done = [];
+    const batches = createAwaitedBatches({
+      waitMsMax: 50,
+      bodyStateOf: () => (nowMs < 20 ? before : after),
+      submit: ({ type }) => done.push(`${type} at ${nowMs}`),
+      nowMs: () => nowMs,
+      sleep: async (ms) => (nowMs += ms),
+    });
+    void batches.note(NEVER);
+    await batches.perform({ request, candidates: [] }, () => done.push(`asks at ${nowMs}`));
+    t.same(done, [expected], `${request.type}, ${before}, ${after}`);
+  }
+});

@@ -1,0 +1,19 @@
+/** W16: parses a client's transaction that the RPC server's thread has hashed. A plain one is read in place, like a row (SP2). */
+
+import { senderNameAt } from "../../engine/mempool/sender_names.ts";
+import type { ParseResult } from "../../types/application.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+
+export function createHashedParser(
+  plain: Pick<PlainReader, "read" | "signatureOf">,
+  parse: (bytes: Uint8Array) => ParseResult,
+): (bytes: Uint8Array, hash?: TransactionHash) => ParseResult {
+  const fields = createPlainFields();
+  return (bytes, hash) => {
+    if (hash === undefined || !plain.read(bytes, 0, bytes.length, fields) || fields.senderAt < 0) return parse(bytes);
+    const { senderAt, nonce, expiryHeight, operationCount } = fields;
+    const transaction = { hash, bytes, sender: senderNameAt(bytes, senderAt), nonce, expiryHeight, operationCount };
+    return { ok: true, transaction, signature: plain.signatureOf(bytes, 0, bytes.length) };
+  };
+}

@@ -1,0 +1,44 @@
+/** M10: has the ledger quote transactions whose signatures are not checked yet. Beyond their bound our clients' wait here in their order.
+ *  Without a quote a request would overtake earlier ones (FE6), and its cancels would have no priority (W7). TH6 bounds the open requests. */
+
+import type { QuoteBook } from "../../engine/mempool/quote_book.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
+import type { Quoter } from "./priority_admission.ts";
+
+export function createQuoter(quotes: Pick<QuoteBook, "fetch" | "hasRoomFor">): Quoter {
+  const waiting: (() => void)[] = [];
+  let openCount = 0;
+  const mayAsk = (): boolean => openCount === 0 || quotes.hasRoomFor("unverified");
+
+  /** Returns true if the quotes are there at once. */
+  function fetch(transactions: readonly ParsedTransaction[], source: "relayed" | "unverified", done: () => void): boolean {
+    let isQuoted = false;
+    quotes.fetch(transactions, { claims: "unverified", source }, () => {
+      isQuoted = true;
+      done();
+    });
+    return isQuoted;
+  }
+
+  function onReply(): void {
+    openCount--;
+    while (waiting.length > 0 && mayAsk()) waiting.shift()?.();
+  }
+
+  return (transactions, source) => {
+    if (transactions.length === 0) return undefined;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    if (source === "relayed") return fetch(transactions, source, resolve) ? undefined : promise;
+
+    function ask(): Promise<void> | undefined {
+      if (fetch(transactions, "unverified", resolve)) return undefined;
+      openCount++;
+      void promise.then(onReply);
+      return promise;
+    }
+
+    if (waiting.length === 0 && mayAsk()) return ask();
+    waiting.push(() => void ask());
+    return promise;
+  };
+}

@@ -1,0 +1,37 @@
+/** FE6: reads long requests in parts, one in each turn of the event loop. Nobody knows the senders of an unread part, so later requests
+ *  from the same address wait behind it. Other addresses do not wait. The RPC server bounds the open requests. */
+
+interface Unread {
+  readonly count: number;
+  readonly read: (start: number) => void;
+  start: number;
+}
+
+export class RequestParts {
+  readonly #partCount: number;
+  readonly #lines = new Map<string, Unread[]>();
+
+  /** A part has `partCount` transactions. */
+  constructor(partCount: number) {
+    this.#partCount = partCount;
+  }
+
+  /** Calls `read` with the first position of each part, for the first at once if nothing of this address waits. */
+  add(address: string, count: number, read: Unread["read"]): void {
+    const request = { count, read, start: 0 };
+    if (this.#lines.get(address)?.push(request) === undefined) this.#advance(address, [request]);
+  }
+
+  #advance(address: string, line: Unread[]): void {
+    let readCount = 0;
+    for (let next = line[0]; next !== undefined && readCount < this.#partCount; next = line[0]) {
+      next.read(next.start);
+      readCount += next.count - next.start;
+      next.start += this.#partCount;
+      if (next.start >= next.count) line.shift();
+    }
+    if (line.length === 0) return void this.#lines.delete(address);
+    this.#lines.set(address, line);
+    setImmediate(() => this.#advance(address, line));
+  }
+}
