@@ -32,6 +32,8 @@ interface Step {
   readonly from: number;
   readonly to: number;
   readonly stage: FollowedMove["stage"];
+  /** Whether half of the market's money has gone ahead. */
+  readonly isHalfSent: boolean;
 }
 
 const POLL_MS = 250;
@@ -51,6 +53,8 @@ export async function* followMoves(
   const schedule = async () => orThrow(await raw.status({}, { signal }), READ);
   /** Where the money of each market is. */
   const funded = new Map(await placementOf(raw, { signal }));
+  /** The last move whose announcement was followed. */
+  let prepared: Step | undefined;
   let seen: string | undefined;
   for (; signal?.aborted !== true; await pause(POLL_MS, signal)) {
     try {
@@ -60,16 +64,21 @@ export async function* followMoves(
       const placed = await placementOf(raw, { minHeight, signal });
       for (const market of markets) {
         const [from = 0, shard = 0] = [funded.get(market.market), placed.get(market.market)];
+        const isHalfSent = prepared?.market === market && prepared.from === from && prepared.to === shard;
         // A move that was missed is completed before the next one is prepared.
         if (from !== shard)
-          yield await sendAfter(context, owner, { market, from, to: shard, stage: "moved" }, { markets, funded, options });
+          yield await sendAfter(context, owner, { market, from, to: shard, stage: "moved", isHalfSent }, { markets, funded, options });
+        if (isHalfSent) prepared = undefined;
         funded.set(market.market, shard);
       }
       for (const [market, shard] of placed) funded.set(market, shard);
       const market = markets.find((each) => each.market === status.market && funded.get(each.market) === status.from);
       const { from, to } = status;
-      if (market !== undefined)
-        yield await sendAfter(context, owner, { market, from, to, stage: "announced" }, { markets, funded, options });
+      if (market !== undefined) {
+        const step: Step = { market, from, to, stage: "announced", isHalfSent: false };
+        yield await sendAfter(context, owner, step, { markets, funded, options });
+        prepared = step;
+      }
       seen = mark;
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
@@ -87,7 +96,7 @@ async function placementOf(raw: RawShards, options: Parameters<RawShards["placem
 async function sendAfter(
   context: MarketsContext,
   owner: SubaccountId,
-  { market, from, to, stage }: Step,
+  { market, from, to, stage, isHalfSent }: Step,
   given: { readonly markets: readonly MarketInfo[]; readonly funded: ReadonlyMap<number, number>; readonly options: FollowMovesOptions },
 ): Promise<FollowedMove> {
   const { signal, feeCap, prove } = given.options;
@@ -97,8 +106,10 @@ async function sendAfter(
   const parts = [market.base, market.quote].flatMap((asset) => {
     const others = new Set(staying.flatMap((each) => ([each.base.asset, each.quote.asset].includes(asset.asset) ? [each.market] : [])))
       .size;
-    // With n other markets, 1/(2n + 2) of the money and then 1/(2n + 1) of the rest make 1/(n + 1).
-    const grains = Math.floor(freeOf(held, from, asset) / (2 * others + (stage === "announced" ? 2 : 1)));
+    // With n other markets, 1/(2n + 2) of the money and then 1/(2n + 1) of the rest make 1/(n + 1). After a missed
+    // announcement, that goes at once.
+    const divisor = stage === "announced" ? 2 * others + 2 : isHalfSent ? 2 * others + 1 : others + 1;
+    const grains = Math.floor(freeOf(held, from, asset) / divisor);
     return grains > 0 ? [{ asset, grains }] : [];
   });
   const transfers = parts.map(({ asset, grains }) => transferOf(owner, { from, to, asset: asset.asset, grains }));

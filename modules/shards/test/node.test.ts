@@ -10,7 +10,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
-import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { operatorOf, writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../testnet/parameters.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
@@ -50,8 +50,8 @@ t.test(
   "SH6, SH7, SH23, SH24: money follows a market, orders fetch it, the planner returns it, and a dead worker stops the node",
   async (t) => {
     const { configPath, clientsOf } = await openNetwork(t);
-    const built = [];
-    const node = await startLocal(t, configPath, { wrapMachine: (machine) => built[built.push(machine) - 1] });
+    addToJson(configPath, { threads: 1 });
+    const node = await startLocal(t, configPath);
     await until("a block is final", async () => (await jsonOf(node, "status")).finalHeight > 0);
     const [venue, maker, taker] = clientsOf(node);
     const fast = { prove: false, sealed: false };
@@ -101,9 +101,14 @@ t.test(
     await until("the market is back on the hub", async () => (await venue.shards.status()).markets[0].shard === 0);
 
     const held = await maker.shards.balances();
-    built[0].ledger.local.shardWorkers.open(1).post(new Uint8Array(0));
-    t.match(await node.ended, { reason: /shard worker 1 has died/ });
     await node.stop();
+    // Only a ledger on this thread lets the test reach its worker.
+    addToJson(configPath, { threads: 0 });
+    const built = [];
+    const dying = await startLocal(t, configPath, { wrapMachine: (machine) => built[built.push(machine) - 1] });
+    built[0].ledger.local.shardWorkers.open(1).post(new Uint8Array(0));
+    t.match(await dying.ended, { reason: /shard worker 1 has died/ });
+    await dying.stop();
     const again = await startLocal(t, configPath);
     t.same(await clientsOf(again)[1].shards.balances(), held, "SH23: the store has all that the worker held");
     await again.stop();
