@@ -130,9 +130,11 @@ export class Pairs {
       nowMs,
       isDeaf: () => own.isDeaf,
       report: () => {
-        const { epoch, finalHeight, isCatchingUp, hasDiverged } = replica.status;
+        const { epoch, finalHeight, isCatchingUp, hasDiverged, sealing } = replica.status;
+        // A standby gets no shares, so it downloads decryption results every second. A real one can work meanwhile.
+        const isBehind = isCatchingUp && sealing?.openings.some(({ isFinal }) => isFinal) !== true;
         // A real holder that lacks a few blocks reports no fault, and the signer replaces one that stays behind.
-        const canWork = this.#canVote(parts, own, watch) && (own.isActive || !isCatchingUp) && !hasDiverged;
+        const canWork = this.#canVote(parts, own, watch) && (own.isActive || !isBehind) && !hasDiverged;
         return { epoch, finalHeight, hasQuorum: this.#hasQuorum(parts, pair.validator), canWork };
       },
     });
