@@ -14,6 +14,7 @@ import type { Cleanup } from "../shutdown.ts";
 import { type CallMessage, Calls, createBlockingEnds } from "../threads/calls.ts";
 import { transferOf } from "../threads/port.ts";
 import { extend, share, stubOf } from "../threads/stubs.ts";
+import { CatchUpWait } from "./catch_up_wait.ts";
 import { clientCallsOf } from "./client_calls.ts";
 import {
   BUILDER_ACCESS,
@@ -36,6 +37,7 @@ import { replyOf, sentRequestOf } from "./sent_messages.ts";
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
   const held = new HeldCalls(() => view.height);
   const { calls, port, failed, storeReads } = await startThread(options, held, cleanups);
+  const catchUp = new CatchUpWait();
   let submit: ((input: ReplicaInput) => void) | undefined;
   let restored: readonly Chunk[] = [];
   const sourceOf = (height: number): ChunkSource => ({
@@ -46,6 +48,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     onReply(reply) {
       if (reply.type === "executed") held.noteResult(view.height + 1);
       submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
+      if (reply.type === "executed" || reply.type === "awaiting") catchUp.noteResult();
     },
     onProofsVerified: () => submit?.({ type: "proofsVerified" }),
     chunkAt: (index) => bytesOfChunk(restored[index] as Chunk),
@@ -55,7 +58,11 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
   const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
   return {
     host: hostOf(end, calls, storeReads),
-    client: new LedgerClient(view, (request) => void end.onRequest(sentRequestOf(request))),
+    client: new LedgerClient(view, (request) => {
+      if (request.type === "execute") catchUp.noteBlock(request.waitingCount);
+      return void end.onRequest(sentRequestOf(request));
+    }),
+    beforeWrite: catchUp.beforeWrite,
     async replay(request) {
       if (request.type === "restore") restored = request.snapshot.chunks;
       const reply = await end.replay(sentRequestOf(request));

@@ -63,7 +63,7 @@ function ledgerEndOf(
   host: Host,
   { engine, calls, threads }: { readonly engine: EngineEnd; readonly calls: Calls; readonly threads: Threads },
 ): LedgerEnd {
-  const { application, gate } = host.started.application;
+  const { application, gate, noteProven } = host.started.application;
   const replay = replayingWith(host.server, gate);
   /** TH8: by height, until the engine has written them or passed them over. */
   const snapshots = new Map<number, readonly Chunk[]>();
@@ -94,6 +94,7 @@ function ledgerEndOf(
     onRequest(request) {
       if (isReplyOwed) return;
       isReplyOwed = true;
+      if (request.type === "execute" && request.isParentProven) noteProven?.(application.height, performance.now());
       const reply = host.server.respond(requestOf(request, application, engine.chunkAt));
       if (reply.type === "executed" && reply.snapshot !== undefined)
         snapshots.set(reply.snapshot.state.height, reply.snapshot.state.chunks);

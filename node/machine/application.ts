@@ -28,7 +28,7 @@ import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
 import type { ExecutionListener, LedgerReader, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
-import { createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
+import { type CertifiedAccounts, createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
 import { loadBlsBackend } from "./bls_backend.ts";
 import { gateLedger, type ModuleGate, OPEN_GATE } from "./module_gate.ts";
 import { loadPairHasher } from "./pair_hasher.ts";
@@ -51,6 +51,7 @@ export interface NodeApplication {
   isFailedContent(code: number): boolean;
   /** Call it with executed blocks, in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
+  readonly noteProven?: CertifiedAccounts["noteProven"];
   /** Reports each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
 }
@@ -186,6 +187,7 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
     isCertifiedStale: certified.isStale,
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),
     noteFinal: certified.noteFinal,
+    noteProven: certified.noteProven,
   };
 }
 

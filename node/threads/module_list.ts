@@ -1,6 +1,9 @@
 /** TH4: code cannot be sent to a thread, so the thread imports the release's modules and the operator's application again. */
 
-import { usageFailure } from "../command/failure.ts";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
+import { PROJECT_ROOT } from "../command/paths.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 
 export interface ModuleListData {
@@ -14,6 +17,23 @@ export const describeModules = (modules: readonly NodeModuleEntry[]): ModuleList
   labels: modules.map(labelOf),
   applicationFile: modules.find(({ file }) => file !== undefined)?.file,
 });
+
+/** By path, as the first thread of this process found them. */
+const firstTexts = new Map<string, string>();
+
+/** A node that starts again within its process keeps the main thread's code, and a new thread would import what is on disk now. Throws
+ *  CommandFailure "environment" if the package or the application was replaced. */
+export function requireSameCode({ applicationFile }: ModuleListData): void {
+  for (const file of [join(PROJECT_ROOT, "package.json"), applicationFile ?? []].flat()) {
+    const text = readFileSync(file, "utf8");
+    if (text !== (firstTexts.get(file) ?? text))
+      throw new CommandFailure(
+        "environment",
+        `${file} has changed since this process began; start the node again, and it uses the new code`,
+      );
+    firstTexts.set(file, text);
+  }
+}
 
 /** Throws CommandFailure "usage" for a module that exists only in the main thread's memory. */
 export async function reloadModules(data: ModuleListData, builtIn: readonly NodeModuleEntry[]): Promise<readonly NodeModuleEntry[]> {

@@ -15,7 +15,7 @@ import { BUSY_NOTE_MS, type BusyTimes, busySecondsOf, createBusyCell, noteBusyTi
 import { defaultThreads, ownCores, THREAD_NAMES, type ThreadName } from "./count.ts";
 import { errorFromData } from "./errors.ts";
 import type { Part, RunningPart, ThreadData, ThreadReport } from "./interface.ts";
-import { describeModules } from "./module_list.ts";
+import { describeModules, requireSameCode } from "./module_list.ts";
 import { createChannel, openPort, type Port, transferOf } from "./port.ts";
 
 export interface PartOptions<Setup, ToPart, FromPart> {
@@ -124,8 +124,10 @@ async function startWorker(
 ): Promise<RunningPart> {
   const { name } = data;
   const { log, program = prebuiltWorker(THREAD_PROGRAM) ?? pathToFileURL(join(PROJECT_ROOT, moduleFile(THREAD_PROGRAM))) } = options;
+  const modules = describeModules(options.modules);
+  requireSameCode(modules);
   const [linesEnd, logEnd] = createChannel<never, string>({ name: "log", bytesMax: LOG_WAITING_BYTES_MAX, isLocal: false });
-  const workerData: ThreadData = { ...data, logEnd, logLevel: log.level, modules: describeModules(options.modules) };
+  const workerData: ThreadData = { ...data, logEnd, logLevel: log.level, modules };
   const transferList = [...transferOf(data.end), ...transferOf(logEnd), ...options.transfer];
   const worker = new Worker(program, { name, workerData, transferList, resourceLimits: RESOURCE_LIMITS });
   const lines = openPort(linesEnd, onFailure);

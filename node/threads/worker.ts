@@ -18,17 +18,27 @@ export interface ThreadProgram {
   readonly modules: () => Promise<readonly NodeModuleEntry[]>;
 }
 
+const LOST_LINES_MS = 1_000;
+
 const report = (message: ThreadReport): void => parentPort?.postMessage(message);
 
 export function runThread(program: ThreadProgram): void {
   const data = workerData as ThreadData;
   const port = openPort(data.end, fail);
   const lines = openPort(data.logEnd, fail);
-  const log = pino(
-    { level: data.logLevel, base: null, timestamp: false },
-    { write: (line) => lines.trySend(line, { bytes: line.length }) },
-  );
+  const log = pino({ level: data.logLevel, base: null, timestamp: false }, { write });
   let hasFailed = false;
+  let lostLines = 0;
+
+  function write(line: string): void {
+    if (!lines.trySend(line, { bytes: line.length })) lostLines++;
+  }
+
+  function reportLostLines(): void {
+    if (lostLines === 0 || !lines.hasRoom) return;
+    log.warn({ thread: data.name, lostLines }, "log lines were lost: a thread wrote them faster than the main thread took them");
+    lostLines = 0;
+  }
 
   function fail(error: unknown): void {
     if (!hasFailed) report({ type: "failed", error: errorToData(error) });
@@ -51,11 +61,13 @@ export function runThread(program: ThreadProgram): void {
     await asked;
     port.poll();
     await running.stop();
+    reportLostLines();
   }
 
   useNativeBytes();
   process.on("uncaughtException", crash).on("unhandledRejection", crash);
   setInterval(() => noteBusyTime(data.busyUs), BUSY_NOTE_MS);
+  setInterval(reportLostLines, LOST_LINES_MS);
   void run()
     .catch(crash)
     .then(() => report({ type: "stopped" }));

@@ -1,12 +1,16 @@
 /** A part behaves the same on the main thread and on its own. */
 
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pino } from "pino";
 import t from "tap";
 import { MODULES } from "../../modules/index.ts";
+import { LOG_WAITING_BYTES_MAX } from "../../node/limits.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { defaultThreads, defaultVerifiers } from "../../node/threads/count.ts";
 import { createThreads } from "../../node/threads/threads.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { createFolder } from "../applications/folder.ts";
 import { echo } from "../support/echo_thread.ts";
 import { SHOP_FILE } from "../support/shop_chain.ts";
 
@@ -106,4 +110,23 @@ t.test("TH4: a thread loads the list with the application, and names a module th
   const other = open(t, { modules: [{ api: { name: "tips", id: 200, version: 1 } }] });
   other.port.send("modules");
   t.match((await other.threads.failed).message, /cannot load the module tips/);
+});
+
+t.test("TH2: log lines that a full queue loses are counted", async (t) => {
+  const { port, started, lines } = open(t);
+  await started;
+  const count = Math.ceil(LOG_WAITING_BYTES_MAX / 100_000) + 5;
+  port.send({ lines: count });
+  t.ok(port.blockUntil("handled", 60_000));
+  while (lines.at(-1)?.lostLines === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
+  t.match(lines.pop(), { thread: "history", lostLines: count - lines.length });
+});
+
+t.test("TH4: no thread starts with an application that was replaced while the process ran", async (t) => {
+  const file = join(createFolder(t).path, "application.ts");
+  const modules = [{ api: {}, file }];
+  writeFileSync(file, "// first");
+  await open(t, { modules }).started;
+  writeFileSync(file, "// second");
+  await t.rejects(open(t, { modules }).started, { exitCode: 2, message: /application.ts has changed .* start the node again/ });
 });

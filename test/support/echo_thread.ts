@@ -13,6 +13,7 @@ export function echo({ setup, port, log, loadModules, fail }) {
     else if (message === "exit") process.exit(3);
     else if (message === "full") fail(new CommandFailure("environment", "full", { cause: Object.assign(new Error(), { code: "ENOSPC" }) }));
     else if (message === "modules") loadModules().then((list) => port.send(list.map(({ api }) => api.name)), fail);
+    else if (message.lines > 0) for (let line = 0; line < message.lines; line++) log.info("x".repeat(100_000));
     else if (message instanceof Int32Array) Atomics.wait(message, 0, 0);
     else port.send(message);
   });

@@ -112,6 +112,8 @@ export function createExecution(options: {
   /** M11: each result brings it up to date. */
   readonly senders: SenderTable;
   readonly hasWaiting: (sender: string) => boolean;
+  /** The length of the final queue. */
+  readonly waitingCount: () => number;
 }): Execution {
   const { parts, commonHeightsApart } = options;
   const schedule = createSnapshotSchedule(options);
@@ -136,7 +138,14 @@ export function createExecution(options: {
     const prepared = prepareBlock(parts, next);
     const wantsSnapshot = schedule.isDueAfter(header.height, header.bodyBytes + (next.bid?.bundle.length ?? 0));
     senders = options.senders.prune(execution.final.height, options.hasWaiting);
-    const job = new LedgerJob(options.ledger, { type: "execute", block: prepared.executable, wantsSnapshot, senders });
+    const job = new LedgerJob(options.ledger, {
+      type: "execute",
+      block: prepared.executable,
+      wantsSnapshot,
+      senders,
+      waitingCount: options.waitingCount(),
+      isParentProven: execution.proven.height === execution.final.height,
+    });
     execution.running = { ...next, prepared, job };
   }
 

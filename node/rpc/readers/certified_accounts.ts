@@ -39,6 +39,8 @@ export interface CertifiedAccounts {
   readonly noteAwaited: () => void;
   /** Call while the ledger stands at `height`. */
   noteExecuted(height: Height, nowMs: number): void;
+  /** TH12: call before the ledger leaves a height that has a checked CC, since `noteFinal` of that height may come later. */
+  readonly noteProven: (height: Height, nowMs: number) => void;
   /** Call with executed blocks, in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
 }
@@ -64,6 +66,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   let multiples: FrozenAccounts[] = [];
   /** The last multiple that was frozen, and the last height that is frozen with it. */
   let run = { fromHeight: 0, toHeight: 0 };
+  let finalHeight = 0;
   let misses = 0;
   let awaitedBlocks = 0;
   const restsUntilMs = { candidates: 0, multiples: 0 };
@@ -74,8 +77,18 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
     return latest !== committed && latest?.accounts.height === named ? latest.accounts : multiples.find(({ height }) => height === named);
   }
 
+  function addCandidate(nowMs: number): void {
+    if (nowMs < restsUntilMs.candidates) return;
+    const candidate = freeze();
+    candidates.push(candidate);
+    restsUntilMs.candidates = nowMs + restMsAfter(candidate);
+  }
+
   return {
     isStale,
+    noteProven(height, nowMs) {
+      if (height > finalHeight && candidates.at(-1)?.height !== height && candidates.length < PROVEN_HEIGHTS_APART) addCandidate(nowMs);
+    },
     noteAwaited() {
       awaitedBlocks = AWAITED_BLOCKS;
     },
@@ -102,6 +115,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
     noteFinal(blocks, nowMs) {
       awaitedBlocks = Math.max(0, awaitedBlocks - blocks.length);
       for (const { blockHash, header, certificate } of blocks) {
+        finalHeight = header.height;
         misses += candidates.filter(({ height }) => height < header.executedHeight).length;
         candidates = candidates.filter(({ height }) => height >= header.executedHeight);
         multiples = multiples.filter(({ height }) => height >= header.executedHeight);
@@ -113,10 +127,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
         candidates = candidates.filter(({ height }) => height > accounts.height);
         misses = 0;
       }
-      if (candidates.length >= (isStale() || isFast() ? PROVEN_HEIGHTS_APART : 1) || nowMs < restsUntilMs.candidates) return;
-      const candidate = freeze();
-      candidates.push(candidate);
-      restsUntilMs.candidates = nowMs + restMsAfter(candidate);
+      if (candidates.length < (isStale() || isFast() ? PROVEN_HEIGHTS_APART : 1)) addCandidate(nowMs);
     },
   };
 }

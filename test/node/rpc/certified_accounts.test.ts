@@ -107,3 +107,18 @@ t.test("SP14: proofs cost no further checks where all validators check the same 
   const { lag, checked } = runBusy(undefined, 0);
   t.ok(lag <= 8 && checked < 0.35, `${lag} heights behind, ${checked} checked`);
 });
+
+t.test("TH12: a height is proved although the ledger has left it before its block is stored", async (t) => {
+  let height = 1;
+  const accounts = createCertifiedAccounts(
+    () => ({ height, count: 1 }) as FrozenAccounts,
+    () => false,
+  );
+  accounts.noteProven(Height.of(height), 0);
+  height = 2;
+  for (const stored of [1, 2]) {
+    const block = { header: { height: stored, executedHeight: stored - 1 }, certificate: { ballot: { kind: "commit" } } };
+    accounts.noteFinal([block as unknown as FinalizedBlock], 10 * stored);
+  }
+  t.same([accounts.latest?.accounts.height, accounts.latest?.header.height], [1, 2]);
+});
