@@ -192,6 +192,9 @@ async function openPosition(page: Page): Promise<void> {
   await page.getByRole("button", { name: /^Buy \w/ }).click();
   await page.getByRole("tab", { name: "Open orders (3)" }).waitFor();
   await page.getByText("The order is open in the book.").waitFor();
+  // Reading the notification of the fill removes it from above the account's figures.
+  await page.getByRole("button", { name: /^Notifications, [1-9]/ }).click();
+  await page.getByRole("button", { name: "Mark all as read" }).click();
   await fieldOf(page, "Size").fill("0.2");
   await page.locator(".summary.proven").waitFor();
 }

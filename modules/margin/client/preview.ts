@@ -91,6 +91,15 @@ export function previewPosition(state: MarginState, terms: PositionTerms): Posit
   };
 }
 
+/** X36: the whole account's initial margin, with its open orders, once this market's position has changed by `lots`. */
+export function accountMarginAfter(state: MarginState, lots: number): bigint {
+  const { size, buys, sells } = heldOf(state);
+  const marginAt = (position: number): bigint => initialMarginOf(state, Math.max(position + buys, sells - position));
+  const margin = BigInt(state.health?.initial ?? 0) - marginAt(size) + marginAt(size + lots);
+  // The account may have been read at another mark.
+  return margin < 0n ? 0n : margin;
+}
+
 /** The lots that `size` or `value` mean. */
 export function lotsOf(state: MarginState, terms: PositionTerms): number {
   const { market } = state;

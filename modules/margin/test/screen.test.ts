@@ -82,6 +82,15 @@ t.test("planOf: fees, margin, the liquidation price and the bracket, before send
   ]);
 });
 
+t.test("X36: the margin before and after an order counts open orders and other markets", async (t) => {
+  // 100 for the position, 50 for its open buys, and 30 in another market.
+  const positions = [{ market: 2, size: 10_000, buys: 5_000, sells: 0, mark: 10_000, cost: 1_000 * USD, profit: 0, fundingOwed: 0 }];
+  const own = { ...FUNDED, positions, health: { ...FUNDED.health, initial: 180 * USD, positions } };
+  const marginOf = (entry) => Object.fromEntries(plan(entry, { own }).rows)["Account margin"];
+  t.equal(marginOf({ size: "2" }), "180.00 → 200.00 USD");
+  t.equal(marginOf({ size: "99", side: "sell", isReduceOnly: true }), "180.00 → 80.00 USD");
+});
+
 t.test("planOf: says why an order cannot be sent", async (t) => {
   const cases = [
     [{ size: "1" }, { ...ON_SPOT, market: { ...spot, state: "cancelsOnly" } }, /^This market is halted/],

@@ -35,6 +35,7 @@ export function Account({ screen, own, quote, pocket }: AccountProps) {
     <section class="panel funds" aria-label="Account">
       <header>
         <h2>Account</h2>
+        {screen.bell}
         {own && screen.depositLink && <a href={screen.depositLink}>Deposit</a>}
         {own && <TransferButton {...screen} asset={quote} to={pocket} />}
       </header>

@@ -50,7 +50,6 @@ export function Holdings({ screen, own, isLoggedIn, contracts = [], isSpot }: Ho
       <header>
         <Tabs<Tab> label="Your account" names={names} chosen={tab} choose={setTab} counts={counts} />
         <ProofSummary proofs={proofs} />
-        {screen.bell}
       </header>
       <div key={tab} role="tabpanel" aria-label={tab}>
         {content()}

@@ -6,10 +6,10 @@ import { priceBeyond, SLIPPAGE_PPM } from "../../../../client/market_preview.ts"
 import { formatPercent, InputError, parseDecimal } from "../../../../client/units.ts";
 import type { OrderMode } from "../../../../types/markets/market_operation.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
-import { cashText, fundsIn, grainsIn, signed, smallFundsIn } from "../../../markets/panel/numbers.ts";
+import { cashText, grainsIn, signed, smallFundsIn } from "../../../markets/panel/numbers.ts";
 import { type Estimate, estimateOf } from "../../../markets/panel/order_words.ts";
 import type { ShownBook } from "../../../markets/panel/responses.ts";
-import { leverageMaxOf, lotsMaxOf, lotsOf, type MarginState, previewPosition } from "../../client/preview.ts";
+import { accountMarginAfter, leverageMaxOf, lotsMaxOf, lotsOf, type MarginState, previewPosition } from "../../client/preview.ts";
 import { bracketOf, termsFor } from "../../client/terms.ts";
 import type { StoredContract } from "../../client/views.ts";
 import { ratesAt } from "../../wire/fee_tiers.ts";
@@ -213,16 +213,17 @@ function withMargin(plan: Plan, entry: Entry, setting: Perpetual): Plan {
   const { quote } = market;
   const state = stateOf(entry, setting);
   const preview = previewPosition(state, { ...termsOf(entry, setting), size: entry.size });
+  const sign = entry.side === "buy" ? 1 : -1;
+  const held = positionOf(own, market.market)?.size ?? 0;
+  const marginAfter = accountMarginAfter(state, sign * (entry.isReduceOnly ? Math.min(preview.lots, Math.abs(held)) : preview.lots));
   const liquidation = preview.isCovered && preview.liquidationPrice ? `${grouped(preview.liquidationPrice)} ${quote.symbol}` : "–";
   const rows: Plan["rows"] = [
     ...plan.rows,
-    ["Account margin", `${grainsIn(quote, state.health?.initial ?? 0)} → ${fundsIn(quote, preview.initialMargin)} ${quote.symbol}`],
+    ["Account margin", `${grainsIn(quote, state.health?.initial ?? 0)} → ${cashText(quote, marginAfter)}`],
     ["Liquidation price", liquidation],
   ];
   if (own === undefined || preview.isCovered || entry.isReduceOnly) return { ...plan, rows };
   if (own.health !== undefined && state.health === undefined) throw new InputError(`this market needs margin in ${quote.symbol}`);
-  const sign = entry.side === "buy" ? 1 : -1;
-  const held = positionOf(own, market.market)?.size ?? 0;
   const added = (Math.abs(held + sign * preview.lots) - Math.abs(held)) * contract.mark * market.tickValue;
   const { value = 0, initial = 0, equity = 0 } = state.health ?? {};
   const margin = Math.max((value + added) / leverage, initial + (added * contract.currentInitialPpm) / 1e6, MARGIN_UNITS_MIN * quote.unit);
