@@ -58,7 +58,7 @@ export function Page({ feed, node, route: { name } }: PageProps) {
             <section class="panel candles" aria-label="Option chain">
               {chain && <Chain chain={chain} chosen={chosen.market} />}
             </section>
-            <Trade screen={screen} market={chosen} mark={stored?.series.find(({ market }) => market === chosen.market)?.mark} />
+            <Trade screen={screen} market={chosen} marks={new Map(stored?.series.map(({ market, mark }) => [market, mark]))} />
           </div>
         )}
       </Host>

@@ -16,11 +16,13 @@ import { heldOf } from "../../markets/panel/responses.ts";
 import { options } from "../api.ts";
 import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../client/views.ts";
 import type { Greeks } from "../wire/greeks.ts";
+import { atMarks, type Marks } from "./marks.ts";
 
 export type CloseButtonOf = (position: Output<"portfolio">["positions"][number]) => ComponentChildren;
 
 interface PortfolioProps {
   readonly closeButtonOf: CloseButtonOf;
+  readonly marks: Marks;
   readonly node: string;
   readonly catalog: Catalog;
   readonly own: AccountId | undefined;
@@ -32,7 +34,7 @@ const EVERY_MS = 1_000;
 const readPortfolio = t.object(options.queries.portfolio.output).read;
 const greekCells = (greeks: Greeks): string[] => GREEK_NAMES.map((name) => greekText(greeks[name]));
 
-export function Portfolio({ node, catalog, own, subaccount, cancel, closeButtonOf }: PortfolioProps) {
+export function Portfolio({ node, catalog, own, subaccount, marks, cancel, closeButtonOf }: PortfolioProps) {
   const [typed, setTyped] = useState("");
   const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
   const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
@@ -62,7 +64,9 @@ export function Portfolio({ node, catalog, own, subaccount, cancel, closeButtonO
           </label>
         )}
       </div>
-      {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} closeButtonOf={closeButtonOf} />}
+      {owner && stored && (
+        <Holdings catalog={catalog} id={{ owner, subaccount }} stored={atMarks(stored, marks, catalog)} closeButtonOf={closeButtonOf} />
+      )}
       {stored === null && <p class="soft">Subaccount {subaccount} holds no margin.</p>}
       {orders.length > 0 && <Table title="Orders" heads="Order|Limit|Action" rows={orders} />}
     </>

@@ -13,15 +13,16 @@ import type { Sent } from "../../margin/panel/tasks.ts";
 import { useActivity } from "../../markets/panel/activity.tsx";
 import { Book } from "../../markets/panel/book.tsx";
 import { trader } from "../../markets/panel/trader.ts";
+import type { Marks } from "./marks.ts";
 import { type CloseButtonOf, Portfolio } from "./portfolio.tsx";
 
 interface TradeProps {
   readonly screen: ScreenProps;
   readonly market: MarketInfo;
-  readonly mark: number | undefined;
+  readonly marks: Marks;
 }
 
-export function Trade({ screen, market, mark }: TradeProps) {
+export function Trade({ screen, market, marks }: TradeProps) {
   const { node, catalog, subaccount = MARGIN_SUBACCOUNT } = screen;
   const who = useStore(trader);
   const sender = useSender(screen);
@@ -36,11 +37,19 @@ export function Trade({ screen, market, mark }: TradeProps) {
   };
   return (
     <>
-      <Order key={market.market} screen={screen} market={market} mark={mark} />
+      <Order key={market.market} screen={screen} market={market} marks={marks} />
       <section class="panel account" aria-label="Your account">
         {screen.bell}
         {screen.identity}
-        <Portfolio node={node} catalog={catalog} own={who?.account} subaccount={subaccount} cancel={cancel} closeButtonOf={closeButtonOf} />
+        <Portfolio
+          node={node}
+          catalog={catalog}
+          own={who?.account}
+          subaccount={subaccount}
+          marks={marks}
+          cancel={cancel}
+          closeButtonOf={closeButtonOf}
+        />
         <Result {...screen} done={managing.done} />
       </section>
     </>
@@ -48,7 +57,7 @@ export function Trade({ screen, market, mark }: TradeProps) {
 }
 
 /** What was typed for one series is not kept for the next. */
-function Order({ screen, market, mark }: TradeProps) {
+function Order({ screen, market, marks }: TradeProps) {
   const draft = useDraft(market);
   const { book, staleSinceMs } = useBook(screen.node, market);
   const { own, isLoggedIn } = useOwn(screen, [market.quote]);
@@ -61,7 +70,7 @@ function Order({ screen, market, mark }: TradeProps) {
         screen={screen}
         draft={draft}
         market={market}
-        mark={mark}
+        mark={marks.get(market.market)}
         book={book}
         own={own}
         isLoggedIn={isLoggedIn}

@@ -89,10 +89,11 @@ function OwnTransfers(props: OwnProps) {
       <dl>{sources.map(({ name, total }) => [<dt key={name}>{name}</dt>, <dd key={`${name} amount`}>{balanceText(total)}</dd>])}</dl>
       <section aria-label="Main account">
         <dl>
-          <dt>Main account</dt>
+          <dt>
+            Main account <Seal checked={proven} what="The main account's balance" isShort />
+          </dt>
           <dd>{balance === undefined ? "–" : balanceText(balance)}</dd>
         </dl>
-        <Seal checked={proven} what="The main account's balance" />
       </section>
       <p class="soft">Deposits arrive in the main account, which also pays fees. Your first order offers to move them to its market.</p>
       <div>{children}</div>
