@@ -66,7 +66,8 @@ export class PriorityPool {
   readonly #entries = new Map<TransactionHash, Entry>();
   readonly #holders = new Map<string, Holder[]>();
   readonly #counts = new Map<PriorityPart, Map<string, GroupCounts>>();
-  readonly #bySender = new Map<string, Set<Entry>>();
+  /** The entries of each sender and nonce. One that has left the pool counts until it is forgotten, so a nonce may have several. */
+  readonly #nonceCounts = new Map<string, Map<number, number>>();
   #count = 0;
   #entering: ParsedTransaction | undefined;
 
@@ -119,7 +120,6 @@ export class PriorityPool {
     if (!hasKeys && this.#roomOf(sender, group, part).ofSender <= 0) return;
     const entry: Entry = { transaction, part, sinceMs, group, claims: hasKeys ? claims : [] };
     this.#entries.set(hash, entry);
-    this.#bySender.set(sender, (this.#bySender.get(sender) ?? new Set<Entry>()).add(entry));
     this.#tally(entry, 1);
     for (const claim of entry.claims) {
       const displaced = this.#displacedBy(claim, sender);
@@ -190,10 +190,9 @@ export class PriorityPool {
   }
 
   #firstOrdinaryNonceOf(sender: string): number {
-    const known = new Set<number>();
-    for (const { transaction } of this.#bySender.get(sender) ?? []) known.add(transaction.nonce);
+    const known = this.#nonceCounts.get(sender);
     let first = Number.POSITIVE_INFINITY;
-    for (const nonce of this.#options.noncesOf(sender)) if (nonce < first && !known.has(nonce)) first = nonce;
+    for (const nonce of this.#options.noncesOf(sender)) if (nonce < first && known?.has(nonce) !== true) first = nonce;
     return first;
   }
 
@@ -230,21 +229,20 @@ export class PriorityPool {
   }
 
   #remove(entry: Entry): void {
-    const { hash, sender } = entry.transaction;
+    const { hash } = entry.transaction;
     this.#releaseKeys(entry);
     this.#entries.delete(hash);
     this.#tally(entry, -1);
-    const own = this.#bySender.get(sender);
-    own?.delete(entry);
-    if (own?.size === 0) this.#bySender.delete(sender);
   }
 
-  #tally({ part, group, transaction: { sender } }: Entry, change: 1 | -1): void {
+  #tally({ part, group, transaction: { sender, nonce } }: Entry, change: 1 | -1): void {
     const counts = this.#countsOf(part, group);
-    const own = (counts.bySender.get(sender) ?? 0) + change;
     counts.all += change;
-    if (own === 0) counts.bySender.delete(sender);
-    else counts.bySender.set(sender, own);
+    addTo(counts.bySender, sender, change);
+    const nonces = this.#nonceCounts.get(sender) ?? new Map<number, number>();
+    addTo(nonces, nonce, change);
+    if (nonces.size === 0) this.#nonceCounts.delete(sender);
+    else this.#nonceCounts.set(sender, nonces);
   }
 
   /** Parts and groups are few, so their counts stay. */
@@ -255,6 +253,12 @@ export class PriorityPool {
     this.#counts.set(part, (this.#counts.get(part) ?? new Map<string, GroupCounts>()).set(group, counts));
     return counts;
   }
+}
+
+function addTo<Key>(counts: Map<Key, number>, key: Key, change: 1 | -1): void {
+  const count = (counts.get(key) ?? 0) + change;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
 }
 
 const groupOf = ([first]: readonly PriorityClaim[]): string => first?.group ?? "";

@@ -2,6 +2,7 @@
  *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. */
 
 import { messageOf } from "../command/failure.ts";
+import { blockedMs } from "../threads/blocked_time.ts";
 
 export interface BackgroundWork {
   /** Signals that there is more work. */
@@ -24,6 +25,9 @@ const RETRY_MS = 30_000;
 
 /** Its steps still end, so that reads get their turn. */
 const UNRESTED = { stepMs: 10, restFactor: 0 };
+/** HK4: a step also gets the time that the thread has waited since the last, up to this. Waits for a busy store would otherwise
+ *  leave too little for each block. */
+const EXTRA_MS_MAX = 1_000;
 
 let hasRests = true;
 
@@ -55,7 +59,9 @@ export function createBackgroundWork(options: {
   let hasStopped = false;
   let complaint = "";
   let endedMs = performance.now();
+  let blockedBeforeMs = blockedMs();
   const pace = createPace();
+  const extraMs = (): number => (hasRests ? 0 : Math.min(EXTRA_MS_MAX, blockedMs() - blockedBeforeMs));
 
   function step(): void {
     timer = undefined;
@@ -63,7 +69,8 @@ export function createBackgroundWork(options: {
     try {
       const { stepMs, restFactor } = hasRests ? pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs }) : UNRESTED;
       let isBusy = true;
-      while (isBusy && performance.now() - startMs < stepMs) isBusy = proceed();
+      while (isBusy && performance.now() - startMs < stepMs + extraMs()) isBusy = proceed();
+      blockedBeforeMs = blockedMs();
       endedMs = performance.now();
       if (isBusy) schedule(restFactor * (endedMs - startMs));
     } catch (error) {

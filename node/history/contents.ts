@@ -4,6 +4,7 @@
  *  change, only the sender of an older sealed transaction can be recovered. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { senderNameAt } from "../../engine/mempool/sender_names.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { CONTENT_AT, contentCountOf } from "../../ledger/transactions/sealed_bytes.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
@@ -108,7 +109,7 @@ export const withAccounts =
 
 function openContent(bytes: Uint8Array | undefined): TransactionContent | undefined {
   if (bytes?.[0] !== TRANSACTION_KINDS.open) return undefined;
-  return { sender: accountAt(bytes, PAYLOAD_AT + 32), operations: bytes.subarray(OPERATIONS_AT) };
+  return { sender: senderNameAt(bytes, PAYLOAD_AT + 32) as AccountId, operations: bytes.subarray(OPERATIONS_AT) };
 }
 
 /** The sender first, then each account that its operations name, once. `apis` decode long operations. */

@@ -51,6 +51,8 @@ export interface ClientIngress {
 
 /** The results of a request so far. */
 interface OpenRequest extends ClientRequest {
+  /** Shared by its open transactions, since the tracker keeps it long. */
+  readonly arrival: Arrival;
   readonly results: SubmitResult[];
   missingCount: number;
   readonly resolve: (results: readonly SubmitResult[]) => void;
@@ -84,7 +86,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     if (encoded.length === 0) return [];
     const { promise, resolve, reject } = Promise.withResolvers<readonly SubmitResult[]>();
-    const arrivedAtMs = performance.now();
+    const arrival = { atMs: performance.now(), isSealed: false };
     const results = new Array<SubmitResult>(encoded.length);
     const priority = urgent?.request(release);
     let request: OpenRequest | undefined;
@@ -96,7 +98,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
       const quoted = options.quote?.(transactions);
       if (quoted !== undefined) await quoted;
       // W1: requests that have waited for the ledger together must not all find the lane idle.
-      request ??= { ...clientRequestOf(options.admissionControl, connection), arrivedAtMs, results, missingCount: encoded.length, resolve };
+      request ??= { ...clientRequestOf(options.admissionControl, connection), arrival, results, missingCount: encoded.length, resolve };
       let first = 0;
       await inSlices(transactions, () => {
         if (first < parsed.length) admitSlice(parsed.slice(first, first + SLICE), start + first, request as OpenRequest, priority);
@@ -232,7 +234,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
       admissionCount -= waiting.length;
       const { request, candidate } = waiting[0] as Entered;
       if (refusal === undefined)
-        options.onAccepted(hash, { atMs: request.arrivedAtMs, isSealed: candidate.transaction.sealed !== undefined });
+        options.onAccepted(hash, candidate.transaction.sealed === undefined ? request.arrival : { ...request.arrival, isSealed: true });
       // "duplicate" says that the pool holds it already: for the client that is acceptance.
       for (const entered of waiting) settle(entered, refusal?.code === "duplicate" ? undefined : refusal);
     },

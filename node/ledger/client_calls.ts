@@ -4,7 +4,7 @@
 import { hashEach, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
-import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
+import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import { copyToSlab } from "../../types/collections/slab.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -17,8 +17,8 @@ import { statusAfterWait } from "../rpc/readers/status_after_wait.ts";
 import { QueueFullError, THREAD_ENDED } from "../threads/calls.ts";
 
 interface Admission {
-  /** Columns, unless a transaction has no hash. */
-  readonly results: { readonly hashes: HashColumn; readonly refusals: ReadonlyMap<number, Refusal> } | SubmitResult[];
+  /** The refusals by position, unless a transaction has no hash. */
+  readonly results: ReadonlyMap<number, Refusal> | SubmitResult[];
   readonly known: ReadonlySet<number>;
   readonly closed: Refusal | undefined;
 }
@@ -48,18 +48,18 @@ export function clientCallsOf(core: ClientCore & Pick<NodeCore, "transaction" | 
       for (const [position, { hash, refusal }] of results.entries()) {
         if (refusal === undefined && (core.acceptedAtMs(hash) ?? Number.NEGATIVE_INFINITY) < startMs) known.add(position);
       }
-      return { results: columnsOf(results), known, closed: core.closedTo(connection) };
+      return { results: refusalsOf(results), known, closed: core.closedTo(connection) };
     },
     statusAfter: async (hash, wait, signal) => (wait && signal ? statusAfterWait(core, hash, { ...wait, signal }) : core.transaction(hash)),
   };
 }
 
-function columnsOf(results: Sequence<SubmitResult>): Admission["results"] {
-  if (results instanceof BatchResults) return { hashes: results.hashes, refusals: results.refusals };
+function refusalsOf(results: Sequence<SubmitResult>): Admission["results"] {
+  if (results instanceof BatchResults) return results.refusals;
   if (results.some(({ hash }) => hash === undefined)) return results.slice();
   const refusals = new Map<number, Refusal>();
   for (const [position, { refusal }] of results.entries()) if (refusal !== undefined) refusals.set(position, refusal);
-  return { hashes: columnOf(results.map(({ hash }) => hash as TransactionHash)), refusals };
+  return refusals;
 }
 
 /** The RPC server's side. */
@@ -77,7 +77,7 @@ export function clientCoreOf(calls: ClientCalls): ClientCore & Pick<NodeCore, "l
       if ("code" in admission) return transactions.map(() => ({ hash: undefined, refusal: admission }));
       const { results, known } = admission;
       closed.set(addressOf(connection), { refusal: admission.closed, untilMs: performance.now() + CLOSED_MS });
-      return Object.assign(Array.isArray(results) ? results : new BatchResults(results.hashes, results.refusals), { known });
+      return Object.assign(Array.isArray(results) ? results : new BatchResults(hashEach(transactions), results), { known });
     },
     closedTo(connection) {
       const last = closed.get(addressOf(connection));

@@ -33,13 +33,13 @@ export interface Opened {
 }
 
 export interface EngineEnd {
-  onReply(reply: SentReply): void;
+  onReplies(replies: readonly SentReply[]): void;
   onProofsVerified(): void;
   /** Of the snapshot that is being restored. */
   chunkAt(index: number): Uint8Array;
 }
 
-export const ENGINE_END: Crossings<EngineEnd> = { onReply: "notice", onProofsVerified: "notice", chunkAt: "blocking" };
+export const ENGINE_END: Crossings<EngineEnd> = { onReplies: "notice", onProofsVerified: "notice", chunkAt: "blocking" };
 
 export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp" | "createPrefetcher"> & ClientCalls;
 
@@ -49,7 +49,7 @@ export interface LedgerEnd
   startModules(access: Shared<ChainAccess>): Promise<void>;
   serve(core: Shared<SharedCore>, builder: Shared<BuilderAccess> | undefined): Promise<string>;
   onFinal(blocks: Parameters<LedgerHost["onFinal"]>[0], snapshotHeights: readonly Height[]): void;
-  onRequest(request: SentRequest): void;
+  onRequests(requests: readonly SentRequest[]): void;
   replay(request: SentRequest): Promise<LedgerReply>;
   readChunks(height: number, indices: readonly number[]): Promise<readonly Uint8Array[]>;
   releaseSnapshot(height: number): void;
@@ -67,7 +67,7 @@ export const LEDGER_END: Crossings<LedgerEnd> = {
   fileBytes: "question",
   readChunks: "question",
   releaseSnapshot: "notice",
-  onRequest: "notice",
+  onRequests: "notice",
   onExecuted: "notice",
   onFinal: "notice",
   // Order links look up what waits long.

@@ -32,7 +32,7 @@ import {
 import { loadFormat } from "./format.ts";
 import { HeldCalls } from "./held_calls.ts";
 import type { ChainAccess, LedgerHost, LedgerOptions, NodeLedger } from "./interface.ts";
-import { replyOf, sentRequestOf } from "./sent_messages.ts";
+import { createRequestSender, replyOf, sentRequestOf } from "./sent_messages.ts";
 
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
   const held = new HeldCalls(() => view.height);
@@ -45,22 +45,25 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     release: () => end.releaseSnapshot(height),
   });
   const engine: EngineEnd = {
-    onReply(reply) {
-      if (reply.type === "executed") held.noteResult(view.height + 1);
-      submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
-      if (reply.type === "executed" || reply.type === "awaiting") catchUp.noteResult();
+    onReplies(replies) {
+      for (const reply of replies) {
+        if (reply.type === "executed") held.noteResult(view.height + 1);
+        submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
+        if (reply.type === "executed" || reply.type === "awaiting") catchUp.noteResult();
+      }
     },
     onProofsVerified: () => submit?.({ type: "proofsVerified" }),
     chunkAt: (index) => bytesOfChunk(restored[index] as Chunk),
   };
   const opened = (await calls.ask(OPEN, [share(calls, "engine", engine, ENGINE_END)])) as Opened;
   const end = stubOf(calls, opened.end);
+  const send = createRequestSender(end.onRequests);
   const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
   return {
     host: hostOf(end, calls, storeReads),
     client: new LedgerClient(view, (request) => {
       if (request.type === "execute") catchUp.noteBlock(request.waitingCount);
-      return void end.onRequest(sentRequestOf(request));
+      return send(request);
     }),
     beforeWrite: catchUp.beforeWrite,
     async replay(request) {
@@ -75,6 +78,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     poll() {
       held.noteRound();
       port.poll();
+      storeReads.poll(1);
     },
     failed,
     local: undefined,

@@ -33,6 +33,20 @@ export function sentRequestOf(request: LedgerRequest): SentRequest {
   return "block" in request ? { ...request, block: packBlock(request.block) } : request;
 }
 
+/** The quotes that one task asks for go in one message, and so do their replies. Any other request goes at once and alone, behind them. */
+export function createRequestSender(send: (requests: readonly SentRequest[]) => void): (request: LedgerRequest) => undefined {
+  const quotes: SentRequest[] = [];
+  function flush(): void {
+    if (quotes.length > 0) send(quotes.splice(0));
+  }
+  return (request) => {
+    if (request.type !== "quote") {
+      flush();
+      send([sentRequestOf(request)]);
+    } else if (quotes.push(request) === 1) queueMicrotask(flush);
+  };
+}
+
 export function requestOf(sent: SentRequest, format: ApplicationFormat, chunkAt: (index: number) => Uint8Array): LedgerRequest {
   if (sent.type !== "restore") return "block" in sent ? { ...sent, block: unpackBlock(sent.block, format) } : sent;
   const chunks = sent.snapshot.chunks.map((length, index) => ({ length, copyTo: (target: Uint8Array) => target.set(chunkAt(index)) }));

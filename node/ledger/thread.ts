@@ -91,14 +91,17 @@ function ledgerEndOf(
     readInquiry: (name, response) => host.readInquiry(name, response),
     respondToExchange: (protocol, request) => host.respondToExchange(protocol, request),
     fileBytes: () => host.fileBytes(),
-    onRequest(request) {
+    onRequests(requests) {
       if (isReplyOwed) return;
       isReplyOwed = true;
-      if (request.type === "execute" && request.isParentProven) noteProven?.(application.height, performance.now());
-      const reply = host.server.respond(requestOf(request, application, engine.chunkAt));
-      if (reply.type === "executed" && reply.snapshot !== undefined)
-        snapshots.set(reply.snapshot.state.height, reply.snapshot.state.chunks);
-      engine.onReply(sentReplyOf(reply));
+      const replies = requests.map((request) => {
+        if (request.type === "execute" && request.isParentProven) noteProven?.(application.height, performance.now());
+        const reply = host.server.respond(requestOf(request, application, engine.chunkAt));
+        if (reply.type === "executed" && reply.snapshot !== undefined)
+          snapshots.set(reply.snapshot.state.height, reply.snapshot.state.chunks);
+        return sentReplyOf(reply);
+      });
+      engine.onReplies(replies);
       isReplyOwed = false;
     },
     readChunks: async (height, indices) => indices.map((index) => bytesOfChunk(snapshots.get(height)?.[index] as Chunk)),

@@ -28,6 +28,21 @@ export function heapFlagFor({ runtime, v8Version, givenFlags, memoryBytesMax }: 
   return givenFlags.some((flag) => flag.replaceAll("_", "-").includes(FLAG)) ? undefined : `--${FLAG}`;
 }
 
+/** V8 lets a heap grow to four times what is alive, and each thread has a heap. Undefined without threads, or if the operator has chosen. */
+export function growthFlagFor(
+  threadCount: number,
+  { runtime, givenFlags }: Pick<HeapSurroundings, "runtime" | "givenFlags">,
+): string | undefined {
+  if (runtime !== "node" || threadCount === 0 || givenFlags.some((flag) => /heap.growing.percent/.test(flag))) return undefined;
+  return "--heap-growing-percent=50";
+}
+
+/** Call it with `tuneHeap`. */
+export function limitHeapGrowth(threadCount: number): void {
+  const flag = growthFlagFor(threadCount, { runtime: OWN_RUNTIME, givenFlags: process.execArgv });
+  if (flag !== undefined) setFlagsFromString(flag);
+}
+
 /** Returns the flag that it set. Call it after the code is loaded, since cached code is valid only for the flags it was compiled with. */
 export function tuneHeap(): string | undefined {
   const flag = heapFlagFor({

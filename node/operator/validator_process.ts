@@ -12,8 +12,9 @@ import type { ReplaceableParts } from "../machine/machine.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { type RunningNode, startNode } from "../node.ts";
 import type { NodeExit } from "../shutdown.ts";
+import { defaultThreads, ownCores } from "../threads/count.ts";
 import { requireFreeSpace, waitForFreeSpace } from "./free_space.ts";
-import { tuneHeap } from "./heap.ts";
+import { limitHeapGrowth, tuneHeap } from "./heap.ts";
 import { createLogger, type Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 
@@ -72,6 +73,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   await requireFreeSpace(config.dataDirectory);
   let node = await start(config.rpc.port, vouched);
   tuneHeap();
+  limitHeapGrowth(config.threads ?? defaultThreads(ownCores()));
   for (;;) {
     process.stdout.write(`${readyLine(node)}\n`);
     const end = await Promise.race([asked, node.ended, crashed]);

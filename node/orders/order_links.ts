@@ -9,6 +9,7 @@ import { hashesOf } from "../../types/collections/hash_column.ts";
 import { Height } from "../../types/ids.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
+import { BatchResults } from "../ingress/client_batches.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { NodeCore } from "../rpc/core.ts";
 import { createEventFeeds, type EventFeeds } from "./event_feeds.ts";
@@ -161,7 +162,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
     for (const [index, order] of orders.entries()) {
       const { link, number, hash } = order;
       link.noteChecked(sizeOf([transactions[index] as Uint8Array]));
-      const refusal = results.at(index)?.refusal;
+      const refusal = results instanceof BatchResults ? results.refusals.get(index) : results.at(index)?.refusal;
       if (refusal !== undefined) this.open.refuse(order, refusal);
       if (!this.open.isOpen(order)) continue;
       order.seenAtMs = startMs;

@@ -5,6 +5,9 @@ const STEP_BLOCKED_MS = 20;
 
 let totalMs = 0;
 
+/** Since the thread began. */
+export const blockedMs = (): number => totalMs;
+
 /** A step is over after `workMs` of its own work. It then rests for restFactor × work + wait. */
 export function startStep({ workMs, restFactor }: { readonly workMs: number; readonly restFactor: number }): {
   isOver(): boolean;

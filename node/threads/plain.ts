@@ -38,6 +38,11 @@ export function toPlain(value: unknown): Plain {
       bytes += item.byteLength;
       return item instanceof Uint8Array ? withOwnBuffer(item) : item;
     }
+    const flatBytes = Array.isArray(item) ? bytesIfFlat(item) : undefined;
+    if (flatBytes !== undefined) {
+      bytes += flatBytes;
+      return (item as unknown[]).slice();
+    }
     const column = columnOf(item);
     if (column === undefined) return item instanceof Map || item instanceof Set ? item : copyOf(item);
     bytes += column.bytes.length;
@@ -65,6 +70,18 @@ export function toPlain(value: unknown): Plain {
 export function fromPlain({ root, columns }: Plain): unknown {
   for (const { holder, key, column } of columns) Reflect.set(holder, key, valueOfColumn(column));
   return root.value;
+}
+
+/** Undefined unless the list has only numbers and texts, as the long ones of quotes do. */
+function bytesIfFlat(list: readonly unknown[]): number | undefined {
+  let bytes = 0;
+  for (let index = 0; index < list.length; index++) {
+    const item = list[index];
+    if (typeof item === "number") bytes += FIELD_BYTES;
+    else if (typeof item === "string") bytes += item.length;
+    else return undefined;
+  }
+  return bytes;
 }
 
 const withOwnBuffer = (view: Uint8Array): Uint8Array => (view.length === view.buffer.byteLength ? view : new Uint8Array(view));

@@ -43,17 +43,17 @@ export function createMarketRecorder(options: {
   const waiting = new Map<Height, WrittenBlock>();
   /** For each queued block that follows a gap, the Merkle nodes that cover the earlier heights. */
   const edges = new Map<Height, readonly Uint8Array[] | undefined>();
-  /** The latest known subaccount of each slot. */
-  const names = new Map<number, SubaccountId>();
+  /** The latest known subaccount of each slot, and the height at which it was first seen. */
+  const names = new Map<number, { readonly name: SubaccountId; readonly height: Height }>();
   let waitingBytes = 0;
 
-  function newNames(blockEvents: Uint8Array, reader: Names): readonly SlotName[] {
+  function newNames(blockEvents: Uint8Array, reader: Names, height: Height): readonly SlotName[] {
     const found: SlotName[] = [];
     for (const slot of slotsIn(blockEvents)) {
       const name = reader.subaccountAt(slot);
-      const known = names.get(slot);
+      const known = names.get(slot)?.name;
       if (name === undefined || (known?.owner === name.owner && known.number === name.number)) continue;
-      names.set(slot, name);
+      names.set(slot, { name, height });
       found.push({ slot, ...name });
     }
     return found;
@@ -121,7 +121,7 @@ export function createMarketRecorder(options: {
         return;
       }
       const { bytes, eventsRoot, receiptsRoot } = blockEvents;
-      const names = reader === undefined ? [] : newNames(bytes, reader);
+      const names = reader === undefined ? [] : newNames(bytes, reader, height);
       const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
       waitingBytes += bytesOf(block);
@@ -130,6 +130,8 @@ export function createMarketRecorder(options: {
     flush,
     blockAt: (height) => waiting.get(height) ?? events.blockAt(height),
     nameOf(slot, height) {
+      const latest = names.get(slot);
+      if (latest !== undefined && latest.height <= height) return { owner: latest.name.owner, number: latest.name.number };
       const later = [...waiting.values()].filter((block) => block.height <= height);
       return later.flatMap((block) => block.names).findLast((name) => name.slot === slot) ?? events.nameOf(slot, height);
     },

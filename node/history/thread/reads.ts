@@ -42,7 +42,7 @@ export function offerReads<Reads extends Methods<Reads>>(fail: (error: unknown) 
   const port = openPort(own, fail);
   const serve = (reads: Reads): void =>
     port.listen(({ name, args }) => port.send(outcomeOf(() => Reflect.apply(reads[name as keyof Reads], reads, args))));
-  return { end, serve, poll: () => port.poll(), close: () => port.close() };
+  return { end, serve, poll: (countMax) => port.poll(countMax), close: () => port.close() };
 }
 
 /** A read throws what it threw on the other thread. */

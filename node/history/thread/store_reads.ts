@@ -25,6 +25,8 @@ export interface StoreReads {
 }
 
 const HEIGHTS_MAX = 256;
+/** A busy store answers about once for each block, so a read of a single height would never catch up. */
+const HEIGHTS_MIN = 4;
 const READ_MS = 4;
 
 export function createStoreReads(
@@ -63,7 +65,7 @@ function readFrom<Value>(from: Height, read: (height: Height) => Value | undefin
   try {
     for (let height = from, value = read(from); value !== undefined; value = read(height)) {
       values.set(height, value);
-      if (values.size === HEIGHTS_MAX || performance.now() > endMs) break;
+      if (values.size === HEIGHTS_MAX || (values.size >= HEIGHTS_MIN && performance.now() > endMs)) break;
       height = Height.next(height);
     }
   } catch (error) {

@@ -2,10 +2,12 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
+import { hashTransaction } from "../../../crypto/hashes.ts";
 import { exitCodeOf } from "../../../node/command/failure.ts";
 import { createSnapshotSaver } from "../../../node/driver/effects.ts";
 import { clientCallsOf, clientCoreOf } from "../../../node/ledger/client_calls.ts";
 import { HeldCalls } from "../../../node/ledger/held_calls.ts";
+import { createRequestSender } from "../../../node/ledger/sent_messages.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import { Calls, createBlockingEnds } from "../../../node/threads/calls.ts";
 import { fromPlain, toPlain } from "../../../node/threads/plain.ts";
@@ -71,14 +73,15 @@ t.test("TH2, TH6: hints beyond their bound are dropped, and notices that fill th
 });
 
 t.test("TH2, TH7: a client hears `busy` while too much waits for the engine, and which transactions were known", async (t) => {
-  const hashes = ["new", "old"].map(hashNamed);
+  const transactions = [new Uint8Array(1_000), new Uint8Array(1_000).fill(1)];
+  const hashes = transactions.map(hashTransaction);
   const engine = clientCallsOf({
     submit: async () => hashes.map((hash) => ({ hash, refusal: undefined })),
     acceptedAtMs: (hash) => (hash === hashes[0] ? performance.now() : undefined),
     closedTo: () => undefined,
   });
   const core = clientCoreOf(connect(t, engine, { admit: "question" }).stub);
-  const submit = () => core.submit([new Uint8Array(1_000), new Uint8Array(1_000)], "client");
+  const submit = () => core.submit(transactions, "client");
   const [first, second] = await Promise.all([submit(), submit()]);
   t.same([first.map(({ hash }) => hash), [...first.known]], [hashes, [1]]);
   t.same(
@@ -137,4 +140,13 @@ t.test("EL4: a newcomer keeps its link while the closing block is with the ledge
   Object.assign(machine, { validators: machine.next, next: undefined });
   book.refresh();
   t.equal(book.numberOf("b"), 1);
+});
+
+t.test("EL1: the quotes of one task cross together, and no other request overtakes or waits for them", async (t) => {
+  const messages = [];
+  const send = createRequestSender((requests) => messages.push(requests.map(({ type }) => type).join()));
+  for (const type of ["quote", "quote", "retry", "quote"]) send({ type });
+  t.same(messages, ["quote,quote", "retry"]);
+  await Promise.resolve();
+  t.same(messages, ["quote,quote", "retry", "quote"]);
 });

@@ -4,7 +4,7 @@ import process from "node:process";
 import { cachedDataVersionTag } from "node:v8";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
-import { heapFlagFor, tuneHeap } from "../../../node/operator/heap.ts";
+import { growthFlagFor, heapFlagFor, tuneHeap } from "../../../node/operator/heap.ts";
 
 const FLAG = "--external-memory-accounted-in-global-limit";
 const PLAIN = { runtime: "node", v8Version: "14.6.202", givenFlags: [], memoryBytesMax: 0 };
@@ -23,6 +23,13 @@ t.test("SP9: the flag is set unless V8 has it already, memory is short, or the o
     [{ givenFlags: ["--noexternal_memory_accounted_in_global_limit"] }, undefined],
   ];
   for (const [change, flag] of cases) t.equal(heapFlagFor({ ...PLAIN, ...change }), flag, JSON.stringify(change));
+});
+
+t.test("SP9: with threads a heap grows by half, unless the operator has chosen", async (t) => {
+  t.equal(growthFlagFor(1, PLAIN), "--heap-growing-percent=50");
+  t.equal(growthFlagFor(0, PLAIN), undefined);
+  t.equal(growthFlagFor(3, { ...PLAIN, runtime: "deno" }), undefined);
+  t.equal(growthFlagFor(3, { ...PLAIN, givenFlags: ["--heap_growing_percent=200"] }), undefined);
 });
 
 t.test("SP9: this V8 knows the flag: its hash of flags changes exactly when one is set", async (t) => {
