@@ -4,6 +4,7 @@
 import t from "tap";
 import { BatchRows } from "../../../engine/mempool/batch_rows.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
+import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { operationOf, userOf } from "../../support/sealed_cluster.ts";
 
@@ -12,6 +13,13 @@ function run(seed, ownRowsMin) {
   const cluster = createBuiltCluster({ count: 4, seed, config: { pool, ownRowsMin, republishMs: 1e9 } });
   cluster.generateKey();
   const node = cluster.nodes[1];
+  // On half of the seeds, payments of 2 stand in for cancels.
+  node.application.plain.priorityClaims = (bytes, start, end) => {
+    const { payload } = signedTransactionCodec.decode(bytes.slice(start, end)).value ?? {};
+    return seed > 3 && payload?.operations[0].amount === 2n
+      ? [{ group: "test", key: `${payload.nonce % 8}`, rank: payload.nonce }]
+      : undefined;
+  };
   const other = cluster.nodes[0].replica;
   cluster.filter = ({ from, kind }) => from !== 1 || kind === "request";
   const stream = createStream(seed, "requests");
@@ -47,6 +55,8 @@ function run(seed, ownRowsMin) {
     cluster.run({ forMs: 50 });
     const results = node.effects.slice(from).filter(({ type }) => type === "admitted" || type === "dropped");
     log.push(...results.map(({ type, hash, refusal }) => `${type} ${refusal?.code} ${hash}`).sort());
+    const { waiting, admitted, demoted } = node.replica.status.urgent;
+    log.push(`priority ${demoted > 0} ${waiting} ${admitted} ${demoted}`);
     log.push(`waiting ${[1, 2, 3, 4, 5].map((each) => node.replica.waitingNoncesOf(userOf(each))).join(" ")}`);
   }
   return log;
@@ -67,6 +77,7 @@ t.test("M13, M2: as rows and as objects, the same transactions are admitted, ref
     for (const line of log) seen.add(line.split(" ", 2).join(" "));
   }
   t.ok(movedCount > 50, "there were rows");
+  t.ok(seen.has("priority true"), "some had priority, and lost it");
   const refused = ["undefined", "duplicate", "nonceConflict", "senderLimit", "poolFull", "insufficientForFee", "feeTooLow"];
   for (const code of refused) t.ok(seen.has(`admitted ${code}`), code);
   for (const code of ["evicted", "insufficientForFee", "nonceReplayed", "nonceTooOld"]) t.ok(seen.has(`dropped ${code}`), code);

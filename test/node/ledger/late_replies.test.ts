@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
 import { createFollowers } from "../../../node/events/followers.ts";
+import { createBackgroundWork, workWithoutRests } from "../../../node/history/background.ts";
 import { createQuoter } from "../../../node/ingress/quoter.ts";
 import { coreOfStub } from "../../../node/ledger/core_stub.ts";
 import { FeePlans } from "../../../node/ledger/fee_plans.ts";
@@ -72,6 +73,17 @@ t.test("FE15: a fee may be low in good faith while a plan waits, and for 128 blo
     if (plans.canFeesChange) heights.push(height);
   }
   t.same([heights[0], heights.at(-1), heights.length], [10, 146, 137]);
+});
+
+t.test("HK4: an index that has waited 100 ms for the store still gets its 10 ms of work", async (t) => {
+  let nowMs = 0;
+  t.capture(performance, "now", () => nowMs);
+  t.capture(Atomics, "wait", () => (nowMs += 100));
+  const timers = t.capture(globalThis, "setTimeout", () => ({ unref: () => undefined }));
+  workWithoutRests();
+  createBackgroundWork({ proceed: () => (nowMs === 0 ? blockOn() : ++nowMs) > 0 }).noteMore();
+  timers.args()[0][0]();
+  t.equal(nowMs, 110);
 });
 
 t.test("NM7: a module on the ledger's thread can tell a busy peer from a silent one", async (t) => {
