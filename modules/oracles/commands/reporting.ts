@@ -63,6 +63,10 @@ export async function runReporter({ config, signal: stop, log, publish, publishS
           optionBoard.note({ source, ...observed });
           problems.clear(`source ${source}`);
         },
+        onMaintenance() {
+          board.withdraw(source);
+          optionBoard.withdraw(source);
+        },
         onFailure({ reason, retryMs }) {
           problems.note(`source ${source}`, retryMs === undefined ? reason : `${reason}; next try in ${Math.ceil(retryMs / 1_000)} s`);
         },

@@ -160,6 +160,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 export async function openExchange(name: string, prices: Record<string, number>) {
   const protocol = PROTOCOLS[name];
   const peers = new Set<Peer>();
+  let announcement: unknown;
   const state = { connections: 0, ageSeconds: 0, refusals: [] as { status: number; retryAfter?: string }[], requestedMs: [] as number[] };
   const quoteOf = (each: string): unknown => {
     const [, price] = Object.entries(prices).find(([pair]) => protocol?.nameOf(pair) === each) ?? [];
@@ -191,6 +192,7 @@ export async function openExchange(name: string, prices: Record<string, number>)
       const peer = serve(socket, protocol, quoteOf);
       state.connections++;
       peers.add(peer);
+      peer.send(announcement);
       socket.on("close", () => peers.delete(peer));
     });
   });
@@ -205,6 +207,11 @@ export async function openExchange(name: string, prices: Record<string, number>)
     move(pair: string, price: number): void {
       prices[pair] = price;
       for (const peer of peers) for (const each of peer.names) if (each === protocol?.nameOf(pair)) peer.send(quoteOf(each));
+    },
+    /** Sends it now and on each new connection, until the next call. */
+    announce(message: unknown): void {
+      announcement = message;
+      for (const peer of peers) peer.send(message);
     },
     disconnect(): void {
       for (const { socket } of peers) socket.close(1001);

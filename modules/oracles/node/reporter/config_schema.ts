@@ -36,6 +36,8 @@ const sourceSchema = z.strictObject({
   pingMs: z.int().min(100).max(600_000).optional(),
   pong: z.strictObject({ to: z.string(), send: z.json() }).optional(),
   error: text,
+  maintenance: either(Array.isArray, z.array(z.string()).max(16), z.string()).optional(),
+  notice: text,
   tokenFrom: text,
   speed: z.number().positive().max(1e6).optional(),
   repeat: z.boolean().optional(),

@@ -29,6 +29,7 @@ export interface SurfaceReading {
 
 export interface OptionBoard {
   note(observed: { readonly source: string; readonly quotes: readonly OptionQuote[]; readonly atMs: number }): void;
+  withdraw(source: string): void;
   /** The expiries that enough sources have. `nowMs` is on the clock of `note`, and `timeMs` is the time of day. */
   read(times: Readonly<Record<"nowMs" | "timeMs", number>>): readonly SurfaceReading[];
 }
@@ -70,6 +71,7 @@ export function createOptionBoard({ sourcesMin }: { readonly sourcesMin: number 
         if (kept.size < QUOTES_PER_SOURCE_MAX || kept.has(key)) kept.set(key, { ...quote, atMs });
       }
     },
+    withdraw: (source) => void bySource.delete(source),
     read({ nowMs, timeMs }) {
       const fitted = [...bySource].flatMap(([source, kept]) => {
         for (const [key, { atMs, expiryMs }] of kept) if (nowMs - atMs > SOURCE_AGE_MS_MAX || expiryMs <= timeMs) kept.delete(key);

@@ -45,6 +45,7 @@ const binance: Preset = {
     ping: { method: "LIST_SUBSCRIPTIONS", id: 2 },
     heartbeat: "[id=2].result",
     error: "msg",
+    maintenance: ["data[e=serverShutdown]"],
   }),
   selector: (name) => book(`[stream=${name}@depth5].data`, ["bids[0][0]", "asks[0][0]"]),
 };
@@ -61,6 +62,7 @@ const bitstamp: Preset = {
     ping: { event: "bts:heartbeat" },
     heartbeat: "[event=bts:heartbeat].data[status=success]",
     error: "[event=bts:error]",
+    maintenance: ["[event=bts:request_reconnect]"],
   }),
   selector: (name) => book(`[channel=order_book_${name}].data`, ["bids[0][0]", "asks[0][0]"]),
 };
@@ -122,6 +124,8 @@ const kraken: Preset = {
     webSocket,
     subscribe: { method: "subscribe", params: { channel: "ticker", symbol: [...symbol], event_trigger: "bbo" } },
     heartbeat: "[channel=heartbeat]",
+    // Nothing trades in these states. Each new connection begins with the present one.
+    maintenance: ["maintenance", "cancel_only", "post_only"].map((state) => `[channel=status].data[system=${state}]`),
     error: "[success=false]",
   }),
   selector: (name) => book(`[channel=ticker].data[symbol=${name}]`, ["bid", "ask"]),
@@ -145,7 +149,7 @@ const kucoin: Preset = {
 };
 
 const okx: Preset = {
-  url: "wss://ws.okx.com:8443",
+  url: "wss://ws.okx.com",
   path: "/ws/v5/public",
   nameOf: dashed,
   source: (webSocket, names) => ({
@@ -155,6 +159,8 @@ const okx: Preset = {
     ping: "ping",
     heartbeat: "[$=pong]",
     error: "[event=error]",
+    maintenance: ["[event=notice][code=64008]"],
+    notice: "[event=notice].code",
   }),
   selector: (name) => book(`data[instId=${name}]`, ["bidPx", "askPx"]),
 };

@@ -53,6 +53,8 @@ export interface FeedReading {
 
 export interface PriceBoard {
   note(observed: Observed & { readonly source: string }): void;
+  /** Each of the source's prices counts as old until it is sent again. */
+  withdraw(source: string): void;
   read(symbol: string, nowMs: number): FeedReading;
 }
 
@@ -100,6 +102,12 @@ export function createPriceBoard(rules: BoardRules): PriceBoard {
       const { sinceMs, hasChanged } =
         before?.price === observed.price ? before : { sinceMs: observed.atMs, hasChanged: before !== undefined };
       bySymbol.set(observed.symbol, kept.set(source, { ...observed, sinceMs, hasChanged }));
+    },
+    withdraw(source) {
+      for (const kept of bySymbol.values()) {
+        const last = kept.get(source);
+        if (last !== undefined) kept.set(source, { ...last, quotedMs: last.quotedMs ?? last.atMs, atMs: -Infinity });
+      }
     },
     read: (symbol, nowMs) => read(symbol, nowMs, new Map()),
   };

@@ -31,6 +31,8 @@ export interface SourceContext {
   onPrice(observed: Observed): void;
   /** Only a source that the configuration names under "options" calls it. */
   onOptions(observed: { readonly quotes: readonly OptionQuote[]; readonly atMs: number }): void;
+  /** The source has announced maintenance, so nothing that it has sent counts any more (X180). */
+  onMaintenance(): void;
   /** `retryMs` is undefined if the source goes on without a pause, or has ended. */
   onFailure(failure: { readonly reason: string; readonly retryMs?: number | undefined }): void;
 }

@@ -37,6 +37,8 @@ const KEYS_BY_KIND = {
     "pingMs",
     "pong",
     "error",
+    "maintenance",
+    "notice",
     "tokenFrom",
   ],
   csv: ["speed", "repeat"],
@@ -82,7 +84,7 @@ async function replayOf(definition: Definition): Promise<Source> {
 function protocolOf(definition: Definition): Omit<WebSocketOptions, "headers" | "selectors" | "optionPaths"> {
   const { given, pairs, refuse } = definition;
   const { ping, pong, tokenFrom } = given;
-  const pathOf = (key: "welcome" | "heartbeat" | "error") => optionalPathOf(given[key], `"${key}"`, refuse);
+  const pathOf = (key: "welcome" | "heartbeat" | "error" | "notice") => optionalPathOf(given[key], `"${key}"`, refuse);
   if (given.pingMs !== undefined && ping === undefined) refuse('"pingMs" needs "ping"');
   // A missing environment variable must show now, and not at the first ping.
   if (pong !== undefined) messageOf(pong.send, definition);
@@ -100,6 +102,8 @@ function protocolOf(definition: Definition): Omit<WebSocketOptions, "headers" | 
       messageOf: (value) => messageOf(pong.send, definition, textOf(value) === undefined ? null : value),
     },
     error: pathOf("error"),
+    maintenance: [given.maintenance ?? []].flat().map((text) => parsePath(text) ?? refuse(`"maintenance" needs ${PATH_RULE}`)),
+    notice: pathOf("notice"),
     pairs,
   };
 }

@@ -21,6 +21,10 @@ export interface WebSocketOptions extends Pick<HttpOptions, "url" | "headers" | 
   /** Answers a message with the path `to`. */
   readonly pong: { readonly to: Path; readonly messageOf: (value: unknown) => string } | undefined;
   readonly error: Path | undefined;
+  /** A message with one of these paths withdraws the source's prices, and ends the connection. */
+  readonly maintenance: readonly Path[];
+  /** The code of any other notice, which is only logged. */
+  readonly notice: Path | undefined;
   /** A preset's pairs by the exchange's name for them in lower case, to say which one an error is about. */
   readonly pairs: ReadonlyMap<string, string>;
 }
@@ -137,8 +141,8 @@ function noteMissing(prices: ConnectionPrices, { onFailure }: SourceContext): vo
 function receive(
   { data, isBinary }: { readonly data: Buffer; readonly isBinary: boolean },
   connection: Connection,
-  { welcome, pong, error, pairs, optionPaths }: WebSocketOptions,
-  { onPrice, onOptions, onFailure }: SourceContext,
+  { welcome, pong, error, maintenance, notice, pairs, optionPaths }: WebSocketOptions,
+  { onPrice, onOptions, onMaintenance, onFailure }: SourceContext,
 ): void {
   const text = decodeBody(data);
   if (typeof text !== "string") {
@@ -150,6 +154,16 @@ function receive(
     onFailure({ reason: "sent a binary message that is neither JSON nor gzip" });
   // Plain text, such as "pong", is a value that `[$=pong]` finds.
   const message = json ?? text;
+  if (maintenance.some((path) => hasPath(message, path))) {
+    onMaintenance();
+    connection.end({ reason: "has announced maintenance" });
+    return;
+  }
+  if (notice !== undefined && hasPath(message, notice)) {
+    // X89: of a response, only a short number may be logged.
+    const code = textOf(valueAt(message, notice))?.match(/^\d{1,6}$/)?.[0];
+    onFailure({ reason: `has sent a notice${code === undefined ? "" : ` with the code ${code}`}; see the exchange's announcements` });
+  }
   if (hasPath(message, welcome)) connection.subscribe();
   if (hasPath(message, error)) {
     const named = (text.toLowerCase().match(/[a-z\d/-]+/g) ?? []).find((word) => pairs.has(word));
