@@ -9,7 +9,7 @@ import { type Answer, isNotFound, malformed } from "../http.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
-import { inputError, show } from "../modules/errors.ts";
+import { ClientError, inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
 import { InputError } from "../units.ts";
 import { withExpiredSeries } from "./expired_series.ts";
@@ -36,9 +36,15 @@ const CODES = Object.fromEntries(
   Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),
 );
 
+/** For so long a symbol is taken to name the same market, without asking. */
+const SYMBOL_TRUSTED_MS = 1_000;
+
 export class MarketsContext {
   readonly client: Client;
   #catalog: Catalog | undefined;
+  #catalogMs = 0;
+  /** By market, the last check of whether a successor has taken its symbol. */
+  readonly #checks = new Map<number, { readonly atMs: number; readonly done: Promise<void> }>();
   #quoteNumber = 0;
   /** Of the markets. Unlike the catalog it is not forgotten after a failure, since it never falls. */
   #version = 1;
@@ -54,13 +60,22 @@ export class MarketsContext {
   }
 
   async readCatalog(): Promise<Catalog> {
+    return this.#keep(await this.#fetchCatalog());
+  }
+
+  async #fetchCatalog(): Promise<Catalog> {
     const { genesis } = await this.client.chain();
-    this.#catalog = await this.client.read(async (rpc) => {
+    return this.client.read(async (rpc) => {
       const answer = await rpc.catalog();
       return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
     });
-    this.#version = this.#catalog.version ?? 1;
-    return this.#catalog;
+  }
+
+  #keep(catalog: Catalog): Catalog {
+    this.#catalog = catalog;
+    this.#catalogMs = performance.now();
+    this.#version = catalog.version ?? 1;
+    return catalog;
   }
 
   forgetCatalog(): void {
@@ -88,7 +103,39 @@ export class MarketsContext {
   }
 
   market(name: MarketName): Promise<MarketInfo> {
-    return this.lookUp((catalog) => findMarket(catalog, name));
+    return this.lookUpMarket(name, (catalog) => findMarket(catalog, name));
+  }
+
+  /** `lookUp` for a market's name. A new tick passes the symbol on to a new market, while a number keeps its meaning (X333). */
+  async lookUpMarket(name: MarketName, find: (catalog: Catalog) => MarketInfo): Promise<MarketInfo> {
+    const known = await this.lookUp(find);
+    const atMs = performance.now();
+    if (typeof name === "number" || known.series !== undefined || atMs - this.#catalogMs < SYMBOL_TRUSTED_MS) return known;
+    const last = this.#checks.get(known.market);
+    const check = last !== undefined && atMs - last.atMs < SYMBOL_TRUSTED_MS ? last : { atMs, done: this.#findSuccessor(known) };
+    this.#checks.set(known.market, check);
+    await check.done;
+    return this.lookUp(find);
+  }
+
+  /** Runs `read` while the symbol is checked, which saves an order a round trip. It runs again if the market was replaced. */
+  async readInMarket<T>(name: MarketName, read: (market: MarketInfo) => Promise<T>): Promise<T> {
+    const known = this.#catalog?.markets.find(({ symbol }) => symbol === name);
+    const early = known && read(known);
+    const [market] = await Promise.all([this.market(name), Promise.allSettled([early])]);
+    return early !== undefined && market.market === known?.market ? early : read(market);
+  }
+
+  /** A replaced market has no orders, so one short read rules out most. A failure is left to the caller's own request. */
+  async #findSuccessor({ market, symbol }: MarketInfo): Promise<void> {
+    try {
+      const book = await this.client.read(async (rpc) => orUndefined(await rpc.book({ market, depth: 1 })));
+      if (book !== undefined && book.bids.length + book.asks.length > 0) return;
+      const catalog = await this.#fetchCatalog();
+      if (catalog.markets.some((each) => each.symbol === symbol && each.market > market)) this.#keep(catalog);
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+    }
   }
 
   /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */

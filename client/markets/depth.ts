@@ -2,6 +2,7 @@
 
 import type { BookLevel } from "../../types/markets/markets.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
+import type { MarketInfo } from "../catalog.ts";
 import type { BookAnswer, DepthChange } from "../market_answers.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type { MarketName, MarketsContext } from "./context.ts";
@@ -15,14 +16,42 @@ export interface DepthOptions {
 
 /** Nodes that refuse more than so many streams in a row, each within that time, have no depth stream. */
 const REFUSALS = { countMax: 3, withinMs: 15_000 };
+const SUCCESSOR_POLL_MS = 1_000;
 
 export async function* followDepth(context: MarketsContext, name: MarketName, options: DepthOptions = {}): AsyncGenerator<BookView, void> {
   checkKeys(options, ["depth", "signal"], 'depth("ETH/USD", { depth: 10 })');
   const { depth = 20, signal } = options;
   if (!Number.isInteger(depth) || depth < 1 || depth > BOOK_DEPTH_MAX)
     throw inputError(`\`depth\` must be a whole number from 1 to ${BOOK_DEPTH_MAX}, not ${show(depth)}.`);
-  const { client } = context;
-  const info = await context.market(name);
+  for (let info = await context.market(name); signal?.aborted !== true; ) {
+    const replaced = new AbortController();
+    const { market } = info;
+    let timer: ReturnType<typeof setInterval> | undefined;
+    function moveTo(current: MarketInfo): void {
+      if (current.market <= market) return;
+      info = current;
+      replaced.abort();
+    }
+    const ending = AbortSignal.any([replaced.signal, ...(signal === undefined ? [] : [signal])]);
+    try {
+      for await (const book of followMarket(context, info, { depth, signal: ending })) {
+        clearInterval(timer);
+        yield book;
+        // X333: a new tick empties the book, and passes its symbol on. A failure is left to the stream.
+        if (book.bids.length + book.asks.length === 0)
+          timer = setInterval(() => Promise.allSettled([context.market(name).then(moveTo)]), SUCCESSOR_POLL_MS);
+      }
+    } finally {
+      clearInterval(timer);
+    }
+  }
+}
+
+async function* followMarket(
+  { client }: MarketsContext,
+  info: MarketInfo,
+  { depth, signal }: { readonly depth: number; readonly signal: AbortSignal },
+): AsyncGenerator<BookView, void> {
   const { market } = info;
   let shown = { height: 0, levels: "" };
   /** Yields the book unless the caller has seen these levels or later ones. */
@@ -32,7 +61,7 @@ export async function* followDepth(context: MarketsContext, name: MarketName, op
     shown = { height: book.height, levels };
     yield bookViewOf(info, book);
   }
-  for (let refusals = 0; signal?.aborted !== true; ) {
+  for (let refusals = 0; !signal.aborted; ) {
     const copy = new BookCopy(await client.read((rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
     yield* report(copy.top(depth) as BookAnswer);
     const startMs = Date.now();

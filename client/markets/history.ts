@@ -121,7 +121,7 @@ export function timesOf(query: Pick<HistoryQuery, "fromMs" | "toMs">): Pick<Hist
 
 /** Any market of the chain, since a margin account may also hold futures and options. */
 const pastMarketOf = async (context: MarketsContext, name: MarketName | undefined): Promise<number | undefined> =>
-  name === undefined ? undefined : (await context.lookUp((catalog) => findMarket(catalog, name))).market;
+  name === undefined ? undefined : (await context.lookUpMarket(name, (catalog) => findMarket(catalog, name))).market;
 
 /** An agent reads the subaccount that it serves, unless it names an owner. */
 async function accountOf(context: MarketsContext, { owner, subaccount: given }: OfOwner) {

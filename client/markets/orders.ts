@@ -118,7 +118,7 @@ export async function placeDecimalOrder(
   lastId = Math.max(lastId + 1, Date.now());
   const order = { side, mode, id: wholeNumberOf(chosen ?? lastId, "id", ORDER_ID_MAX), tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53) };
   const trading = context.tradedFor({ subaccount });
-  const reading = context.market(name).then(async (market) => ({ market, book: await bookOf(context, market, { side, depth: 1 }) }));
+  const reading = context.readInMarket(name, async (market) => ({ market, book: await bookOf(context, market, { side, depth: 1 }) }));
   const holding = () => (mayDeposit === false ? undefined : trading.then((owner) => context.subaccount(owner)));
   let [owner, { market, book }, held] = await Promise.all([trading, reading, holding()]);
   // X10: an agent never moves money.

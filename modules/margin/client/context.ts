@@ -60,7 +60,7 @@ export class MarginContext extends MarketsContext {
 
   override async market(name: MarketName): Promise<MarketInfo> {
     try {
-      return await this.lookUp(({ markets }) => {
+      return await this.lookUpMarket(name, ({ markets }) => {
         const contracts = markets.filter(({ isContract, series }) => isContract && series === undefined);
         const other = markets.find(
           ({ series, symbol, market }) => series && [symbol, `${market}`].includes(`${name}`.trim().toUpperCase()),

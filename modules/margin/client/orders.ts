@@ -207,7 +207,9 @@ export async function takeFromFund(
   checkKeys(request, keysOf("market", "size"), 'takeFromFund({ market: "BTC-PERP", size: "0.5" })');
   const { market: name, size, subaccount: given, ...how } = request;
   // A fund also holds the futures and options of accounts that have passed to it.
-  const named = context.lookUp(({ markets }) => findMarket({ markets: markets.filter(({ isContract }) => isContract) }, name, "perpetual"));
+  const named = context.lookUpMarket(name, ({ markets }) =>
+    findMarket({ markets: markets.filter(({ isContract }) => isContract) }, name, "perpetual"),
+  );
   const [market, { subaccount }] = await Promise.all([named, context.accountOf({ subaccount: given })]);
   const lots = asInput(() => parseSize(market, decimalOf(size, "size")));
   return context.send([context.module.operations.takeFromFund({ subaccount, market: market.market, size: lots })], how);

@@ -62,8 +62,7 @@ t.test("X274, X275, X276: a position outlives new decimals and a new tick, and i
   await venue.setMark("50200.000");
   t.same(await apply(venue, "tick: 0.005"), []);
   const bid = { market, size: "0.1", price: "49000", mode: "postOnly", ...FAST } as const;
-  await t.rejects(short.buy(bid), { reason: "marketClosed" }, "a client that knows the old ticks");
-  await t.resolves(short.buy(bid));
+  await t.resolves(short.buy(bid), "a client that knew the old ticks");
 
   t.match(await apply(venue, "settleAt: 50150.005"), [/cancel-only/]);
   t.match(await apply(venue, "settleAt: 50300"), [/must be from 50.00.000 to 50200.000/]);
