@@ -1,7 +1,8 @@
 /** The manual's page for other languages: its vectors against the codecs, and its Python example against a testnet. */
 
+import { Buffer } from "node:buffer";
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
@@ -13,6 +14,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { toHex } from "../../types/bytes.ts";
+import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { buildTransaction, signingMessageOf } from "../../types/transactions/transaction.ts";
 import { PEERS_FOLDER } from "../support/peers.ts";
 
@@ -40,6 +42,29 @@ t.test("the page's vectors are what the codecs give", async (t) => {
   );
   const cancel = { kind: 39, flags: 0, index: 3, asset: 1, account: "00".repeat(32), amount: 0n, reference: 42 };
   t.same(cancelOrder({ subaccount: 3, market: 1, id: 42 }), cancel);
+});
+
+t.test("the page's table for market makers gives the codec's bytes", async (t) => {
+  const page = readFileSync(join(import.meta.dirname, "../../docs/build/other-languages.md"), "utf8");
+  const operations = {
+    cancel: { type: "cancel", market: 9, keptSize: 5, openSize: 7, id: 2 ** 50 },
+    "cancel all": { type: "cancelAll", market: 9, sides: "both", number: 2 ** 50 },
+    quote: { type: "quote", market: 9, layer: 15, bid: 11, bidSize: 12, ask: 13, askSize: 14, tillMs: 1.8e12, number: 2 ** 50 },
+    "dead man's switch": { type: "cancelAfterTime", timeMs: 1.8e12 },
+  };
+  for (const [title, operation] of Object.entries(operations)) {
+    const [, kind, fields] = page
+      .split("\n")
+      .find((line) => line.startsWith(`| ${title} |`))
+      .split(" | ");
+    const values = { market: 0, ...operation, kind, subaccount: 3, sides: 3, option: 2 };
+    const bytes = Buffer.alloc(64);
+    for (const [, name, offset, length] of `kind 0 (1), subaccount 2 (2), market 4 (4), ${fields}`.matchAll(/(\w+)`? (\d+) \((\d)\)/g))
+      bytes.set(new Uint8Array(BigUint64Array.of(BigInt(values[name])).buffer, 0, Number(length)), Number(offset));
+    const envelope = { chainId: "11".repeat(32), sender: testnetAccount(5).id, nonce: 7, expiryHeight: 1_000, feeMax: 100n };
+    const message = signingMessageOf({ ...envelope, operations: [encodeMarketOperation({ ...operation, subaccount: 3 })] });
+    t.equal(toHex(bytes), toHex(message.slice(-64)), title);
+  }
 });
 
 t.test("the page's Python example pays and places an order", { skip }, async (t) => {
