@@ -7,6 +7,7 @@ import type { CandleInterval } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../modules/interface.ts";
+import { joinable } from "../modules/turns.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
 import { type Amendment, amend } from "./amend.ts";
 import { type CancelAfterRequest, type CancelAfterResult, cancelAfter } from "./cancel_after.ts";
@@ -86,18 +87,18 @@ export interface MarketsClient extends MarketsHistoryClient {
 /** The extension for trading and for running a venue: `createClient(options).use(markets)`. */
 export const markets: ClientExtension<"markets", MarketsClient> = {
   name: "markets",
-  extend(client) {
+  extend(client, session) {
     const context = new MarketsContext(client);
     return {
       ...marketReadsOf(context),
       ...accountReadsOf(context),
       ...historyClientOf(context),
       preview: (order) => orders.preview(context, order),
-      buy: (order) => orders.placeDecimalOrder(context, "buy", order),
-      sell: (order) => orders.placeDecimalOrder(context, "sell", order),
+      buy: joinable(session, "order", (order) => orders.placeDecimalOrder(context, "buy", order)),
+      sell: joinable(session, "order", (order) => orders.placeDecimalOrder(context, "sell", order)),
       amend: (change) => amend(context, change),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.placeDecimalOrder(context, side, order)),
-      quote: (request) => quote(context, request),
+      quote: joinable(session, "quote", (request) => quote(context, request)),
       cancel: (request) => orders.cancel(context, request),
       cancelAfter: (deadline) => cancelAfter(context, deadline),
       features: () => featuresOf(context),

@@ -21,6 +21,7 @@ import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ProvableReceipt, Receipt, TransactionOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
+import { sharedRead } from "../modules/turns.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { gatheringOf, transferOf } from "../shards/holdings.ts";
 import { parsePercent } from "../units.ts";
@@ -118,7 +119,10 @@ export async function placeDecimalOrder(
   lastId = Math.max(lastId + 1, Date.now());
   const order = { side, mode, id: wholeNumberOf(chosen ?? lastId, "id", ORDER_ID_MAX), tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53) };
   const trading = context.tradedFor({ subaccount });
-  const reading = context.readInMarket(name, async (market) => ({ market, book: await bookOf(context, market, { side, depth: 1 }) }));
+  const reading = context.readInMarket(name, async (market) => ({
+    market,
+    book: await sharedRead(request, `spot book ${market.market}`, () => bookOf(context, market, { side, depth: 1 })),
+  }));
   const holding = () => (mayDeposit === false ? undefined : trading.then((owner) => context.subaccount(owner)));
   let [owner, { market, book }, held] = await Promise.all([trading, reading, holding()]);
   // X10: an agent never moves money.

@@ -7,6 +7,7 @@ import type { OperationResult, TransactionOptions } from "./interface.ts";
 import { withProve } from "./later_proof.ts";
 import { executedResult } from "./results.ts";
 import type { Transactions } from "./send.ts";
+import { callOf } from "./turns.ts";
 
 interface Share extends Part, Pick<TransactionOptions, "codes"> {
   readonly whole: PreparedTransaction;
@@ -49,6 +50,8 @@ export function withJoinedOrders(transactions: Transactions): Transactions {
     resume,
     async send(operations, options = {}) {
       const isJoined = operations?.length === 1 && isShareable(options) && canJoin(operations as readonly Operation[]);
+      const othersReady = callOf(options)?.ready();
+      if (isJoined && othersReady !== undefined) await othersReady;
       const joined = isJoined
         ? await joiners[options.prove === false ? "unproven" : "proven"](operations as readonly Operation[])
         : undefined;

@@ -11,6 +11,7 @@ import { type QuoteRequest, type QuoteResult, quote } from "../../../client/mark
 import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import type { ModuleClient, ProvableReceipt, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import { joinable } from "../../../client/modules/turns.ts";
 import type { margin as api } from "../api.ts";
 import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
 import * as accounts from "./accounts.ts";
@@ -96,7 +97,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient, Repayments
 /** The extension for perpetuals: `createClient(options).use(margin)`. */
 export const margin: ClientExtension<"margin", MarginClient> = {
   name: "margin",
-  extend(client) {
+  extend(client, session) {
     const context = new MarginContext(client);
     return {
       ...contractsClientOf(context),
@@ -113,12 +114,12 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       setTopUp: (request) => accounts.setTopUp(context, request),
       closeAccount: (request) => accounts.closeAccount(context, request),
       preview: (order) => brackets.preview(context, order),
-      buy: (order) => brackets.placePerpetual(context, "buy", order),
-      sell: (order) => brackets.placePerpetual(context, "sell", order),
+      buy: joinable(session, "order", (order) => brackets.placePerpetual(context, "buy", order)),
+      sell: joinable(session, "order", (order) => brackets.placePerpetual(context, "sell", order)),
       amend: (change) => brackets.amendPerpetual(context, change),
-      close: (order) => orders.close(context, order),
+      close: joinable(session, "order", (order) => orders.close(context, order)),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
-      quote: (request) => quote(context, request),
+      quote: joinable(session, "quote", (request) => quote(context, request)),
       cancel: (request) => brackets.cancelWithBrackets(context, request),
       cancelAfter: (deadline) => cancelAfter(context, deadline),
       trigger: (request) => orders.trigger(context, request),

@@ -10,6 +10,7 @@ import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
+import { sharedRead } from "../../../client/modules/turns.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
@@ -65,7 +66,9 @@ export async function place(
   const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
   const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
   const [book, { quote, lots: position }] = await Promise.all([
-    context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
+    sharedRead(request, `contract book ${market.market}`, () =>
+      context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
+    ),
     context.position(account, market.market),
   ]);
   if (quote.asset !== market.quote.asset)

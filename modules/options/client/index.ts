@@ -7,6 +7,7 @@ import { type QuoteRequest, type QuoteResult, quote } from "../../../client/mark
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
+import { joinable } from "../../../client/modules/turns.ts";
 import type { MarginRequest, Moved } from "../../margin/client/accounts.ts";
 import type { OfAnyAccount } from "../../margin/client/context.ts";
 import * as orders from "../../margin/client/orders.ts";
@@ -76,7 +77,7 @@ export interface OptionsClient {
 /** The extension for dated futures, options and vaults: `createClient(…).use(options)`. */
 export const options: ClientExtension<"options", OptionsClient> = {
   name: "options",
-  extend(client) {
+  extend(client, session) {
     const context = new OptionsContext(client);
     const feedOf = client.use(oracles).oracles.feed;
     return {
@@ -88,10 +89,10 @@ export const options: ClientExtension<"options", OptionsClient> = {
       series: (name) => series(context, name),
       portfolio: (account) => portfolio(context, account),
       greeks: async (account) => (await portfolio(context, account))?.greeks ?? [],
-      buy: (order) => orders.place(context, "buy", order),
-      sell: (order) => orders.place(context, "sell", order),
-      close: (order) => orders.close(context, order),
-      quote: (request) => quote(context, request),
+      buy: joinable(session, "order", (order) => orders.place(context, "buy", order)),
+      sell: joinable(session, "order", (order) => orders.place(context, "sell", order)),
+      close: joinable(session, "order", (order) => orders.close(context, order)),
+      quote: joinable(session, "quote", (request) => quote(context, request)),
       cancel: (request) => cancel(context, request),
       vaults: () => vaults.vaults(context),
       vault: (number, { owner } = {}) => vaults.vault(context, number, owner),
