@@ -8,12 +8,11 @@ import { runCommand } from "../node/command/run.ts";
 import { NODE_VERSION_MIN } from "../node/command/versions.ts";
 import { builtSite, loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
-import { checkPackage } from "./package/check.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
 const OPTIONS = {
   "for-install": { type: "boolean", about: "only where npm prepares a copy of its own, as for an install from a git address" },
-  check: { type: "boolean", about: "packs it as well, installs it into an empty folder and runs a testnet there" },
+  check: { type: "boolean", about: "packs both as well, installs each into an empty folder and runs them there" },
   node: {
     type: "string",
     value: "VERSION",
@@ -24,7 +23,7 @@ const OPTIONS = {
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run package -- [options]        (with Deno: deno task package [options])",
-  about: "Builds dist/, from which npm makes the package.",
+  about: "Builds dist/, from which npm makes the package, and .sealstone/client/ for @sealstone/client.",
   examples: ["npm run package -- --check", "npm run package -- --check --node 26"],
 });
 
@@ -46,7 +45,9 @@ async function main(args: readonly string[]): Promise<number> {
   if (!/^\d+(\.\d+){0,2}$/.test(node))
     throw usageFailure(`--node must be a version such as 26 or ${NODE_VERSION_MIN}, not ${JSON.stringify(node)}`);
   await buildPackage();
-  if (options.check === true) await checkPackage(node);
+  // These two import development packages, which a checkout may lack when it is installed.
+  if (options["for-install"] !== true) (await import("./package/client_build.ts")).buildClient();
+  if (options.check === true) await (await import("./package/check.ts")).checkPackage(node);
   return EXIT_CODES.ok;
 }
 
