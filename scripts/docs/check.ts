@@ -7,7 +7,8 @@ import { MODULES } from "../../modules/index.ts";
 import { loadCommands } from "../../node/cli/commands.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
-import { checkCommandLines, checkEarlierNames, checkEarlierReleases } from "./command_lines.ts";
+import { checkBackgroundJobs, checkCommandLines, checkEarlierNames, checkEarlierReleases } from "./command_lines.ts";
+import { checkFirstPages } from "./first_pages.ts";
 import { checkHelpTexts, collectHelpTexts } from "./help_texts.ts";
 import { checkMaturity } from "./maturity.ts";
 import { generateReference } from "./reference/index.ts";
@@ -15,7 +16,7 @@ import { findStale } from "./reference/stored.ts";
 import { checkSidebar } from "./site/sidebar.ts";
 
 /** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, hidden command name, named release,
- *  page that the sidebar lacks, and stale level. */
+ *  job that `kill` would miss, page that the sidebar or the index lacks, overlong README, and stale level. */
 export async function checkManual(): Promise<string[]> {
   const helpTexts = await collectHelpTexts();
   const paths = manualPages();
@@ -27,7 +28,9 @@ export async function checkManual(): Promise<string[]> {
     ...checkHelpTexts(helpTexts),
     ...[...texts].flatMap(([path, text]) => checkEarlierNames({ path, text }, earlierNames, helpTexts)),
     ...[...texts].flatMap(([path, text]) => checkEarlierReleases({ path, text })),
+    ...[...texts].flatMap(([path, text]) => checkBackgroundJobs({ path, text })),
     ...checkSidebar(paths),
+    ...checkFirstPages(texts),
     ...checkMaturity(
       MODULES.map(({ api }) => api),
       texts,

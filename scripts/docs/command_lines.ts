@@ -22,6 +22,19 @@ export function checkCommandLines({ path, blocks }: Page, helpTexts: readonly He
   });
 }
 
+/** `npx` up to the `&` that ends its command, over continued lines and redirections such as `2>&1`. */
+const NPX_IN_BACKGROUND = /\bnpx (?:\\\n|>&|&>|[^\n;&`])*(?<!>)&(?![&>])/g;
+
+/** Returns `path:line message` for each job that a reader could not stop: `kill` ends npx, and the program runs on. Running the page does
+ *  not show that, since its project has a stand-in for npx. */
+export function checkBackgroundJobs({ path, text }: { readonly path: string; readonly text: string }): string[] {
+  const shown = text.replace(/<!--.*-->/g, "");
+  return Array.from(shown.matchAll(NPX_IN_BACKGROUND), ({ index }) => {
+    const line = shown.slice(0, index).split("\n").length;
+    return `${path}:${line} kill does not stop what npx has started: start node_modules/.bin/sealstone in the background`;
+  });
+}
+
 const UPGRADE_GUIDE = "docs/operate/releases.md";
 
 /** Returns `path:line message` for each earlier name of a command. It counts after `sealstone`, and at the start of a code span if a

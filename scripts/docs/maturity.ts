@@ -1,4 +1,4 @@
-/** MK62: the levels of maturity in the manual's pages and in the README's table. A module's level is in its declaration, and that of any
+/** MK62: the levels of maturity in the manual's pages and in its table of parts. A module's level is in its declaration, and that of any
  *  other part stands here. */
 
 import { posix } from "node:path";
@@ -70,13 +70,10 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["the detector", "build/surveillance", "beta"],
 ];
 
-const MEANINGS: Readonly<Record<Maturity, string>> = {
-  stable: "The core, and the longest tested.",
-  beta: "Complete, and tested against an adversary. Not yet run with real money.",
-  experimental: "Do not put money behind it.",
-};
+const WARNING = "Do not put money behind it.";
 
-const LINE_START = "[Maturity](../../README.md#maturity): ";
+const TABLE_PAGE = "docs/maturity.md";
+const LINE_START = "[Maturity](../maturity.md): ";
 
 interface Part {
   readonly title: string;
@@ -97,14 +94,14 @@ export function checkMaturity(modules: readonly Declared[], pages: ReadonlyMap<s
   ]);
   const stale = [...new Set([...expected.keys(), ...pages.keys()])].flatMap((path) => {
     const isOfMaturity = (line: string): boolean =>
-      path === "README.md" ? MATURITY_LEVELS.some((level) => line.startsWith(`| **${level}** |`)) : line.startsWith(LINE_START);
+      path === TABLE_PAGE ? MATURITY_LEVELS.some((level) => line.startsWith(`| **${level}** |`)) : line.startsWith(LINE_START);
     const [found, lines] = [(pages.get(path) ?? "").split(/\r?\n/).filter(isOfMaturity).join("\n"), expected.get(path)?.join("\n") ?? ""];
     return found === lines ? [] : [`${path} must say ${lines === "" ? "nothing on maturity" : `this on maturity:\n${lines}`}`];
   });
   return [...undeclared, ...stale];
 }
 
-/** By path: the rows of the README's table, and the line below each page's title. */
+/** By path: the rows of the table of parts, and the line below each page's title. */
 function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
   const pathOf = (page: string): string => posix.join("docs", `${page}.md`);
   const parts: readonly Part[] = [
@@ -114,15 +111,16 @@ function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, read
       return level === undefined ? [] : [{ title, path: pathOf(page), level, module }];
     }),
   ];
-  const rows = MATURITY_LEVELS.map((level) => {
-    const links = parts.filter((part) => part.level === level).map(({ title, path }) => `[${title}](${path})`);
-    return `| **${level}** | ${MEANINGS[level]} | ${links.join(", ")} |`;
-  });
+  const rows = MATURITY_LEVELS.flatMap((level) => parts.filter((part) => part.level === level).map(rowOf));
   const lines = [...Map.groupBy(parts, ({ path }) => path)].map(([path, ofPage]) => [path, ofPage.map(lineOf)] as const);
-  return new Map([["README.md", rows], ...lines]);
+  return new Map([[TABLE_PAGE, rows], ...lines]);
+}
+
+function rowOf({ level, title, path, module }: Part): string {
+  return `| **${level}** | [${title}](${posix.relative("docs", path)}) |${module === undefined ? "" : ` \`${module}\``} |`;
 }
 
 function lineOf({ level, module }: Part): string {
-  const warning = level === "experimental" ? ` ${MEANINGS.experimental}` : "";
+  const warning = level === "experimental" ? ` ${WARNING}` : "";
   return `${LINE_START}**${level}**${module === undefined ? "" : ` (\`${module}\`)`}.${warning}`;
 }

@@ -1,11 +1,12 @@
 /** The empty project in which a page runs. Its `sealstone` package forwards to this checkout, so nothing is built or installed. */
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { quote, TRANSCRIPT_VARIABLE } from "./terminal.ts";
+import type { Page } from "./blocks.ts";
+import { quote, type Terminal, TRANSCRIPT_VARIABLE } from "./terminal.ts";
 
 interface Manifest {
   readonly version: string;
@@ -59,6 +60,15 @@ export function linkPackage(folder: string, node: string): string {
   writeFileSync(join(tools, "temporary-postgres"), postgres, { mode: 0o755 });
   symlinkSync(node, join(tools, "node"));
   return tools;
+}
+
+/** Puts the command of `linkPackage` into the page's own folder, if the page starts it by its path. Other pages keep an empty folder. */
+export async function linkCommand(folder: string, { blocks }: Page, terminal: Terminal): Promise<void> {
+  const command = "node_modules/.bin/sealstone";
+  if (!blocks.some(({ text }) => text.includes(command))) return;
+  const link = join(await terminal.directory(), command);
+  mkdirSync(dirname(link), { recursive: true });
+  symlinkSync(join(folder, command), link);
 }
 
 export const readManifest = (): Manifest => JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Manifest;

@@ -8,7 +8,7 @@ import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../node/command/run.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded } from "../gate/processes.ts";
 import { hasBlocksToRun, type Page, parsePage } from "./blocks.ts";
-import { linkPackage } from "./project.ts";
+import { linkCommand, linkPackage } from "./project.ts";
 import { runPage } from "./run_page.ts";
 import { createSandbox, portReplacer, type Sandbox } from "./sandbox.ts";
 import type { Terminal } from "./terminal.ts";
@@ -55,6 +55,7 @@ export async function runManual(pages: readonly Page[], { node, packed, print, i
     if (isInterrupted) return;
     const terminal = sandbox.open();
     terminals.add(terminal);
+    if (packed === undefined) await linkCommand(folder, page, terminal);
     const failure = await runPage(page, { terminal, localize, trace: isVerbose === true ? print : undefined }).finally(terminal.close);
     terminals.delete(terminal);
     if (isInterrupted) return;

@@ -13,7 +13,7 @@ export interface Chapter {
 const inFolder = (folder: string, names: string): string[] => names.split(" ").map((name) => `docs/${folder}/${name}.md`);
 
 export const CHAPTERS: readonly Chapter[] = [
-  { title: "Start", pages: ["docs/index.md", "docs/quick-start.md"] },
+  { title: "Start", pages: ["docs/index.md", "docs/quick-start.md", "docs/maturity.md"] },
   {
     title: "Run a cluster and break it",
     pages: [

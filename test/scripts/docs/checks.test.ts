@@ -6,8 +6,9 @@ import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { MODULES } from "../../../modules/index.ts";
 import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
-import { checkCommandLines, checkEarlierNames, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
+import { checkBackgroundJobs, checkCommandLines, checkEarlierNames, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
+import { checkFirstPages } from "../../../scripts/docs/first_pages.ts";
 import { checkMaturity } from "../../../scripts/docs/maturity.ts";
 import { checkSidebar } from "../../../scripts/docs/site/sidebar.ts";
 import { stage } from "../../../scripts/docs/site/stage.ts";
@@ -28,7 +29,7 @@ t.test("MK62: pages and table have the declared levels; a changed level, a stray
   const pages = new Map(manualPages().map((path) => [path, readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")]));
   t.strictSame(checkMaturity(modules, pages), []);
   const promoted = modules.map((api) => (api.name === "blobs" ? { ...api, maturity: "beta" as const } : api));
-  t.match(checkMaturity(promoted, pages), [/^README.md must say/, /^docs\/build\/blobs.md must say.*\*\*beta\*\*/s]);
+  t.match(checkMaturity(promoted, pages), [/^docs\/maturity.md must say/, /^docs\/build\/blobs.md must say.*\*\*beta\*\*/s]);
   t.match(checkMaturity([...modules, { name: "tips", version: 1 }], pages), [/version 1 of tips has no level/, /tips has no page/]);
   const copied = new Map(pages).set("docs/build/tips.md", pages.get("docs/build/blobs.md") as string);
   t.strictSame(checkMaturity(modules, copied), ["docs/build/tips.md must say nothing on maturity"]);
@@ -130,6 +131,24 @@ t.test("findMissingLine: lines in order, with wildcards and varying numbers", as
 t.test("checkSidebar: every page has a place, and every place a page", async (t) => {
   const chapters = [{ title: "All", pages: ["docs/a.md", "docs/gone.md", "CHANGELOG.md"] }];
   t.match(checkSidebar(["README.md", "docs/a.md", "docs/new.md"], chapters), { length: 2, 0: /new\.md is not in/, 1: /gone\.md, which/ });
+});
+
+t.test("checkFirstPages: the index links every page, and the README has at most 800 words", async (t) => {
+  const pages = new Map(Object.entries({ "README.md": "word\n".repeat(800), "docs/index.md": "[a](a/b.md#c) b.md", "docs/a/b.md": "" }));
+  t.same(checkFirstPages(pages), []);
+  pages.set("docs/b.md", "").set("README.md", "word ".repeat(801));
+  t.match(checkFirstPages(pages), { length: 2, 0: "does not link docs/b.md", 1: "has 801 words" });
+});
+
+t.test("checkBackgroundJobs: a page starts no job through npx", async (t) => {
+  for (const [text, count] of [
+    ["npx sealstone validator &", 1],
+    ["for n in 1 2; do npx sealstone validator \\\n  > log 2>&1 & done", 1],
+    ["npx sealstone why 2>&1 && npx sealstone why &> log", 0],
+    ["npx sealstone why; node_modules/.bin/sealstone validator &", 0],
+    ["<!-- setup: npx sealstone validator & -->", 0],
+  ] as const)
+    t.equal(checkBackgroundJobs({ path: "a.md", text }).length, count, text);
 });
 
 t.test("stage: what the manual links to becomes a page, and only a missing file is a dead link", async (t) => {
