@@ -2,7 +2,9 @@
  *  that the validators have certified. The rest is unverified. If a proof fails, it asks the next node. So a page that uses it trusts
  *  only the gateway's operator. */
 
+import { FEED_PATH } from "../types/feed/messages.ts";
 import { modulesRoute } from "../types/rpc/module_routes.ts";
+import { createFeedRelay, type PageSocket } from "./feed/relay.ts";
 import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
@@ -15,7 +17,7 @@ import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
-import { type ClientSocket, createLinkRelay } from "./links/gateway.ts";
+import { type ClientSocket, createLinkRelay, upgrade } from "./links/gateway.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { proveCheckpoint } from "./proven_checkpoint.ts";
 import { createRpc } from "./rpc.ts";
@@ -41,6 +43,9 @@ export interface GatewayOptions {
   readonly nowMs?: () => number;
   /** False passes on no order links, so that every result is checked here. With a `fetch` of the caller's, none are passed on either. */
   readonly orderLinks?: boolean;
+  /** Whether `fetch` serves the feed of pages. Defaults to true, except with a `fetch` of the caller's, and on Cloudflare Workers, where
+   *  only a Durable Object can share a connection between requests. */
+  readonly feed?: boolean;
 }
 
 export interface Gateway {
@@ -49,6 +54,8 @@ export interface Gateway {
   /** Passes on an order link that a server has upgraded itself, as on Node. `address` is the request's URL. With `clientIp`, one
    *  client cannot hold all links. */
   readonly passLink: (socket: ClientSocket, address: string, clientIp?: string) => void;
+  /** Serves the feed on a socket that a server has upgraded itself, as on Node. */
+  readonly passFeed: (socket: PageSocket, clientIp?: string) => void;
 }
 
 type Sent = Pick<HttpRequest, "body" | "signal">;
@@ -85,7 +92,7 @@ export function createGateway(options: GatewayOptions): Gateway {
   const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const knowledge = createChainKnowledge();
-  const links = createLinkRelay(options.orderLinks === false || options.fetch !== undefined ? [] : nodes, deadlineMs);
+  const { upgradeAt, ...relays } = createRelays(options, deadlineMs);
   const search = createNodeSearch(
     nodes.map((node) => node.replace(/\/+$/, "")),
     nowMs,
@@ -137,7 +144,7 @@ export function createGateway(options: GatewayOptions): Gateway {
   }
 
   return {
-    passLink: links.pass,
+    ...relays,
     async fetch(request, info = undefined) {
       const { method, signal } = request;
       // Deno builds the URL from the Host header without checking it.
@@ -145,7 +152,7 @@ export function createGateway(options: GatewayOptions): Gateway {
       if (url === undefined) return answerOf(400, { error: { code: "badRequest", message: "the request's host or path is invalid" } });
       if (method === "OPTIONS")
         return new Response(null, { status: 204, headers: { ...HEADERS, "access-control-allow-headers": "content-type" } });
-      const upgraded = method === "GET" && url.pathname === orderLinkRoute.path ? links.upgrade(request, info) : undefined;
+      const upgraded = method === "GET" ? upgradeAt(url.pathname, request, info) : undefined;
       if (upgraded !== undefined) return upgraded;
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
@@ -157,6 +164,19 @@ export function createGateway(options: GatewayOptions): Gateway {
       return firstGood(url, { body: { contentType, bytes }, signal });
     },
   };
+}
+
+/** The gateway's WebSockets: order links and the feed. */
+function createRelays(options: GatewayOptions, deadlineMs: number) {
+  const { nodes, feed = options.fetch === undefined && !("WebSocketPair" in globalThis) } = options;
+  const links = createLinkRelay(options.orderLinks === false || options.fetch !== undefined ? [] : nodes, deadlineMs);
+  const passFeed = createFeedRelay(nodes, deadlineMs);
+  function upgradeAt(path: string, request: Request, info: unknown): Response | undefined {
+    if (path === orderLinkRoute.path) return links.upgrade(request, info);
+    if (path !== FEED_PATH || !feed) return undefined;
+    return upgrade(request, info, (socket, _, clientIp) => passFeed(socket as ClientSocket & PageSocket, clientIp));
+  }
+  return { passLink: links.pass, passFeed, upgradeAt };
 }
 
 /** CL41: proves a fresh checkpoint from that of `options`, for a gateway's next start. Undefined if no node proves one. */

@@ -30,7 +30,7 @@ export interface LedgerQueries {
   owners(asset: number): AssetOwners;
   /** All transfers that are still pending. No route may call it either. */
   openPendings(): readonly OpenPending[];
-  /** For an indexer, and valid until the next `restore`. No route may call it. */
+  /** For an indexer and the feed, and valid until the next `restore`. No route may call it. */
   observer(): LedgerObserver;
   /** The time of the last executed block. */
   timeMs(): number;

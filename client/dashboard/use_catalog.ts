@@ -1,10 +1,11 @@
 /** Keeps the chain's assets and markets up to date while a component shows them. */
 
 import { useEffect } from "preact/hooks";
+import { marketsRoute } from "../../types/markets/routes.ts";
 import { type Catalog, catalogOf, fetchCatalog } from "../catalog.ts";
 import { createRouteCaller } from "../route_caller.ts";
-import { after, whileSeen } from "./attention.ts";
 import { createStore, useStore } from "./store.ts";
+import { watch } from "./watch.ts";
 
 const EVERY_MS = 5_000;
 const EMPTY = catalogOf({ feeAsset: 0, assets: [] }, undefined);
@@ -25,19 +26,19 @@ export function useCatalog(node: string | undefined): Catalog | undefined {
   useEffect(() => {
     if (node === undefined) return undefined;
     const call = createRouteCaller({ baseUrl: new URL(node, document.baseURI).href, deadlineMs: EVERY_MS });
-    const ending = new AbortController();
-    let callOff: (() => void) | undefined;
-    const poll = async (): Promise<void> => {
-      const response = await fetchCatalog(call, ending);
-      if (ending.signal.aborted) return;
-      known.set(response.ok ? adapt(response.value) : (known.value ?? EMPTY));
-      callOff = after(whileSeen(EVERY_MS), () => void poll());
+    const poll = async (signal: AbortSignal): Promise<boolean> => {
+      const response = await fetchCatalog(call, { signal });
+      if (!signal.aborted) known.set(response.ok ? adapt(response.value) : (known.value ?? EMPTY));
+      return response.ok;
     };
-    void poll();
-    return () => {
-      callOff?.();
-      ending.abort();
+    // A page with a feed has pinned its assets.
+    const onPushed = ([json]: readonly unknown[]): boolean => {
+      const list = marketsRoute.response.read(json);
+      if (list === undefined || known.value === undefined) return false;
+      known.set(adapt(catalogOf(known.value, list)));
+      return true;
     };
+    return watch({ topics: [marketsRoute.path], onPushed, poll, everyMs: EVERY_MS });
   }, [node]);
   return useStore(known);
 }

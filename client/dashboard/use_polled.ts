@@ -1,8 +1,8 @@
-/** Polling for pages that keep showing their last data while the node is lost, and say so. */
+/** Hooks for data that is pushed or polled. Pages keep showing the last value while the node is lost, and say so. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { request } from "../http.ts";
-import { after, whileSeen } from "./attention.ts";
+import { type Watched, watch } from "./watch.ts";
 
 export interface Polled<Value> {
   /** Undefined before the first response, and null if the node has no such item. */
@@ -12,46 +12,78 @@ export interface Polled<Value> {
 }
 
 /** Resolves with null if the node has no such item, and with undefined if it gives no usable response. */
-export type Load<Value> = (signal: AbortSignal) => Promise<Value | null | undefined>;
+export interface Load<Value> {
+  (signal: AbortSignal): Promise<Value | null | undefined>;
+  /** How the feed gives the same value. */
+  readonly pushed?: { readonly topics: readonly string[]; read(values: readonly unknown[]): Value | null | undefined };
+  /** Replaces the default schedule. Returns a function that ends it. */
+  readonly schedule?: (poll: Watched["poll"]) => () => void;
+}
 
 const DEADLINE_MS = 5_000;
 /** One failure may be a busy node. */
 const FAILURES_TOLERATED = 1;
 
-/** `read` may return null too. */
-export const loadJson =
-  <Value>(url: string, read: (json: unknown) => Value | null | undefined): Load<Value> =>
-  async (signal) => {
-    const response = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: DEADLINE_MS, signal });
-    if (!response.ok) return undefined;
-    const { httpStatus, json } = response.value;
-    return httpStatus < 300 ? read(json) : httpStatus === 404 ? null : undefined;
-  };
+async function fetchJson(url: string, signal: AbortSignal): Promise<unknown> {
+  const response = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: DEADLINE_MS, signal });
+  if (!response.ok) return undefined;
+  const { httpStatus, json } = response.value;
+  return httpStatus < 300 ? json : httpStatus === 404 ? null : undefined;
+}
 
-/** `key` names what is loaded, and undefined loads nothing. The value stays while only `load` changes, as on failover to another node. */
-export function usePolled<Value>(key: string | undefined, load: Load<Value>, everyMs: number): Polled<Value> {
+/** `read` gets null for each item that the node lacks. */
+export function loadAll<Value>(urls: readonly string[], read: (values: readonly unknown[]) => Value | null | undefined): Load<Value> {
+  const load = async (signal: AbortSignal) => {
+    const values = await Promise.all(urls.map((url) => fetchJson(url, signal)));
+    return values.includes(undefined) ? undefined : read(values);
+  };
+  return Object.assign(load, { pushed: { topics: urls.map((url) => url.slice(url.lastIndexOf("/v1/"))), read } });
+}
+
+/** `read` may return null too. */
+export const loadJson = <Value>(url: string, read: (json: unknown) => Value | null | undefined): Load<Value> =>
+  loadAll([url], ([json]) => (json === null ? null : read(json)));
+
+/** `key` names what is loaded, and undefined loads nothing. The value stays while only `load` changes, as on failover to another node.
+ *  Nothing is loaded after a value that `isFinal`. */
+export function usePolled<Value>(
+  key: string | undefined,
+  load: Load<Value>,
+  everyMs: number,
+  isFinal?: (value: Value) => boolean,
+): Polled<Value> {
   const [known, setKnown] = useState<Polled<Value> & { readonly key?: string }>({ value: undefined });
   const latest = useRef(load);
   latest.current = load;
+  const topics = load.pushed?.topics ?? [];
   useEffect(() => {
     if (key === undefined) return undefined;
-    const ending = new AbortController();
-    let callOff: (() => void) | undefined;
-    let last: Polled<Value> = { value: undefined };
-    let [respondedMs, failures] = [Date.now(), 0];
-    const poll = async (): Promise<void> => {
-      const value = await latest.current(ending.signal);
-      if (ending.signal.aborted) return;
-      if (value !== undefined) [last, respondedMs, failures] = [{ value }, Date.now(), 0];
-      else if (++failures > FAILURES_TOLERATED) last = { value: last.value, staleSinceMs: respondedMs };
-      setKnown({ ...last, key });
-      callOff = after(whileSeen(everyMs), () => void poll());
+    // Undefined while it is pushed: it is fresh then, however long ago it has changed.
+    let respondedMs: number | undefined;
+    let failures = 0;
+    const show = (value: Value | null | undefined, atMs: number | undefined): boolean => {
+      if (value === undefined) return false;
+      respondedMs = atMs;
+      failures = 0;
+      setKnown({ value, key });
+      if (value !== null && isFinal?.(value)) end();
+      return true;
     };
-    void poll();
-    return () => {
-      callOff?.();
-      ending.abort();
+    const poll = async (signal: AbortSignal): Promise<boolean> => {
+      respondedMs ??= Date.now();
+      const staleSinceMs = respondedMs;
+      const value = await latest.current(signal);
+      if (signal.aborted || show(value, Date.now())) return true;
+      if (++failures > FAILURES_TOLERATED) setKnown((last) => ({ value: last.key === key ? last.value : undefined, staleSinceMs, key }));
+      return false;
     };
-  }, [key]);
+    const onPushed = (values: readonly unknown[]): boolean => {
+      const { pushed } = latest.current;
+      // Effects run a frame after rendering, so `load` may be that of other topics already.
+      return pushed?.topics.join() !== topics.join() || show(pushed.read(values), undefined);
+    };
+    const end = load.schedule?.(poll) ?? watch({ topics, onPushed, poll, everyMs });
+    return end;
+  }, [key, topics.join()]);
   return key !== undefined && known.key === key ? known : { value: undefined };
 }

@@ -103,7 +103,8 @@ export function createLinkRelay(nodes: readonly string[], deadlineMs: number, li
   return { pass, upgrade: (request, info) => (urls.length === 0 ? undefined : upgrade(request, info, pass)) };
 }
 
-function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]): Response | undefined {
+/** Upgrades within a `fetch` handler, and gives `pass` the open socket. Undefined if the request or the runtime does not allow it. */
+export function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]): Response | undefined {
   if (request.headers.get("upgrade")?.toLowerCase() !== "websocket") return undefined;
   const { Deno, WebSocketPair } = globalThis as unknown as Runtime;
   const { url } = request;

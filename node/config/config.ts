@@ -47,6 +47,7 @@ export interface NodeConfig {
     readonly history: boolean;
     /** Serves the dashboard at `/`. */
     readonly dashboard: boolean;
+    readonly feedMb?: number | undefined;
     /** E36: URLs of archive nodes, for clients that ask for pruned history. */
     readonly archives?: readonly string[] | undefined;
   };
@@ -246,6 +247,12 @@ export const configSchema = strict({
       .default(true)
       .describe("Keeps and serves the indexes of account history, orders and trades."),
     dashboard: z.boolean({ error: "must be true or false" }).default(false).describe("Serves the dashboard at `/`."),
+    feedMb: z
+      .int({ error: "must be a whole number from 0 to 2048" })
+      .min(0)
+      .max(2_048)
+      .optional()
+      .describe("Memory for what is pushed to pages, in MiB. Defaults to 256. With 0 there is no feed, and pages poll."),
     archives: z
       .array(z.url({ protocol: /^https?$/, error: 'must be the URL of an RPC, such as "https://archive.example"' }).max(256))
       .max(8, { error: "must list at most 8 archives" })

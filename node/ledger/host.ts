@@ -5,6 +5,7 @@ import { assert } from "../../types/assert.ts";
 import { fees } from "../../types/fees/fees.ts";
 import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
+import { startFeed } from "../feed/setup.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
@@ -205,6 +206,7 @@ export class Host implements LedgerHost, LedgerFacts {
       modules,
       history,
       builder: builder?.core,
+      feed: startFeed(application, modules.hosted, config),
       meters: this.#meters,
       checkEachWhile,
     });

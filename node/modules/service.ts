@@ -7,7 +7,7 @@ import type { Store } from "../../storage/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { ChainId, Height } from "../../types/ids.ts";
+import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
@@ -82,6 +82,8 @@ export interface ModuleService extends ExecutionListener {
   readonly bytes?: number;
   /** FE11: the priority transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
   expectedUrgentPerSecond?(): number | undefined;
+  /** PF5: the accounts that the last block has changed without a declared event or a change of their balance. */
+  changedAccounts?(): readonly AccountId[];
   /** NM8: whether others still need this node, also if it is no validator any more. */
   isNeeded?(): boolean;
   /** Runs before the store closes. */

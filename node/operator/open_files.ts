@@ -19,9 +19,16 @@ const HOW_TO_RAISE = "`ulimit -n`, or LimitNOFILE of systemd";
 /** The budget of this process. */
 export const socketBudget = (listen: readonly string[]): SocketBudget => budgetOf({ limit: openFilesLimit(), listeners: listen.length });
 
+const wantedFiles = (listeners: number): number =>
+  RESERVED_FILES + RPC_LIMITS.connectionsMax + listeners * NETWORK_LIMITS.inboundSocketsMax;
+
+/** What this process may open beyond its budget. */
+export const spareFiles = (listen: readonly string[]): number =>
+  Math.max(0, (openFilesLimit() ?? Number.POSITIVE_INFINITY) - wantedFiles(listen.length));
+
 /** Peers get up to half of what the reserve leaves, and the RPC gets the rest. */
 export function budgetOf({ limit, listeners }: { readonly limit: number | undefined; readonly listeners: number }): SocketBudget {
-  const wanted = RESERVED_FILES + RPC_LIMITS.connectionsMax + listeners * NETWORK_LIMITS.inboundSocketsMax;
+  const wanted = wantedFiles(listeners);
   if (limit === undefined || limit >= wanted)
     return { rpcConnectionsMax: RPC_LIMITS.connectionsMax, inboundSocketsMax: NETWORK_LIMITS.inboundSocketsMax, warning: undefined };
   const spare = Math.max(limit - RESERVED_FILES, Math.floor(limit / 4));

@@ -1,6 +1,7 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
 import { Hono } from "hono";
+import { serveFeed } from "../feed/routes.ts";
 import { type HostedModule, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
 import { viewRoutes } from "./diagnostics/why_height.ts";
@@ -74,6 +75,7 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     serveMetrics(core, modules),
     serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
     serveOrders(core, modules, connectionsMax),
+    serveFeed(core),
     ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
 }

@@ -20,6 +20,7 @@ import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
 import type { Proofs } from "../driver/unproven_blocks.ts";
 import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
+import type { NodeFeed } from "../feed/feed.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { Asked } from "../history/keeper.ts";
@@ -103,6 +104,8 @@ export interface NodeCore {
   readonly createPrefetcher?: (() => Prefetcher) | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
+  /** What is pushed to pages. Undefined where the application is no ledger. */
+  readonly feed?: NodeFeed | undefined;
   readonly proofs: Proofs;
   /** SP14: the newest final blocks may be missing here, unless `proofs.whenStored` was awaited. */
   blockAt(height: Height): StoredBlock | undefined;

@@ -48,6 +48,7 @@ type OfLedger =
   | "archives"
   | "isNeededByModule"
   | "usage"
+  | "feed"
   | "orderLinks";
 
 export interface EngineCore extends Omit<NodeCore, OfLedger> {

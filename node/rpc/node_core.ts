@@ -21,6 +21,7 @@ interface LedgerParts {
   readonly application: NodeApplication;
   readonly modules: Pick<ModuleHost, "hosted" | "isNeeded">;
   readonly history: NodeHistory;
+  readonly feed?: NodeCore["feed"];
   readonly builder: BuilderCore | undefined;
   readonly meters: Pick<MeterReadings, "executions" | "results">;
   readonly checkEachWhile: Proofs["checkEachWhile"];
@@ -49,6 +50,7 @@ export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore
     contents: parts.history.contents,
     history: parts.history.indexer?.ask,
     builder: parts.builder,
+    feed: parts.feed,
     declared: ledger?.modules,
     describeCode: (code) => application.describeCode(code),
     isFailedContent,

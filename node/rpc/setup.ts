@@ -31,5 +31,6 @@ export function startRpc(options: {
     beforeRequest?.();
     return respond(...request);
   };
+  core.feed?.readFrom((request) => app.fetch(request));
   return startRpcServer({ app, ...config.rpc, connectionsMax });
 }

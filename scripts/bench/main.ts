@@ -40,8 +40,14 @@ const CLUSTERS = [
   ...FAST_FINALITY_BENCHES,
   SIGNERS_BENCH,
 ];
-const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name), CPU_ORDERS];
-const ROW_NAMES = [...ROWS.map(({ name }) => name), ORDERS_BENCH.name, CPU_ORDERS];
+const PAGES_BENCH = { name: "pages", about: "what an open trading page costs a full node on one core, polling and with the feed" };
+const PAGES = { name: "--pages", min: 100, max: 10_000, fallback: 5_000 } as const;
+const NAMES = [
+  "calibration",
+  ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, PAGES_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name),
+  CPU_ORDERS,
+];
+const ROW_NAMES = [...ROWS.map(({ name }) => name), ORDERS_BENCH.name, CPU_ORDERS, PAGES_BENCH.name];
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
 const PAIRS_MAX = 100;
@@ -54,7 +60,11 @@ const MINUTES = { name: "--minutes", min: 1, max: 1_440, fallback: 30 } as const
 
 const OPTIONS = {
   only: { type: "string", multiple: true, value: "NAME", about: `${NAMES.join(", ")}; may be repeated` },
-  seconds: { type: "string", value: "N", about: `length of each cluster run (${SECONDS}), and of each step of orders (${STEP_SECONDS})` },
+  seconds: {
+    type: "string",
+    value: "N",
+    about: `length of each cluster run (${SECONDS}), and of each step of orders and pages (${STEP_SECONDS})`,
+  },
   "warm-up": { type: "string", value: "N", about: `seconds of load before the steps of orders (${WARM_UP.fallback})` },
   hold: {
     type: "string",
@@ -68,6 +78,7 @@ const OPTIONS = {
     value: "N",
     about: `validators of the cpu-… parts, ${VALIDATORS.min} to ${VALIDATORS.max}; may be repeated (${VALIDATORS.fallback})`,
   },
+  pages: { type: "string", value: "N", about: `open pages of the part pages (${PAGES.fallback})` },
   against: {
     type: "string",
     value: "COMMIT|DIR",
@@ -93,6 +104,7 @@ const USAGE = helpOf(OPTIONS, {
     "npm run bench -- --against main --only transfers --only median-200",
     "npm run bench -- --against 192e7369 --only orders",
     "npm run bench -- --against 2da39836 --only cpu-orders --load mix",
+    "npm run bench -- --against 2da39836 --only pages",
     "npm run bench -- --only orders --hold 2000 --minutes 30",
   ],
 });
@@ -106,6 +118,7 @@ interface Options {
   readonly json: boolean;
   /** Undefined if that part is not wanted. */
   readonly orders: OrdersTiming | undefined;
+  readonly pages: Readonly<Record<"pages" | "seconds", number>> | undefined;
   readonly cpuOrders: CpuOrdersOptions | undefined;
   readonly cache: string | undefined;
   readonly hold: HoldPlan | undefined;
@@ -119,7 +132,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   try {
     if (options.cpuOrders !== undefined) return await compareCpuOrders(options.cpuOrders, options);
-    return await (options.against === undefined ? measure(options) : compare(options.against, options));
+    return await (options.against === undefined || options.pages !== undefined ? measure(options) : compare(options.against, options));
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     say(error.message);
@@ -161,7 +174,9 @@ async function measure(options: Options): Promise<number> {
   for (const bench of wantedOf(CLUSTERS, options)) {
     sections.push(await sectionOf(bench, () => bench.run(options.seconds, say)));
   }
-  const { orders, hold } = options;
+  const { orders, hold, pages } = options;
+  if (pages !== undefined)
+    sections.push(await sectionOf(PAGES_BENCH, async () => (await import("./pages/index.ts")).measurePages({ ...options, ...pages, say })));
   if (hold !== undefined) {
     const about = `${hold.perSecond} orders a second for ${hold.seconds} s, across a killed validator`;
     let failure: string | undefined;
@@ -229,6 +244,10 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
     throw usageFailure("--hold needs --only orders, and no --against");
   if (values.minutes !== undefined && (values.hold === undefined || values.seconds !== undefined))
     throw usageFailure("--minutes needs --hold, and no --seconds");
+  const hasPages = only.includes(PAGES_BENCH.name) || (only.length === 0 && against === undefined);
+  if (values.pages !== undefined && !hasPages) throw usageFailure("--pages is for the part pages");
+  if (hasPages && against !== undefined && (only.length > 1 || values.pairs !== undefined))
+    throw usageFailure("with --against, --only pages takes no other part and no --pairs");
   const secondsOr = (fallback: number): number => integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback });
   const heldSeconds = secondsOr(60 * integerOf(values.minutes, MINUTES));
   return {
@@ -236,6 +255,7 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
     orders: hasOrders ? { seconds: secondsOr(STEP_SECONDS), warmUpSeconds: integerOf(values["warm-up"], WARM_UP) } : undefined,
     hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
+    pages: hasPages ? { pages: integerOf(values.pages, PAGES), seconds: secondsOr(STEP_SECONDS) } : undefined,
     against,
     cpuOrders,
     cache: userPath(values.cache),

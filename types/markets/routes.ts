@@ -240,6 +240,7 @@ export const latestFillsRoute = defineRoute({
   parameters: {
     market: marketParameter,
     from: parameter(t.integer(0, HEIGHT_MAX).describe("the lowest height"), { default: 0, error: "from must be a height" }),
+    count: pageSize(1_000, 1_000, "count"),
   },
   advice: "for example /v1/markets/1/fills?from=1200",
   response: t.object({ toHeight: height.describe("continue from the next height"), fills: t.list(fill, LIST_MAX) }).named("LatestFills"),

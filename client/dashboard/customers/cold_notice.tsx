@@ -3,7 +3,7 @@
 import type { AccountId } from "../../../types/ids.ts";
 import type { VenueJson } from "../../venue_site.ts";
 import { runTask } from "../proof/prove.ts";
-import { usePolled } from "../use_polled.ts";
+import { useOnAccount } from "../watch_account.ts";
 import type { AccountTask } from "./account_tasks.ts";
 import type { CustomerSession } from "./customer_session.ts";
 import { useAction } from "./use_action.tsx";
@@ -21,7 +21,7 @@ export function ColdNotice({ venue, node, session, account }: NoticeProps) {
   const { run, isBusy, outcome } = useAction();
   const task: AccountTask = { type: "coldMoney", account, assets: venue.catalog.assets.map(({ asset }) => asset) };
   const load = () => runTask<readonly string[]>(node, task).then((result) => ("ok" in result ? undefined : result));
-  const amounts = usePolled(account, load, EVERY_MS).value ?? [];
+  const amounts = useOnAccount(account, load, EVERY_MS).value ?? [];
   if (amounts.length === 0) return null;
   return (
     <section class="cold-notice" aria-label="Cold storage">

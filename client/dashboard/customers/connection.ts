@@ -7,6 +7,8 @@ import { after, whileSeen } from "../attention.ts";
 import { prove } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
 import { createStore, type Store } from "../store.ts";
+import { pageFeed } from "../watch.ts";
+import { openFeed, type PushedHead } from "./pushed_head.ts";
 
 export interface Connection {
   readonly node: string;
@@ -21,6 +23,10 @@ const EVERY_MS = 2_000;
 const PROOF_ROUNDS = 10;
 /** Healthy nodes differ by a few blocks. */
 const AHEAD_MIN = 3;
+/** A pushed head that has not risen for so long stands still. The nodes are then asked in every so many rounds. */
+const STILL = { afterMs: 5_000, rounds: 3 } as const;
+/** The first heads after a halt may have old certificates. */
+const DOUBTS_MAX = 3;
 const LOST = { ok: false, reason: "unanswered" } as const;
 const NO_BLOCKS = "The venue shows no new blocks, or this device's clock is wrong. What you see may be old.";
 const TROUBLES: Readonly<Record<string, string>> = {
@@ -34,13 +40,36 @@ const TROUBLES: Readonly<Record<string, string>> = {
 const INVALID = "The venue's node sends data that its validators have not signed. Do not rely on what you see.";
 
 export function connect(nodes: readonly string[]): Store<Connection> {
-  const connection = createStore<Connection>({ node: nodes[0] ?? "", trouble: undefined, isProven: false });
-  let [lastHeight, round] = [0, 0];
+  // Pages spread over the nodes.
+  const first = nodes[Math.floor(Math.random() * nodes.length)] ?? "";
+  const connection = createStore<Connection>({ node: first, trouble: undefined, isProven: false });
+  const pushedHead = openFeed(connection);
+  let lastHeight = 0;
+  let round = 0;
+  let doubts = 0;
 
-  async function look(): Promise<Connection> {
+  /** PF9: while the feed proves new blocks, the page asks nothing. */
+  async function lookAtFeed(pushed: PushedHead): Promise<Connection> {
+    const { node, isProven } = connection.value;
+    const isRising = performance.now() - pushed.roseAtMs < STILL.afterMs;
+    const isDue = ++round % (isRising ? PROOF_ROUNDS : STILL.rounds) === 0;
+    if (!isDue && doubts === 0 && (isProven || !isRising)) return connection.value;
+    if (isRising && (await prove(node, { type: "head", pushed })).ok) {
+      doubts = 0;
+      return { node, trouble: undefined, isProven: true };
+    }
+    const next = await askNodes({ isDoubted: true });
+    // The node proves what its feed does not, so the feed or a gateway is at fault.
+    const isFeedBad = next.isProven && next.node === node && (isRising || lastHeight >= pushed.height + AHEAD_MIN);
+    doubts = isFeedBad ? doubts + 1 : 0;
+    if (doubts >= DOUBTS_MAX) pageFeed.current?.suspend();
+    return next;
+  }
+
+  async function askNodes({ isDoubted }: { readonly isDoubted: boolean }): Promise<Connection> {
     const { node, isProven } = connection.value;
     const height = integerOf(objectOf(await ask(`${node}/v1/status`))?.finalHeight);
-    const isRising = height !== undefined && height > lastHeight;
+    const isRising = !isDoubted && height !== undefined && height > lastHeight;
     lastHeight = height ?? 0;
     if (isRising && isProven && ++round % PROOF_ROUNDS !== 0) return connection.value;
     const own: Checked<"head"> = height === undefined ? LOST : await prove(node, { type: "head" });
@@ -56,7 +85,9 @@ export function connect(nodes: readonly string[]): Store<Connection> {
   }
 
   async function repeat(): Promise<void> {
-    const [next, last] = [await look(), connection.value];
+    const pushed = pushedHead();
+    const next = await (pushed === undefined ? askNodes({ isDoubted: false }) : lookAtFeed(pushed));
+    const last = connection.value;
     if (next.node !== last.node || next.trouble !== last.trouble || next.isProven !== last.isProven) connection.set(next);
     after(whileSeen(EVERY_MS), () => void repeat());
   }

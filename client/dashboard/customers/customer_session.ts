@@ -5,6 +5,7 @@ import type { VenueJson } from "../../venue_site.ts";
 import { after, whileSeen } from "../attention.ts";
 import type { Done, Session, Signed } from "../session.ts";
 import { createStore, type Store } from "../store.ts";
+import { watchAccounts } from "../watch_account.ts";
 import type { Renewal } from "./agent_tasks.ts";
 import { chainTasksOf } from "./chain_tasks.ts";
 import type { Connection } from "./connection.ts";
@@ -55,6 +56,23 @@ export const canTrade = (login: Login): boolean => login.tillMs > Date.now() + O
 /** One tab at a time changes the agents, and other transactions wait for it. */
 const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => navigator.locks.request("agents", work);
 const settled = (): Promise<void> => inTurn(async () => undefined);
+
+/** While a login has agents, runs `check` after its account or theirs has changed. */
+function watchLogin(login: Store<Login | undefined>, check: (own: Login) => Promise<boolean>): void {
+  let end: (() => void) | undefined;
+  function start(): void {
+    const own = login.value;
+    end?.();
+    if (own === undefined || own.tillMs === 0) return;
+    end = watchAccounts([own.account, ...own.agents.map(({ id }) => id)], () => check(own), CHECK_EVERY_MS);
+  }
+  login.follow(() => {
+    end?.();
+    // The page's node may not have executed a renewal yet.
+    end = after(whileSeen(CHECK_EVERY_MS), start);
+  });
+  start();
+}
 
 export async function openSession(venue: VenueJson, connection: Store<Connection>, upkeep: OwnerUpkeep): Promise<CustomerSession> {
   const { login, account, change, amend } = await shareLogin(venue);
@@ -130,15 +148,11 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
       return { isDone, text: `${done.text} ${text}` };
     });
 
-  async function checkAgents(): Promise<void> {
-    const own = login.value;
-    const areFit =
-      own === undefined || own.tillMs === 0 || (await chain.read<boolean>({ type: "checkAgents", owner: own.account, agents: own.agents }));
-    if (areFit === false && own?.tillMs === login.value?.tillMs && own !== undefined) await amend(own, { tillMs: 0 });
-    after(whileSeen(CHECK_EVERY_MS), () => void checkAgents());
-  }
-
-  void checkAgents();
+  watchLogin(login, async (own) => {
+    const areFit = await chain.read<boolean>({ type: "checkAgents", owner: own.account, agents: own.agents });
+    if (areFit === false && own.tillMs === login.value?.tillMs) await amend(own, { tillMs: 0 });
+    return typeof areFit === "boolean";
+  });
   return {
     account,
     login,

@@ -7,7 +7,7 @@ import type { MarketProofFlaw } from "../../market_proof.ts";
 import type { Checkpoint } from "../../validator_sets.ts";
 
 export type Question =
-  | { readonly type: "head" }
+  | { readonly type: "head"; readonly pushed?: Readonly<Record<"header" | "certificate", Uint8Array>> }
   | { readonly type: "block"; readonly height: Height }
   | { readonly type: "place"; readonly hash: TransactionHash }
   | { readonly type: "balance"; readonly account: AccountId; readonly asset: number }

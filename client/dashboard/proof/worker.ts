@@ -68,8 +68,11 @@ async function run(request: WorkerRequest, tasks: ReadonlyMap<string, Tasks[stri
 
 async function check(question: Question, { light, call }: Node): Promise<Checked<Question["type"]>> {
   switch (question.type) {
-    case "head":
-      return light.head();
+    case "head": {
+      if (question.pushed === undefined) return light.head();
+      const proven = await light.verifyStateRoot(question.pushed);
+      return proven.ok ? { ...proven, value: proven.header.height } : proven;
+    }
     case "block": {
       const proven = await light.block(question.height);
       return proven.ok ? { ...proven, value: { hash: hashHeader(proven.header), transactions: proven.value } } : proven;

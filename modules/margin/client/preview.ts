@@ -200,7 +200,7 @@ function accountAfter(state: MarginState, { side, ticks, lots, isMarket }: Fille
 }
 
 /** Whether cash and perpetuals make up all of the equity. */
-const isPlain = ({ cash, equity, positions }: NonNullable<MarginState["health"]>): boolean =>
+export const isPlain = ({ cash, equity, positions }: NonNullable<MarginState["health"]>): boolean =>
   equity === positions.reduce((sum, each) => sum + each.profit + Math.sign(each.size) * each.cost - each.fundingOwed, cash);
 
 function marginOf({ market }: MarginState, given: Readonly<Record<"lots" | "mark" | "ppm", number>>, unitsMin: bigint): bigint {
@@ -210,14 +210,17 @@ function marginOf({ market }: MarginState, given: Readonly<Record<"lots" | "mark
   return margin > least ? margin : least;
 }
 
-const initialMarginOf = (state: MarginState, lots: number): bigint =>
+export const initialMarginOf = (state: MarginState, lots: number): bigint =>
   marginOf(state, { lots, mark: state.contract.mark, ppm: state.contract.currentInitialPpm }, POSITION_UNITS_MIN);
 
-const maintenanceMarginOf = (state: MarginState, lots: number, mark: number): bigint =>
+export const maintenanceMarginOf = (state: MarginState, lots: number, mark: number): bigint =>
   marginOf(state, { lots, mark, ppm: state.contract.maintenancePpm }, POSITION_UNITS_MIN / 2n);
 
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. 0: there is none. */
-function liquidationMarkOf(state: MarginState, after: { readonly size: number; readonly equity: bigint; readonly others: bigint }): number {
+export function liquidationMarkOf(
+  state: MarginState,
+  after: { readonly size: number; readonly equity: bigint; readonly others: bigint },
+): number {
   const { size, equity, others } = after;
   const isLiquidatableAt = (mark: number): boolean =>
     equity + BigInt(size) * BigInt(mark - state.contract.mark) * BigInt(state.market.tickValue) <

@@ -5,6 +5,7 @@ import { catalogOf, findMarket, formatGrains, parsePrice, parseSize } from "../.
 import { marketsOf } from "../../markets/state/index.ts";
 import { leverageMaxOf, previewPosition } from "../client/preview.ts";
 import { bracketIdsOf, bracketOf } from "../client/terms.ts";
+import { revalue } from "../panel/screen/revalue.ts";
 import { BTC, ETH, MarginFixture, order, USD } from "../sim/fixture.ts";
 
 const FEES = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 };
@@ -104,4 +105,27 @@ t.test("X235: bad terms say what is wrong", async (t) => {
   ]);
   t.equal(bracketIdsOf(entry.id).takeProfit, 2 ** 32 - 1);
   t.throws(() => bracketOf(market, entry, { stopLoss: "101" }, 10_000), /stop-loss must be above the order's price, 102/);
+});
+
+t.test("revalue: a page gets the ledger's figures at new marks, from an account as it was at the old ones", async (t) => {
+  const fixture = new MarginFixture({ revision: 1, fees: FEES }).open("alice", 1_000).open("carol", 900_000);
+  fixture.trade("alice", "carol", 2_000);
+  fixture.trade("carol", "alice", 1_500, { market: ETH });
+  fixture.must(["alice", order("buy", 300, 9_600)]);
+  const read = fixture.health("alice");
+  for (const marks of [{ [BTC]: 10_150 }, { [BTC]: 9_900, [ETH]: fixture.contract(ETH).mark + 70 }]) {
+    fixture.second(marks);
+    const contracts = [BTC, ETH].map((each) => fixture.contract(each));
+    const markets = contracts.map((each) => ({ ...market, market: each.market, tickValue: each.tickValue }));
+    const now = fixture.health("alice");
+    // Funding is not revalued.
+    const funded = read.positions.map((each, at) => ({
+      ...each,
+      fundingOwed: now.positions[at].fundingOwed,
+      fundingPaid: now.positions[at].fundingPaid,
+    }));
+    const equity = funded.reduce((sum, each, at) => sum - each.fundingOwed + read.positions[at].fundingOwed, read.equity);
+    t.not(now.value, read.value);
+    t.same(revalue({ ...read, equity, positions: funded }, { markets }, contracts), now);
+  }
 });

@@ -27,9 +27,8 @@ import { fillJson } from "./event_json.ts";
 import type { MarketHistory } from "./market_history.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
-/** The latest trades of a market come from so many heights, and are at most so many. */
+/** The latest trades of a market come from so many heights. */
 const LATEST_HEIGHTS_MAX = 64;
-const LATEST_FILLS_MAX = 1_000;
 
 export const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
 const NO_SUBACCOUNT = notFound("there is no such subaccount", "open it first, or name its owner and number");
@@ -85,11 +84,11 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
         knownFromMs: await history.tradesFromMs({ height, timeMs }),
       };
     }),
-    serveMarkets(latestFillsRoute, async ({ market, from }, { reader, history }, toHeight) => {
+    serveMarkets(latestFillsRoute, async ({ market, from, count }, { reader, history }, toHeight) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
       if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
       const fromHeight = Height.of(Math.max(from, toHeight - LATEST_HEIGHTS_MAX + 1));
-      return { toHeight, fills: (await history.latestFills({ market, fromHeight, toHeight, count: LATEST_FILLS_MAX })).map(fillJson) };
+      return { toHeight, fills: (await history.latestFills({ market, fromHeight, toHeight, count })).map(fillJson) };
     }),
   ];
 }

@@ -87,6 +87,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
   let traders: CurrentMarkets["accounts"] | null = null;
+  let lastNames: NotedBlock["names"] = new Map();
   let edge: NotedBlock["edge"];
   const byOwner = new OwnerEvents(() => kept?.call);
 
@@ -113,6 +114,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       const reader = marketsOf(ledger);
       const bytes = events?.bytes ?? new Uint8Array(0);
       const names = namesIn(bytes, (slot) => reader?.subaccountAt(slot));
+      lastNames = names;
       kept?.tell(BLOCK_BYTES + bytes.length + NAME_BYTES * names.size).note({ height, timeMs, events, names, edge });
       if (reader === undefined) return;
       depth.note(block, reader);
@@ -126,6 +128,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       waits.noteFinal();
     },
     waitForProof: waits.wait,
+    changedAccounts: () => [...lastNames.values()].flatMap((name) => name?.owner ?? []),
     stop() {
       isSettled = true;
       waits.stop();

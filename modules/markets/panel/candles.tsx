@@ -3,10 +3,10 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { ask } from "../../../client/dashboard/ask.ts";
-import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import type { Band } from "../../../client/dashboard/feed/testnet.ts";
 import { useScheme } from "../../../client/dashboard/look/scheme.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
+import { watch } from "../../../client/dashboard/watch.ts";
 import { type CandleChart, createCandleChart, type PriceLine } from "./candle_chart.ts";
 import { countToAsk, mergeCandles, type Span } from "./candle_window.ts";
 import { type Candle, candlesOf } from "./responses.ts";
@@ -111,27 +111,30 @@ function Values({ market, candle }: { readonly market: MarketInfo; readonly cand
 function useCandles(node: string, market: number, span: Span): readonly Candle[] {
   const [known, setKnown] = useState<{ readonly span: Span; readonly candles: readonly Candle[] } | undefined>(undefined);
   useEffect(() => {
-    const ending = new AbortController();
-    let callOff: (() => void) | undefined;
+    const pathOf = (count: number): string => `/v1/markets/${market}/candles?span=${span}&count=${count}`;
     let candles = NONE;
     let answeredMs = undefined as number | undefined;
-    const poll = async (): Promise<void> => {
-      const count = countToAsk(span, answeredMs === undefined ? undefined : Date.now() - answeredMs);
-      const newest = candlesOf(await ask(`${node}/v1/markets/${market}/candles?span=${span}&count=${count}`, ending.signal));
-      if (ending.signal.aborted) return;
-      if (newest !== undefined) {
-        // A node that has caught up may have more new candles than were asked for. The next poll then loads all of them.
-        const hasGap = (newest[0]?.startMs ?? 0) > (candles.at(-1)?.startMs ?? Number.POSITIVE_INFINITY);
-        [candles, answeredMs] = [mergeCandles(candles, newest), hasGap ? undefined : Date.now()];
-        setKnown({ span, candles });
-      }
-      callOff = after(whileSeen(EVERY_MS), () => void poll());
+    let missed: unknown;
+    const add = (json: unknown): boolean => {
+      const newest = candlesOf(json);
+      if (newest === undefined) return false;
+      // After a pause there may be more new candles than were asked for. The next poll then loads all of them.
+      const hasGap = (newest[0]?.startMs ?? 0) > (candles.at(-1)?.startMs ?? Number.POSITIVE_INFINITY);
+      candles = mergeCandles(candles, newest);
+      answeredMs = hasGap ? undefined : Date.now();
+      setKnown({ span, candles });
+      return !hasGap;
     };
-    void poll();
-    return () => {
-      callOff?.();
-      ending.abort();
+    const poll = async (signal: AbortSignal): Promise<boolean> => {
+      missed = undefined;
+      const json = await ask(node + pathOf(countToAsk(span, answeredMs === undefined ? undefined : Date.now() - answeredMs)), signal);
+      return !signal.aborted && add(json) && (missed === undefined || add(missed));
     };
+    const onPushed = ([json]: readonly unknown[]): boolean => {
+      missed = json;
+      return answeredMs !== undefined && add(json);
+    };
+    return watch({ topics: [pathOf(countToAsk(span, 0))], onPushed, poll, everyMs: EVERY_MS });
   }, [node, market, span]);
   return known?.span === span ? known.candles : NONE;
 }

@@ -3,8 +3,8 @@
 import { useEffect, useState } from "preact/hooks";
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { ask } from "../../../client/dashboard/ask.ts";
-import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
+import { watch } from "../../../client/dashboard/watch.ts";
 import { clockText } from "../../../client/dashboard/words.ts";
 import { type Fill, fillsOf } from "./responses.ts";
 
@@ -14,21 +14,18 @@ const SHOWN = 26;
 export function Tape({ node, market }: { readonly node: string; readonly market: MarketInfo }) {
   const [fills, setFills] = useState<readonly Fill[]>([]);
   useEffect(() => {
-    const ending = new AbortController();
-    let callOff: (() => void) | undefined;
+    const path = `/v1/markets/${market.market}/fills?count=${SHOWN}`;
     let from = 0;
-    const look = async (): Promise<void> => {
-      const page = fillsOf(await ask(`${node}/v1/markets/${market.market}/fills?from=${from}`, ending.signal));
-      if (ending.signal.aborted) return;
-      if (page !== undefined && page.fills.length > 0) setFills((known) => [...page.fills.toReversed(), ...known].slice(0, SHOWN));
-      from = page === undefined ? from : page.toHeight + 1;
-      callOff = after(whileSeen(EVERY_MS), () => void look());
+    const add = (json: unknown): boolean => {
+      const page = fillsOf(json);
+      if (page === undefined) return false;
+      const added = page.fills.filter(({ height }) => height >= from).reverse();
+      if (added.length > 0) setFills((known) => [...added, ...known].slice(0, SHOWN));
+      from = Math.max(from, page.toHeight + 1);
+      return true;
     };
-    void look();
-    return () => {
-      callOff?.();
-      ending.abort();
-    };
+    const poll = async (signal: AbortSignal) => add(await ask(`${node}${path}&from=${from}`, signal));
+    return watch({ topics: [path], onPushed: ([json]) => add(json), poll, everyMs: EVERY_MS });
   }, [node, market.market]);
   return (
     <div class="tape">

@@ -8,6 +8,8 @@ import { AddressShares, addressOfHost } from "../../../types/collections/address
 export interface Connections {
   /** Marks a connection that carries a WebSocket: it never counts as idle. */
   keep(socket: Socket): void;
+  /** Stops counting a connection of the feed, which has a limit of its own (PF7). */
+  exempt(socket: Socket): void;
   /** Unlike the server's own method, this also closes connections that have asked for an upgrade. */
   closeAll(): void;
 }
@@ -20,11 +22,13 @@ export function limitConnections(server: Server, connectionsMax: number): Connec
   const shares = new AddressShares<Socket>();
   /** Connections without a request under way, oldest first. */
   const idle = new Set<Socket>();
+  const exempted = new Set<Socket>();
 
   function close(socket: Socket): void {
     open.delete(socket);
     shares.delete(socket);
     idle.delete(socket);
+    exempted.delete(socket);
     socket.destroy();
   }
 
@@ -57,8 +61,13 @@ export function limitConnections(server: Server, connectionsMax: number): Connec
   });
   return {
     keep: (socket) => void idle.delete(socket),
+    exempt(socket) {
+      if (open.delete(socket)) exempted.add(socket);
+      shares.delete(socket);
+      idle.delete(socket);
+    },
     closeAll() {
-      for (const socket of open) close(socket);
+      for (const socket of [...open, ...exempted]) close(socket);
     },
   };
 }

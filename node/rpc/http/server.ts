@@ -7,8 +7,10 @@ import { Hono } from "hono";
 import { cors } from "hono/cors";
 import { WebSocketServer } from "ws";
 import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_socket.ts";
+import { FEED_PATH } from "../../../types/feed/messages.ts";
 import { LINK_MESSAGE_BYTES_MAX, orderLinkRoute } from "../../../types/rpc/order_link.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";
 
@@ -63,7 +65,7 @@ const STALLED_MS_MAX = 90_000;
 const PREFLIGHT_SECONDS = 600;
 /** The types of `ws` and of hono's adapter disagree about `send`. */
 type SocketServer = NonNullable<Parameters<typeof serve>[0]["websocket"]>["server"];
-/** Followers of events only listen. */
+/** Followers of events only listen, and the commands of the feed are short. */
 const SOCKET_MESSAGE_BYTES_MAX = 1_024;
 const SOCKET_OPTIONS = { ...GUARDED_OPTIONS, WebSocket: GuardedSocket, noServer: true } as const;
 
@@ -99,7 +101,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   });
   server.timeout = STALLED_MS_MAX;
   const connections = limitConnections(server, options.connectionsMax);
-  sockets.on("connection", (_, { socket }) => connections.keep(socket));
+  sockets.on("connection", (_, { socket, url }) => (url === FEED_PATH ? connections.exempt(socket) : connections.keep(socket)));
   return {
     url: `http://${host.includes(":") ? `[${host}]` : host}:${taken}`,
     stop: () =>
@@ -121,6 +123,7 @@ function admitOrigins(app: Hono, origins: readonly string[]): Hono {
     if (from !== undefined && origin !== "*" && !origin.includes(from) && !isOwnLink) return failureResponse(foreignPage(from));
     return next();
   });
+  front.use(allowSharedCaching);
   if (origins.length > 0)
     front.use(
       cors({

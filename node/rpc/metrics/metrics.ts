@@ -2,6 +2,7 @@
  *  the source of docs/reference/metrics.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
+import { addFeedMetrics } from "../../feed/metrics.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
@@ -36,6 +37,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   addThreadMetrics(kinds, core);
   addSignerMetrics(kinds, core);
   addOrderLinkMetrics(kinds, core);
+  addFeedMetrics(kinds, core.feed);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });

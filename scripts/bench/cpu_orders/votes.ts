@@ -112,7 +112,7 @@ async function findHeaviestQuery(cluster: Cluster, height: number): Promise<{ re
       return required === true && !template.includes(`{${name}}`) ? `${name}=${known[name]}` : [];
     });
     const path = `${template.replace(/\{(\w+)\}/g, (_, name) => `${known[name]}`)}?${query.join("&")}`;
-    const isStream = ["/v1/events", "/v1/orders"].includes(template);
+    const isStream = ["/v1/events", "/v1/orders", "/v1/feed"].includes(template);
     if (get !== undefined && !isStream && !path.includes("undefined")) timed.push({ path, ms: await timeQuery(cluster, path) });
   }
   // A first call also loads code and fills caches.

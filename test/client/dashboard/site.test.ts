@@ -110,7 +110,8 @@ async function walletJourney(t: Test, { testnet, url, contract, clientOf, wallet
   await page.reload();
   await underWay(page).locator("[aria-current=step]", { hasText: "Final on Anvil" }).waitFor();
   await checkLayout(t, page);
-  await testnet.kill(0);
+  const host = await page.locator(".connection").getAttribute("title");
+  await testnet.kill(testnet.urls.findIndex((each) => new URL(each).host === host));
   await askEvm(testnet.custody.evmUrl, "evm_setIntervalMining", [1]);
   await mainAccount(page).getByText("999.99").waitFor();
   await underWay(page).waitFor({ state: "detached" });

@@ -7,9 +7,11 @@ import type { AccountTask } from "../../../../client/dashboard/customers/account
 import type { SitePageProps } from "../../../../client/dashboard/customers/shell.tsx";
 import type { Login } from "../../../../client/dashboard/customers/stored_login.ts";
 import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
-import { runTask, useVerdict } from "../../../../client/dashboard/proof/prove.ts";
+import { runTask } from "../../../../client/dashboard/proof/prove.ts";
+import type { Verdict } from "../../../../client/dashboard/proof/questions.ts";
 import { Seal } from "../../../../client/dashboard/proof/seal.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
+import { useAccountProof } from "../../../../client/dashboard/watch_account.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { Claims } from "./claim.tsx";
@@ -78,7 +80,7 @@ function OwnTransfers(props: OwnProps) {
     asset: asset.asset,
     hasRent: venue.modules.includes("rent"),
   };
-  const proven = useVerdict<bigint | undefined>(node, question, login.account, CHAIN_EVERY_MS);
+  const proven = useAccountProof(login.account, () => runTask<Verdict<bigint | undefined>>(node, question), CHAIN_EVERY_MS);
   const balance = proven?.ok === true ? (proven.value ?? 0n) : undefined;
   const account = (
     <section class="panel own-balance" aria-label="Balance">

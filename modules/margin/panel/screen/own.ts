@@ -26,6 +26,8 @@ export interface Own {
   readonly holdings: Held["holdings"];
   /** The main account's balances by asset, in base units. */
   readonly main: ReadonlyMap<number, bigint>;
+  /** The node has stopped responding, so all of this may be old. */
+  readonly isStale?: boolean;
 }
 
 export const POCKET_NAMES: Readonly<Record<Pocket, string>> = { main: "Main account", spot: "Spot", margin: "Perpetuals" };

@@ -37,7 +37,7 @@ function Overview(screen: ScreenProps) {
   const session = useSession();
   const venue = useVenue(screen);
   const first = (catalog.markets.find(({ isContract }) => isContract) ?? catalog.markets[0])?.quote;
-  const trading = useOwn(screen, first === undefined ? [] : [first]);
+  const trading = useOwn(screen, first === undefined ? [] : [first], venue);
   const { own, isLoggedIn } = trading;
   const quote = catalog.traded.find(({ asset }) => asset === own?.health?.asset) ?? first;
   if (quote === undefined) return <Notice text="No market is open yet." />;

@@ -1,13 +1,16 @@
 /** Verifies the trader's positions and balances in the worker, and shows the results. A seal says "verified" only if the proven value is
  *  the one that is shown. */
 
+import { useRef } from "preact/hooks";
 import { Icon } from "../../../../client/dashboard/look/icon.tsx";
 import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import type { Task, Verdict } from "../../../../client/dashboard/proof/questions.ts";
 import { Seal } from "../../../../client/dashboard/proof/seal.tsx";
 import { usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { pageFeed } from "../../../../client/dashboard/watch.ts";
 import { numberText } from "../../../../client/dashboard/words.ts";
 import type { ProvenHolding } from "../../../../client/market_proof.ts";
+import { AUDIT_MS } from "../../../../types/feed/messages.ts";
 import type { Own } from "./own.ts";
 
 /** `isShown` is false if the certified state has another value. It is a few blocks behind, so that is no sign of a lie. */
@@ -25,7 +28,15 @@ interface Claim {
   readonly shown: string;
 }
 
+interface Check extends Proof {
+  readonly atMs: number;
+  /** How often in a row the certified state has had another value. */
+  readonly mismatches: number;
+}
+
 const EVERY_MS = 2_000;
+/** The certified state catches up sooner. */
+const MISMATCHES_MAX = 4;
 
 const holdingsText = (holdings: readonly ProvenHolding[]): string =>
   holdings
@@ -44,19 +55,29 @@ function claimsOf({ owner, subaccount, positions, holdings, main }: Own): readon
   ];
 }
 
+/** PF9: a value is proven when it changes, and again after AUDIT_MS, in case the node withholds a change. */
+async function check(node: string, { question, shown }: Claim, last: Check | undefined): Promise<Check> {
+  if (last?.isShown && Math.abs(Date.now() - last.atMs) < AUDIT_MS) return last;
+  const checked = await runTask<Verdict<unknown>>(node, question);
+  const isShown = checked.ok && provenText(checked.value) === shown;
+  const mismatches = checked.ok && !isShown ? (last?.mismatches ?? 0) + 1 : 0;
+  if (mismatches === MISMATCHES_MAX) pageFeed.current?.suspend();
+  return { checked, isShown, mismatches, atMs: Date.now() };
+}
+
 export function useProofs(node: string, own: Own | undefined): Proofs {
   const claims = own === undefined ? [] : claimsOf(own);
-  const check = async () => {
-    const verdicts = await Promise.all(claims.map(({ question }) => runTask<Verdict<unknown>>(node, question)));
-    return new Map(claims.map(({ name, shown }, at) => [`${name}: ${shown}`, verdicts[at] as Verdict<unknown>]));
+  const account = own && `${own.owner} ${own.subaccount}`;
+  const keyOf = ({ name, shown }: Claim): string => `${account} ${name}: ${shown}`;
+  const last = useRef<ReadonlyMap<string, Check>>(new Map());
+  const checkAll = async () => {
+    if (own?.isStale) last.current = new Map();
+    const checks = claims.map(async (claim) => [keyOf(claim), await check(node, claim, last.current.get(keyOf(claim)))] as const);
+    last.current = new Map(await Promise.all(checks));
+    return last.current;
   };
-  const { value: verdicts } = usePolled(own && `${own.owner} ${own.subaccount}`, check, EVERY_MS);
-  return new Map(
-    claims.map(({ name, shown }) => {
-      const checked = verdicts?.get(`${name}: ${shown}`);
-      return [name, checked && { checked, isShown: checked.ok && provenText(checked.value) === shown }];
-    }),
-  );
+  const { value: checks } = usePolled(account, checkAll, EVERY_MS);
+  return new Map(claims.map((claim) => [claim.name, checks?.get(keyOf(claim))]));
 }
 
 /** `was` describes a proven value that differs from the shown one. */

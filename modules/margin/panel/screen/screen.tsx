@@ -56,7 +56,7 @@ function Screen(screen: TradingScreenProps) {
     name === ""
       ? (markets.find(isPerpetual) ?? markets.find(({ isContract }) => !isContract))
       : markets.find((each) => `${each.market}` === name || each.symbol.replace("/", "-") === name);
-  const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base]);
+  const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base], venue);
   if (market !== undefined && venue.contracts !== undefined)
     return <Market key={market.market} screen={screen} venue={venue} market={market} trading={trading} />;
   const [first] = markets;

@@ -58,7 +58,7 @@ export function Result({ node, catalog, done }: Pick<ScreenProps, "node" | "cata
   const owner = useStore(useSession().account);
   const order = done?.order;
   const path = owner && order && `/v1/accounts/${owner}/subaccounts/${order.subaccount}/orders/${order.id}`;
-  const { value: outcome } = usePolled(path, loadJson(node + path, outcomeOf), EVERY_MS);
+  const { value: outcome } = usePolled(path, loadJson(node + path, outcomeOf), EVERY_MS, ({ openSize }) => openSize === 0);
   const market = catalog.markets.find((each) => each.market === order?.market);
   const text = outcome && market && order && outcomeText(market, outcome, order.price);
   const isDone = !outcome?.openSize || outcome.why === undefined || outcome.why === "cancelled";

@@ -1,17 +1,22 @@
-/** Polls the logged-in trader's subaccounts and balances. */
+/** Follows the logged-in trader's subaccounts and balances. */
 
+import { useEffect, useState } from "preact/hooks";
 import type { TradedAsset } from "../../../../client/catalog.ts";
 import { accountOf } from "../../../../client/dashboard/explorer/responses.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { loadAll, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { pageFeed } from "../../../../client/dashboard/watch.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { heldOf } from "../../../markets/panel/responses.ts";
+import { isPlain } from "../../client/preview.ts";
 import { MARGIN_SUBACCOUNT } from "../../client/terms.ts";
+import type { StoredContract } from "../../client/views.ts";
 import { feeTiersOutput, healthOutput } from "../../wire/query_outputs.ts";
 import type { Own } from "./own.ts";
 import type { ScreenProps } from "./props.ts";
-import { hasMargin, loadQuery } from "./use_venue.ts";
+import { revalue } from "./revalue.ts";
+import { hasMargin, loadQuery, useContracts } from "./use_venue.ts";
 
 export interface Trading {
   readonly isLoggedIn: boolean;
@@ -27,29 +32,43 @@ const FEES_EVERY_MS = 30_000;
 const readFees = t.object(feeTiersOutput).read;
 const readHealth = t.object(healthOutput).read;
 
-/** The main account is read in the `wanted` assets, in those of the spot subaccount, and then in the venue's first ones. */
-export function useOwn(props: Pick<ScreenProps, "node" | "catalog" | "subaccount">, wanted: readonly TradedAsset[]): Trading {
+/** The main account is read in the `wanted` assets, in those of the spot subaccount, and then in the venue's first ones.
+ *  A screen that shows marks gives its `venue`, so that positions have the same ones. */
+export function useOwn(
+  props: Pick<ScreenProps, "node" | "catalog" | "subaccount">,
+  wanted: readonly TradedAsset[],
+  venue?: { readonly contracts: readonly StoredContract[] | undefined },
+): Trading {
   const { node, catalog, subaccount = MARGIN_SUBACCOUNT } = props;
   const owner = useStore(useSession().account);
   const marginKey = hasMargin(props) ? owner && `${owner} ${subaccount}` : undefined;
   const path = `${node}/v1/accounts/${owner}`;
   const queryOf = (name: string): string => `margin/queries/${name}?owner=${owner}&subaccount=${subaccount}`;
-  const health = usePolled(marginKey, loadQuery(node, queryOf("health"), readHealth), EVERY_MS);
+  // The page cannot value collateral, futures or options, so it polls an account that has them.
+  const [isPolled, setPolled] = useState(false);
+  const loadHealth = loadQuery(node, queryOf("health"), readHealth);
+  const health = usePolled(marginKey, isPolled ? (signal) => loadHealth(signal) : loadHealth, EVERY_MS);
+  useEffect(() => setPolled(health.value ? !isPlain(health.value) : false), [health.value]);
+  const listed = useContracts(node, { isWanted: venue === undefined && marginKey !== undefined && pageFeed.current !== undefined });
   const fees = usePolled(marginKey, loadQuery(node, queryOf("feeTiers"), readFees), FEES_EVERY_MS).value ?? undefined;
   const margined = usePolled(marginKey, loadJson(`${path}/subaccounts/${subaccount}`, heldOf), EVERY_MS);
   const spot = usePolled(owner, loadJson(`${path}/subaccounts/0`, heldOf), EVERY_MS);
   const holdings = spot.value?.holdings ?? [];
   const assets = [...new Set([...wanted, ...holdings, ...catalog.traded].map(({ asset }) => asset))].slice(0, MAIN_ASSETS_MAX);
-  const loadMain = async (signal: AbortSignal) => {
-    const records = await Promise.all(assets.map((asset) => loadJson(`${path}?asset=${asset}`, accountOf)(signal)));
-    return records.includes(undefined) ? undefined : new Map(assets.map((asset, at) => [asset, records[at]?.available ?? 0n]));
-  };
+  const loadMain = loadAll(
+    assets.map((asset) => `${path}?asset=${asset}`),
+    (values) => {
+      const records = values.map((json) => (json === null ? null : accountOf(json)));
+      return records.includes(undefined) ? undefined : new Map(assets.map((asset, at) => [asset, records[at]?.available ?? 0n]));
+    },
+  );
   const main = usePolled(owner, loadMain, EVERY_MS * Math.ceil(assets.length / 3));
   const parts = marginKey === undefined ? [spot, main] : [spot, main, health, margined];
   const state = { isLoggedIn: owner !== undefined, staleSinceMs: parts.find(({ staleSinceMs }) => staleSinceMs)?.staleSinceMs };
   if (owner === undefined || parts.some(({ value }) => value === undefined)) return { ...state, own: undefined };
-  const positions = health.value?.positions.filter(({ size }) => size !== 0) ?? [];
+  const valued = health.value ? revalue(health.value, catalog, (venue ?? listed.value)?.contracts) : undefined;
+  const positions = valued?.positions.filter(({ size }) => size !== 0) ?? [];
   const orders = [...(subaccount === 0 ? [] : (margined.value?.orders ?? [])), ...(spot.value?.orders ?? [])];
-  const own = { owner, subaccount, health: health.value ?? undefined, fees, positions, orders, holdings, main: main.value ?? new Map() };
-  return { ...state, own };
+  const own = { owner, subaccount, health: valued, fees, positions, orders, holdings, main: main.value ?? new Map() };
+  return { ...state, own: { ...own, isStale: state.staleSinceMs !== undefined } };
 }

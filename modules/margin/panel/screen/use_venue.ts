@@ -1,7 +1,9 @@
-/** Polls what is public: contracts, tickers and a book. */
+/** Follows what is public: contracts, tickers and a book. */
 
-import { useRef } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { MarketInfo } from "../../../../client/catalog.ts";
+import { attention } from "../../../../client/dashboard/attention.ts";
+import { useStore } from "../../../../client/dashboard/store.ts";
 import { type Load, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { objectOf } from "../../../../client/json.ts";
 import { t } from "../../../../types/schema/index.ts";
@@ -32,13 +34,15 @@ export const loadQuery = <Output>(node: string, path: string, read: (output: unk
 
 export const hasMargin = ({ catalog }: Pick<ScreenProps, "catalog">): boolean => catalog.markets.some(({ isContract }) => isContract);
 
+export const useContracts = (node: string, { isWanted }: { readonly isWanted: boolean }) =>
+  usePolled(isWanted ? "contracts" : undefined, loadQuery(node, "margin/queries/contracts", readContracts), EVERY_MS);
+
 export function useVenue(props: Pick<ScreenProps, "node" | "catalog">): Venue {
   const { node } = props;
-  const key = hasMargin(props) ? "contracts" : undefined;
-  const listed = usePolled(key, loadQuery(node, "margin/queries/contracts", readContracts), EVERY_MS);
+  const listed = useContracts(node, { isWanted: hasMargin(props) });
   const tickers = usePolled("tickers", loadJson(`${node}/v1/tickers`, tickersOf), 2 * EVERY_MS);
   return {
-    contracts: key === undefined || listed.value === null ? [] : listed.value?.contracts,
+    contracts: !hasMargin(props) || listed.value === null ? [] : listed.value?.contracts,
     tickers: new Map(tickers.value?.map((ticker) => [ticker.market, ticker])),
     staleSinceMs: listed.staleSinceMs ?? tickers.staleSinceMs,
   };
@@ -52,12 +56,21 @@ export interface LiveBook {
 }
 
 export function useBook(node: string, { market }: MarketInfo): LiveBook {
-  const advance = useRef({ height: -1, atMs: 0 });
-  const read = (json: unknown) => {
-    const book = bookOf(json);
-    if (book !== undefined && book.height !== advance.current.height) advance.current = { height: book.height, atMs: Date.now() };
-    return book && { book, stalledSinceMs: Date.now() - advance.current.atMs > QUIET_MS_MAX ? advance.current.atMs : undefined };
-  };
-  const { value, staleSinceMs } = usePolled(`${market}`, loadJson(`${node}/v1/markets/${market}/book?depth=${DEPTH}`, read), BOOK_EVERY_MS);
-  return { book: value?.book, staleSinceMs, stalledSinceMs: value?.stalledSinceMs };
+  const { value, staleSinceMs } = usePolled(
+    `${market}`,
+    loadJson(`${node}/v1/markets/${market}/book?depth=${DEPTH}`, bookOf),
+    BOOK_EVERY_MS,
+  );
+  const isHidden = useStore(attention) === "hidden";
+  const [stall, setStall] = useState<{ readonly height: number; readonly sinceMs: number } | undefined>(undefined);
+  const height = value?.height;
+  const isStalled = stall !== undefined && stall.height === height;
+  // A halted chain pushes nothing, so only a timer can notice it.
+  useEffect(() => {
+    if (height === undefined || isHidden || isStalled) return undefined;
+    const sinceMs = Date.now();
+    const timer = setTimeout(() => setStall({ height, sinceMs }), QUIET_MS_MAX);
+    return () => clearTimeout(timer);
+  }, [height, isHidden]);
+  return { book: value ?? undefined, staleSinceMs, stalledSinceMs: isStalled && staleSinceMs === undefined ? stall.sinceMs : undefined };
 }
