@@ -1,12 +1,11 @@
-/** The responses about the account's money: margin, spot balances, fees and funding. */
+/** The responses about the account's money: margin, spot balances and funding. */
 
 import { totalHoldingsOf } from "../../client/shards/holdings.ts";
 import { leverageMaxOf } from "../../modules/margin/client/preview.ts";
-import { ratesAt } from "../../modules/margin/wire/fee_tiers.ts";
 import { fundingPaymentsRoute, HOUR_MS } from "../../modules/margin/wire/history_routes.ts";
 import type { Health } from "./chain.ts";
 import { AGES_MS, type Context } from "./context.ts";
-import { NO_HASH, readHistory } from "./history.ts";
+import { hashOf, readHistory } from "./history.ts";
 import type { MarginState } from "./leverage.ts";
 import type { Period } from "./market_info.ts";
 import { averageOf, moneyOf, priceOf, ratioOf, sizeOf } from "./numbers.ts";
@@ -64,32 +63,25 @@ function positionOf({ listing, leverages }: Context, held: Health["positions"][n
 export async function spotClearinghouseState({ chain, listing, subaccounts }: Context) {
   const [held] = await Promise.all([chain.subaccount(subaccounts.spot), chain.catalog.within(AGES_MS.terms)]);
   const holdings = totalHoldingsOf(held);
+  const tickers = await chain.tickers.within(0);
+  /** HG19: the chain keeps no cost of a holding, so this is its value at the last known price, and at least at one tick. */
+  function worthOf(asset: number, grains: number): bigint {
+    const prices = listing.under[1].spots
+      .filter(({ base }) => base.asset === asset)
+      .map(({ market, lot, tickValue }) => {
+        const { last, bid, ask } = tickers.get(market) ?? {};
+        return { lot: BigInt(lot), tickValue: BigInt(tickValue), ticks: last ?? bid ?? ask };
+      });
+    const price = prices.findLast(({ ticks }) => ticks) ?? prices.at(-1);
+    return price === undefined ? 0n : (BigInt(grains) * BigInt(price.ticks ?? 1) * price.tickValue + price.lot - 1n) / price.lot;
+  }
   const balances = listing.tokens.flatMap((asset, token) => {
     const { free = 0, reserved = 0 } = holdings.find((each) => each.asset === asset.asset) ?? {};
-    const balance = { coin: asset.symbol, token, total: moneyOf(asset, free + reserved), hold: moneyOf(asset, reserved), entryNtl: "0.0" };
+    const entryNtl = moneyOf(listing.quote, worthOf(asset.asset, free + reserved));
+    const balance = { coin: asset.symbol, token, total: moneyOf(asset, free + reserved), hold: moneyOf(asset, reserved), entryNtl };
     return token === 0 || free + reserved > 0 ? [balance] : [];
   });
   return { balances };
-}
-
-/** Contracts may have different rates, and the response has room for one pair, so it has the highest. */
-export async function userFees({ chain, listing, subaccounts }: Context) {
-  const [held, { rules }] = await Promise.all([chain.subaccount(subaccounts.spot), chain.catalog.within(AGES_MS.terms)]);
-  const { volume = 0, volumeBefore = 0 } = held?.holdings.find(({ asset }) => asset === listing.quote.asset) ?? {};
-  const spot = rules?.feeLevels.findLast(({ fromUnits }) => Math.max(volume, volumeBefore) >= fromUnits * listing.quote.unit);
-  const [contracts, tiered] = await Promise.all([chain.contracts.within(AGES_MS.terms), chain.feeTiers()]);
-  const listed = [...contracts.values()].filter(({ market }) => listing.ofMarket(market) !== undefined);
-  const perps = listed.map((contract) => ratesAt(contract, tiered?.tiers ?? [], Number(tiered?.volume ?? 0) / listing.quote.unit));
-  const rateOf = (ppm = 0): string => ratioOf(ppm, 1_000_000);
-  const highest = (name: "takerPpm" | "makerPpm"): string => rateOf(perps.map((each) => each[name]).sort((left, right) => right - left)[0]);
-  return {
-    dailyUserVlm: [],
-    userCrossRate: highest("takerPpm"),
-    userAddRate: highest("makerPpm"),
-    userSpotCrossRate: rateOf(spot?.takerPpm),
-    userSpotAddRate: rateOf(spot?.makerPpm),
-    activeReferralDiscount: "0.0",
-  };
 }
 
 /** HG14: the payments of hours that have ended, the oldest first. */
@@ -105,7 +97,7 @@ export async function userFunding(context: Context, { startTime, endTime }: Peri
     const [market, time] = [listing.ofMarket(number), startMs + HOUR_MS];
     if (market === undefined || time < (startTime ?? 0)) return [];
     const amounts = { usdc: moneyOf(listing.quote, -paid), szi: sizeOf(market, size), fundingRate: ratioOf(ratePpb, 1e9) };
-    return [{ time, hash: NO_HASH, delta: { type: "funding", coin: market.coin, ...amounts, nSamples: null } }];
+    return [{ time, hash: hashOf(`funding ${number} ${time}`), delta: { type: "funding", coin: market.coin, ...amounts, nSamples: null } }];
   });
   return rows.slice(0, FUNDING_ROWS_MAX);
 }

@@ -6,7 +6,8 @@ import { MarginContext } from "../../modules/margin/client/context.ts";
 import { feeTiersOf } from "../../modules/margin/client/fees.ts";
 import type { Output, StoredContract } from "../../modules/margin/client/views.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { tickersRoute } from "../../types/markets/history_routes.ts";
+import { agentsRoute, tickersRoute } from "../../types/markets/history_routes.ts";
+import { accountRoute } from "../../types/rpc/chain.ts";
 import type { Listing } from "./listing.ts";
 import type { Store } from "./store.ts";
 
@@ -49,11 +50,21 @@ export function chainOf(client: Client, given: Account & { readonly listing: Lis
     /** Brings the listing up to date. */
     catalog: new Shared(async () => {
       const catalog = await margin.readCatalog();
-      listing.update(catalog);
-      await store.committed();
+      if (listing.update(catalog)) await store.committed();
       return catalog;
     }),
+    /** Of the last block, from the shortest response that has it. */
+    timeMs: new Shared(async () => (await client.read((rpc) => rpc.call(agentsRoute, { id: owner }))).timeMs),
     tickers: new Shared(async () => byMarket((await client.read((rpc) => rpc.call(tickersRoute, {}))).tickers)),
+    /** By asset, the smallest units that its issuer has issued. */
+    supplies: new Shared(async () => {
+      const supplies = new Map<number, bigint>();
+      for (const { asset, issuer } of listing.tokens.slice(1)) {
+        const { record } = await client.read((rpc) => rpc.call(accountRoute, { id: issuer, asset }));
+        supplies.set(asset, record === null ? 0n : record.debitsPosted - record.creditsPosted);
+      }
+      return supplies;
+    }),
     contracts: new Shared(async () => byMarket<StoredContract>(hasPerps() ? await margin.contracts() : [])),
     /** Undefined while the subaccount holds no margin in the gateway's quote asset. */
     health: new Shared(async (): Promise<Health | undefined> => {

@@ -1,9 +1,10 @@
 /** HG2: each client's whole configuration. A URL that is left out would default to the real exchange. */
 
 import { join } from "node:path";
+import { checksummed } from "../../crypto/evm_address.ts";
 import { addressOf, secp256k1PublicKeyOf } from "../../crypto/secp256k1.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { HOST } from "./listener.ts";
+import { HOST, V2_PATH } from "./listener.ts";
 import { QUOTE_NAME } from "./listing.ts";
 import type { Settings } from "./settings.ts";
 
@@ -14,8 +15,13 @@ export function configurationsOf({ botKey, port }: Pick<Settings, "botKey" | "po
   const api = { public: url, private: url, ws: { public: `ws://${HOST}:${port}/ws` } };
   // `set_sandbox_mode` switches to `test`. CCXT's rate limit is Hyperliquid's, and would only delay orders here.
   const common = { urls: { api, test: api }, enableRateLimit: false };
+  // Python's clients compare this text with the address of the key, to tell an owner from an agent.
+  const address = checksummed(walletAddress);
+  const http = `${url}${V2_PATH}`;
+  const ws = `ws://${HOST}:${port}${V2_PATH}/ws`;
+  const nautilus = { base_url_http: `${http}/info`, base_url_ws: ws };
   return {
-    sdk: { base_url: url, account_address: walletAddress, secret_key: privateKey },
+    sdk: { base_url: url, account_address: address, secret_key: privateKey },
     ccxt: { walletAddress, privateKey, ...common },
     freqtrade: {
       trading_mode: "futures",
@@ -23,6 +29,9 @@ export function configurationsOf({ botKey, port }: Pick<Settings, "botKey" | "po
       stake_currency: QUOTE_NAME,
       exchange: { name: "hyperliquid", walletAddress, privateKey, ccxt_config: common },
     },
+    hummingbot: { base_url: http, ws_url: ws, address, secret_key: privateKey },
+    nautilus: { data: nautilus, execution: { ...nautilus, base_url_exchange: `${http}/exchange`, private_key: privateKey } },
+    nktkas: { http: { apiUrl: http, rpcUrl: http }, webSocket: { url: ws }, privateKey },
   };
 }
 
@@ -38,6 +47,16 @@ export function describeConfigurations(configurations: ReturnType<typeof configu
     ],
     ccxt: ["CCXT, in any language", `exchange = ccxt.hyperliquid(${load("ccxt")})`],
     freqtrade: ["Freqtrade, after your own configuration", `freqtrade trade --config config.json --config ${pathOf("freqtrade")}`],
+    hummingbot: [
+      "Hummingbot",
+      'Its URLs are constants in its source. The manual\'s page "Python and existing bots" shows how to set them.',
+    ],
+    nautilus: [
+      "NautilusTrader 2",
+      `config = ${load("nautilus")}`,
+      'HyperliquidDataClientConfig(**config["data"]), HyperliquidExecutionClientConfig(**config["execution"])',
+    ],
+    nktkas: ["@nktkas/hyperliquid", "new HttpTransport(config.http), new WebSocketTransport(config.webSocket)"],
   };
   const sections = Object.entries(configurations).map(([name, configuration]) => {
     const [title, ...lines] = uses[name as keyof typeof uses];

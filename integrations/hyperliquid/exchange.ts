@@ -3,9 +3,9 @@
 import { leverageMaxOf } from "../../modules/margin/client/preview.ts";
 import { unreachable } from "../../types/assert.ts";
 import { type Action, type ActionOf, NO_ISOLATED_MARGIN, parseAction } from "./actions.ts";
-import { AGES_MS, type Context } from "./context.ts";
+import { AGES_MS, type Context, contextUnder } from "./context.ts";
 import { Nonces } from "./nonces.ts";
-import { Refused } from "./requests.ts";
+import { type ApiVersion, Refused } from "./requests.ts";
 import { createAuthenticator } from "./signatures.ts";
 import { cancel, inTime, isError, modify, place, type Run, type Status } from "./trading.ts";
 
@@ -18,10 +18,10 @@ const DONE: Result = { type: "default" };
 const SCHEDULE_AHEAD_MS_MIN = 5_000;
 
 /** Returns the handler. It throws ClientError if no node answers a read, and then nothing was placed. */
-export function createExchange(context: Context, publicKey: Uint8Array): (json: unknown) => Promise<object> {
+export function createExchange(context: Context, publicKey: Uint8Array): (json: unknown, version: ApiVersion) => Promise<object> {
   const isAuthentic = createAuthenticator(publicKey);
   const nonces = new Nonces(context.store);
-  return async (json) => {
+  return async (json, version) => {
     let isNonceStored = false;
     try {
       const request = parseAction(json);
@@ -32,7 +32,10 @@ export function createExchange(context: Context, publicKey: Uint8Array): (json: 
       if ((request.expiresAfter ?? sentMs) < sentMs) throw new Refused("Action already expired.");
       const isCancel = request.action.type === "cancel" || request.action.type === "cancelByCloid";
       // HG1: an order's nonce is stored with its bytes. A cancel's is synced while the chain works on it.
-      const [response] = await Promise.all([carryOut({ ...context, sentMs }, request.action), isCancel && context.store.committed()]);
+      const [response] = await Promise.all([
+        carryOut({ ...contextUnder(context, version), sentMs }, request.action),
+        isCancel && context.store.committed(),
+      ]);
       isNonceStored = isCancel || (response.type === "order" && response.data?.statuses.every(isError) === false);
       return { status: "ok", response };
     } catch (error) {
@@ -91,7 +94,7 @@ async function updateLeverage(
   { asset, isCross, leverage }: ActionOf<"updateLeverage">,
 ): Promise<Result> {
   if (!isCross) throw new Refused(NO_ISOLATED_MARGIN);
-  const { market, coin } = listing.ofAsset(asset);
+  const { market, coin } = listing.tradedAs(asset);
   const contract = (await chain.contracts.within(AGES_MS.terms)).get(market);
   if (contract === undefined) throw new Refused(`${coin} is no open perpetual, and has no leverage.`);
   const most = leverageMaxOf(contract);

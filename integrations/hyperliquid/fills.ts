@@ -1,14 +1,14 @@
 /** HG13: the account's fills, from the node's histories. They include those of other programs, and all that the chain forced. */
 
-import { Buffer } from "node:buffer";
-import { sha256 } from "../../crypto/hashes.ts";
+import type { Fill as PublicFill } from "../../client/market_answers.ts";
 import { type MarginFill, marginFillsRoute } from "../../modules/margin/wire/history_routes.ts";
 import { tradeHistoryRoute } from "../../types/markets/history_routes.ts";
 import { AGES_MS, type Context, orLate } from "./context.ts";
-import { NO_HASH, readHistory } from "./history.ts";
+import { hashOf, readHistory } from "./history.ts";
 import { type Listed, QUOTE_NAME } from "./listing.ts";
 import type { Period } from "./market_info.ts";
 import { moneyOf, priceOf, sizeOf } from "./numbers.ts";
+import { idsAt } from "./order_versions.ts";
 
 /** A spot fill has the same fields, with 0 for what only a position has. */
 export type Fill = Omit<MarginFill, "owner">;
@@ -16,6 +16,7 @@ export type Fill = Omit<MarginFill, "owner">;
 export const FILL_SOURCES = ["spot", "perp"] as const;
 export const FILLS_SHOWN_MAX = 2_000;
 
+const NOBODY = `0x${"0".repeat(40)}`;
 const FORCED_BY: Partial<Record<Fill["kind"], string>> = { liquidation: "market", takeover: "backstop", bankrupt: "backstop" };
 const DIRECTIONS: Partial<Record<Fill["kind"], string>> = { deleveraged: "Auto-Deleveraging", settled: "Settlement" };
 
@@ -43,15 +44,37 @@ export async function readFillsOf(context: Context, source: "spot" | "perp", giv
     };
   };
   const fills = await readHistory<Fill>(context, read, given.countMax);
-  // The gateway knows the order of a fired trigger only once it has applied that block.
-  await orLate(manager.reach(fills.find(({ kind }) => kind === "trigger")?.height ?? 0), context.waitMs, undefined);
+  // The gateway knows the order of a fired trigger, and a new `oid`, only once it has applied that block.
+  await orLate(manager.reach(fills[0]?.height ?? 0), context.waitMs, undefined);
   return fills;
 }
 
-/** 50 bits of a hash, as on Hyperliquid. A fill in the book has the same id in the public stream of trades. */
-export function tradeIdOf({ height, index, event }: Pick<Fill, "height" | "index" | "event">): number {
-  const hash = Buffer.from(sha256(Buffer.from(event === null ? `position ${height} ${index}` : `book ${height} ${event}`)));
-  return Number(hash.readBigUint64BE() >> 14n);
+type Trade = Omit<PublicFill, "buyer" | "seller"> & Readonly<Record<"buyer" | "seller", { readonly owner: string | null | undefined }>>;
+type FillPosition = Pick<Fill, "height" | "index" | "event">;
+
+/** A fill in the book has the same hash in the public stream of trades. */
+const tradeHashOf = ({ height, index, event }: FillPosition): string =>
+  hashOf(event === null ? `position ${height} ${index}` : `book ${height} ${event}`);
+
+/** 50 bits of a hash, as on Hyperliquid. */
+export const tradeIdOf = (fill: FillPosition): number => Number(BigInt(tradeHashOf(fill)) >> 206n);
+
+/** A trade of anybody. */
+export function tradeViewOf({ owner, address }: Context, market: Listed, trade: Trade) {
+  const position = { ...trade, event: trade.index };
+  return {
+    coin: market.coin,
+    side: trade.taker === "sell" ? "A" : "B",
+    px: priceOf(market, trade.price),
+    sz: sizeOf(market, trade.size),
+    time: trade.timeMs,
+    hash: tradeHashOf(position),
+    tid: tradeIdOf(position),
+    // HG19: other traders have no address, so the first 20 bytes of their account's id stand for one.
+    users: [trade.buyer, trade.seller].map((party) =>
+      party.owner === owner ? address : party.owner ? `0x${party.owner.slice(0, 40)}` : NOBODY,
+    ),
+  };
 }
 
 /** Whether the position has changed without an order of the account. */
@@ -65,10 +88,11 @@ export function fillViewsOf(context: Context, fills: readonly Fill[]) {
   });
 }
 
-function fillViewOf({ manager, address }: Context, market: Listed, fill: Fill) {
+function fillViewOf({ manager, store, address }: Context, market: Listed, fill: Fill) {
   const tid = tradeIdOf(fill);
   const chainId = isForced(fill) ? undefined : (fill.id ?? undefined);
-  const order = chainId === undefined ? undefined : manager.orders.ofChainId(chainId);
+  const own = chainId === undefined ? undefined : manager.orders.ofChainId(chainId);
+  const order = own && idsAt(store, own, fill.timeMs);
   const [px, method] = [priceOf(market, fill.price), FORCED_BY[fill.kind]];
   return {
     coin: market.coin,
@@ -79,7 +103,7 @@ function fillViewOf({ manager, address }: Context, market: Listed, fill: Fill) {
     startPosition: sizeOf(market, fill.startPosition),
     dir: DIRECTIONS[fill.kind] ?? directionOf(market, fill),
     closedPnl: moneyOf(market.quote, fill.profit),
-    hash: NO_HASH,
+    hash: tradeHashOf(fill),
     oid: order?.id ?? chainId ?? tid,
     crossed: fill.role !== "maker",
     fee: moneyOf(market.quote, fill.fee - fill.payment),

@@ -11,19 +11,20 @@ import { messageOf, systemCodeOf, usageFailure } from "../../node/command/failur
 import type { FeeReserve } from "../orders/fee_reserve.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { OrderManager } from "../orders/manager.ts";
-import type { Update } from "../orders/order.ts";
+import { isLive, type Update } from "../orders/order.ts";
 import { SentOrders } from "../orders/sent_orders.ts";
 import { connectVenue } from "../orders/venue.ts";
 import { type Account, chainOf } from "./chain.ts";
-import { AGES_MS, type Context, orLate } from "./context.ts";
+import { AGES_MS, type Context, contextUnder, orLate } from "./context.ts";
 import { createExchange } from "./exchange.ts";
 import { respondToInfo } from "./info.ts";
 import { Leverages } from "./leverage.ts";
 import { listen } from "./listener.ts";
 import { Listing } from "./listing.ts";
 import { MarketFeed } from "./market_feed.ts";
-import { type StatusView, shownOf, statusViewsOf } from "./order_views.ts";
-import { LIMITS, Refused } from "./requests.ts";
+import { endOldVersion } from "./order_versions.ts";
+import { type ShownOrder, shownOf, statusViewsOf } from "./order_views.ts";
+import { type ApiVersion, LIMITS, Refused } from "./requests.ts";
 import type { Api } from "./socket.ts";
 import { type Data, openStore, type Store } from "./store.ts";
 import { streamOf } from "./streams.ts";
@@ -77,7 +78,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   try {
     const lifetime = { signal: stopping.signal, fail };
     const context = await Promise.race([openContext(options, store, lifetime), failed]);
-    refreshMargin(context).catch((error) => stopping.signal.aborted || fail(error));
+    refreshTerms(context).catch((error) => stopping.signal.aborted || fail(error));
     const listener = await listen(apiOf(context, { ...lifetime, publicKey, log: options.log }), options.port);
     const stop = (): number => {
       listener.close();
@@ -113,20 +114,23 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
   }
   const events: Context["events"] = new EventEmitter();
   events.setMaxListeners(0);
-  let updates: StatusView[] = [];
-  const onUpdate = ({ type, order }: Update<Data>): void => {
+  let updates: ShownOrder[] = [];
+  const onUpdate = (update: Update<Data>): void => {
+    const { type, order } = update;
+    const ended = endOldVersion(store, update);
     if (type === "fill") {
       chain.health.forget();
       events.emit("fill");
     }
     // As on Hyperliquid, a partial fill changes no status.
     const isSame = type === "refused" ? order.state !== "rejected" : (type === "restated" || type === "fill") && order.state === "open";
-    if (!isSame) updates.push(...statusViewsOf(listing, shownOf(order)));
+    if (!isSame) updates.push(...shownOf(order), ...ended);
   };
   const onCommitted = (): void => {
     // The chain accepts a post-only order before it finds that it would take.
-    const rejected = new Set(updates.filter(({ status }) => status.endsWith("Rejected")).map(({ order }) => order.oid));
-    const shown = updates.filter(({ order, status }) => status !== "open" || !rejected.has(order.oid));
+    const views = statusViewsOf(listing, updates);
+    const rejected = new Set(views.filter(({ status }) => status.endsWith("Rejected")).map(({ order }) => order.oid));
+    const shown = updates.filter((order) => !isLive(order) || !rejected.has(order.id));
     updates = [];
     events.emit("orders", shown);
   };
@@ -149,18 +153,20 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
   const caughtUp = manager.reach(await perp.height()).then(() => true);
   if (!(await orLate(caughtUp, waitMs, false))) log("still reading the blocks since the last run");
   await caughtUp;
-  const leverages = new Leverages(store);
+  const leverages = new Leverages(store, listing);
   const lookup = new Lookup({ client, sent: new SentOrders(), settleMs: 0 });
   const address = addressOf(options.publicKey);
-  return { owner, subaccounts, address, client, chain, store, listing, leverages, manager, lookup, venueOf, events, waitMs, signal };
+  const account = { owner, subaccounts, address };
+  return { ...account, version: 1, client, chain, store, listing, leverages, manager, lookup, venueOf, events, waitMs, signal };
 }
 
-/** HG6: keeps equity and marks recent, so that an order after a pause need not wait for a read. */
-async function refreshMargin({ chain, leverages, signal }: Context): Promise<void> {
+/** HG5, HG6: keeps the markets, equity and marks recent, so that an order after a pause need not wait for a read. */
+async function refreshTerms({ chain, leverages, signal }: Context): Promise<void> {
   const everyMs = AGES_MS.terms / 2;
   while (!signal.aborted) {
     // An order that finds no result reads again, and reports the failure.
-    if (leverages.isChosen) await Promise.allSettled([chain.health.within(everyMs / 2), chain.contracts.within(everyMs / 2)]);
+    const margin = leverages.isChosen ? [chain.health.within(everyMs / 2), chain.contracts.within(everyMs / 2)] : [];
+    await Promise.allSettled([chain.catalog.within(AGES_MS.terms), ...margin]);
     await pause(everyMs, signal);
   }
 }
@@ -176,20 +182,23 @@ async function connectAgent({ clients, owner, subaccounts }: GatewayOptions, kin
 }
 
 function apiOf(context: Context, { fail, signal, publicKey, log }: Lifetime & Pick<GatewayOptions, "publicKey" | "log">): Api {
-  const handlers = { action: createExchange(context, publicKey), info: (json: unknown) => respondToInfo(context, json) };
+  const handlers = {
+    action: createExchange(context, publicKey),
+    info: (json: unknown, version: ApiVersion) => respondToInfo(contextUnder(context, version), json),
+  };
   const free: Record<keyof typeof handlers, number> = { action: LIMITS.actions, info: LIMITS.reads };
   const feed = new MarketFeed(context.client);
   return {
     log,
-    streamOf(subscription) {
-      const stream = streamOf(context, subscription);
+    streamOf(subscription, version) {
+      const stream = streamOf(contextUnder(context, version), subscription);
       return (send, signal) => stream({ feed, send, signal });
     },
-    async respond(kind, json) {
+    async respond(kind, json, version) {
       if (free[kind] <= 0) return { status: 429, body: "Too many requests are under way. This one was not carried out." };
       free[kind]--;
       try {
-        return { status: 200, body: await handlers[kind](json) };
+        return { status: 200, body: await handlers[kind](json, version) };
       } catch (error) {
         if (error instanceof Refused) return { status: 422, body: error.message };
         if (error instanceof ClientError) return { status: 503, body: `The Sealstone node has failed: ${error.message}` };

@@ -1,11 +1,14 @@
 /** Reads the pages of one of the node's histories (HG13). */
 
 import { pause } from "../../client/events.ts";
+import { sha256 } from "../../crypto/hashes.ts";
+import { toHex } from "../../types/bytes.ts";
 import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
 import type { Context } from "./context.ts";
 
-/** The node's histories do not name a transaction. Hyperliquid has this hash for fills without one. */
-export const NO_HASH = `0x${"0".repeat(64)}`;
+/** HG19: the node's histories name no transaction, so an entry's `hash` is that of a text which only this entry has. */
+export const hashOf = (name: string): string => `0x${toHex(sha256(new TextEncoder().encode(name)))}`;
+
 /** As on Hyperliquid, older entries are out of reach. */
 export const HISTORY_ROWS_MAX = 10_000;
 

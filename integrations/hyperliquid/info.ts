@@ -1,13 +1,16 @@
 /** The requests of `/info`, by their type. */
 
 import { z } from "zod";
-import { clearinghouseState, spotClearinghouseState, userFees, userFunding } from "./account_info.ts";
+import { latestFillsRoute } from "../../types/markets/routes.ts";
+import { clearinghouseState, spotClearinghouseState, userFunding } from "./account_info.ts";
 import { interval, readCandles } from "./candles.ts";
 import type { Context } from "./context.ts";
-import { FILLS_SHOWN_MAX, fillViewsOf, readFills } from "./fills.ts";
+import { userFees } from "./fee_info.ts";
+import { FILLS_SHOWN_MAX, fillViewsOf, readFills, tradeViewOf } from "./fills.ts";
 import { HISTORY_ROWS_MAX } from "./history.ts";
 import { allMids, assetContexts, BOOK_DEPTH, bookOf, fundingHistory, perpMeta, spotMeta } from "./market_info.ts";
 import { historicalOrders, openOrders, orderStatus } from "./order_info.ts";
+import { shortViewOf } from "./order_views.ts";
 import { address, cloid, dex, entryOf, parse, Refused, whole } from "./requests.ts";
 
 const time = whole.max(2 ** 47);
@@ -32,18 +35,23 @@ export function handlerOf<Shape extends z.ZodRawShape, Result>(
   };
 }
 
-const openOrdersOnly = handlerOf(user, async (context) => (await openOrders(context)).map(({ order }) => order));
-
 const REQUESTS: Readonly<Record<string, (context: Context, json: unknown) => unknown>> = {
   meta: handlerOf({ dex }, perpMeta),
   spotMeta: handlerOf({}, spotMeta),
   metaAndAssetCtxs: handlerOf({ dex }, async (context) => [await perpMeta(context), await assetContexts(context, context.listing.perps)]),
   spotMetaAndAssetCtxs: handlerOf({}, async (context) => [await spotMeta(context), await assetContexts(context, context.listing.spots)]),
   perpDexs: () => [null],
+  allPerpMetas: async (context) => [await perpMeta(context)],
+  outcomeMeta: () => ({ outcomes: [], questions: [] }),
   allMids: handlerOf({ dex }, allMids),
   l2Book: handlerOf(book, async ({ client, listing }, request) => {
     const market = listing.ofCoin(request.coin);
     return bookOf(market, await client.read((rpc) => rpc.book({ market: market.market, depth: BOOK_DEPTH })));
+  }),
+  recentTrades: handlerOf({ coin }, async (context, request) => {
+    const market = context.listing.ofCoin(request.coin);
+    const { fills } = await context.client.read((rpc) => rpc.call(latestFillsRoute, { market: market.market }));
+    return fills.map((fill) => tradeViewOf(context, market, fill)).sort((left, right) => right.time - left.time);
   }),
   candleSnapshot: handlerOf({ req: z.object({ coin, interval, ...period }) }, (context, { req }) =>
     readCandles(context, context.listing.ofCoin(req.coin), req),
@@ -57,8 +65,8 @@ const REQUESTS: Readonly<Record<string, (context: Context, json: unknown) => unk
   }),
   clearinghouseState: handlerOf(user, clearinghouseState),
   spotClearinghouseState: handlerOf(user, spotClearinghouseState),
-  openOrders: openOrdersOnly,
-  frontendOpenOrders: openOrdersOnly,
+  openOrders: handlerOf(user, async (context) => (await openOrders(context)).map(({ order }) => shortViewOf(order, context.version))),
+  frontendOpenOrders: handlerOf(user, async (context) => (await openOrders(context)).map(({ order }) => order)),
   historicalOrders: handlerOf(user, historicalOrders),
   orderStatus: handlerOf({ ...user, oid: z.union([whole, cloid]) }, (context, { oid }) => orderStatus(context, oid)),
   userFills: handlerOf(user, async (context) =>
@@ -70,6 +78,9 @@ const REQUESTS: Readonly<Record<string, (context: Context, json: unknown) => unk
   }),
   userFunding: handlerOf({ ...user, ...period }, userFunding),
   userFees: handlerOf(user, userFees),
+  // HG1, HG3: no other key can sign, and no builder gets a fee.
+  extraAgents: handlerOf(user, () => []),
+  maxBuilderFee: handlerOf(user, () => 0),
   // Spot balances and margin are apart.
   userAbstraction: handlerOf(user, () => "disabled"),
 };

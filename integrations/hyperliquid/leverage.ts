@@ -5,6 +5,7 @@ import type { StoredContract } from "../../modules/margin/client/views.ts";
 import { type Order, openLotsOf, termsOf } from "../orders/order.ts";
 import type { Terms } from "../orders/terms.ts";
 import type { Health } from "./chain.ts";
+import type { Listing } from "./listing.ts";
 import type { Data, Store } from "./store.ts";
 
 export interface MarginState {
@@ -17,9 +18,11 @@ type Exposure = Record<"size" | "buy" | "sell", number>;
 
 export class Leverages {
   readonly #store: Store;
+  readonly #listing: Listing;
   readonly #chosen: Map<number, number>;
 
-  constructor(store: Store) {
+  constructor(store: Store, listing: Listing) {
+    this.#listing = listing;
     this.#store = store;
     const rows = store.all<{ market: number; leverage: number }>("SELECT * FROM leverages");
     this.#chosen = new Map(rows.map(({ market, leverage }) => [market, leverage]));
@@ -31,7 +34,12 @@ export class Leverages {
   }
 
   of(contract: StoredContract): number {
-    return Math.min(this.#chosen.get(contract.market) ?? Number.POSITIVE_INFINITY, leverageMaxOf(contract));
+    // A choice outlives a change of the tick.
+    const listing = this.#listing;
+    const chosenFor = this.#chosen.has(contract.market)
+      ? contract
+      : listing.perps.findLast((each) => this.#chosen.has(each.market) && listing.successorOf(each).market === contract.market);
+    return Math.min((chosenFor && this.#chosen.get(chosenFor.market)) ?? Number.POSITIVE_INFINITY, leverageMaxOf(contract));
   }
 
   set({ market, leverage }: Readonly<Record<"market" | "leverage", number>>): void {

@@ -5,10 +5,11 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
 import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
-import { LIMITS, parseJson, Refused } from "./requests.ts";
+import { type ApiVersion, LIMITS, parseJson, Refused } from "./requests.ts";
 import { type Api, Session } from "./socket.ts";
 
 export const HOST = "127.0.0.1";
+export const V2_PATH = "/v2";
 
 export interface Listener {
   readonly port: number;
@@ -18,7 +19,7 @@ export interface Listener {
 type Rejection = readonly [status: number, text: string];
 
 const KINDS: Readonly<Record<string, "info" | "action">> = { "/info": "info", "/exchange": "action" };
-const NOT_FOUND: Rejection = [404, "This gateway serves POST /info, POST /exchange and the WebSocket /ws."];
+const NOT_FOUND: Rejection = [404, "This gateway serves POST /info, POST /exchange and the WebSocket /ws, also under /v2."];
 /** Longer than the clients keep an idle connection, so that no order is sent into one that is being closed. */
 const KEEP_ALIVE_MS = 600_000;
 const REQUEST_MS_MAX = 10_000;
@@ -31,8 +32,9 @@ export async function listen(api: Api, port: number): Promise<Listener> {
   server.on("upgrade", (request, socket, head) => {
     const isFull = sockets.clients.size >= LIMITS.sockets;
     const full = isFull ? ([429, `This gateway serves at most ${LIMITS.sockets} sockets.`] as const) : undefined;
-    const rejection = whyForeign(request) ?? (request.url === "/ws" ? full : NOT_FOUND);
-    if (rejection === undefined) return sockets.handleUpgrade(request, socket, head, (opened) => new Session(opened, api));
+    const { path, version } = routeOf(request);
+    const rejection = whyForeign(request) ?? (path === "/ws" ? full : NOT_FOUND);
+    if (rejection === undefined) return sockets.handleUpgrade(request, socket, head, (opened) => new Session(opened, api, version));
     const [status, text] = rejection;
     socket.on("error", () => socket.destroy());
     socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: ${text.length}\r\n\r\n${text}`, () =>
@@ -50,6 +52,10 @@ export async function listen(api: Api, port: number): Promise<Listener> {
   };
 }
 
+function routeOf({ url = "" }: IncomingMessage): { readonly path: string; readonly version: ApiVersion } {
+  return url.startsWith(`${V2_PATH}/`) ? { path: url.slice(V2_PATH.length), version: 2 } : { path: url, version: 1 };
+}
+
 /** A foreign `Host` is a name that an attacker has pointed at loopback. The Python SDK's socket sends the gateway's own origin. */
 function whyForeign({ headers: { host = "", origin } }: IncomingMessage): Rejection | undefined {
   if (!/^(127\.0\.0\.1|localhost)(:\d{1,5})?$/i.test(host)) return [403, `Address this gateway as ${HOST} or localhost.`];
@@ -57,8 +63,8 @@ function whyForeign({ headers: { host = "", origin } }: IncomingMessage): Reject
 }
 
 function whyRejected(request: IncomingMessage): Rejection | undefined {
-  const { method, url = "", headers } = request;
-  if (!Object.hasOwn(KINDS, url) || method !== "POST") return NOT_FOUND;
+  const { method, headers } = request;
+  if (!Object.hasOwn(KINDS, routeOf(request).path) || method !== "POST") return NOT_FOUND;
   // A page can send this type only after a preflight, which is refused.
   if (!/^application\/json\s*(;|$)/i.test(headers["content-type"] ?? "")) return [415, "The Content-Type must be application/json."];
   return undefined;
@@ -85,10 +91,8 @@ async function serve(api: Api, request: IncomingMessage, response: ServerRespons
   }
   if (length > LIMITS.requestBytes) return reply(413, `A request has at most ${LIMITS.requestBytes} bytes.`);
   try {
-    const { status, body } = await api.respond(
-      KINDS[request.url as string] as "info" | "action",
-      parseJson(Buffer.concat(chunks).toString()),
-    );
+    const { path, version } = routeOf(request);
+    const { status, body } = await api.respond(KINDS[path] as "info" | "action", parseJson(Buffer.concat(chunks).toString()), version);
     reply(status, body);
   } catch (error) {
     if (!(error instanceof Refused)) throw error;

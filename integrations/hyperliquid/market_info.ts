@@ -6,7 +6,7 @@ import { contractHoursRoute, HOUR_MS } from "../../modules/margin/wire/history_r
 import type { BookLevel } from "../../types/markets/markets.ts";
 import { AGES_MS, type Context } from "./context.ts";
 import { type Listed, SPOT_ASSET_FIRST } from "./listing.ts";
-import { averageOf, moneyOf, priceOf, ratioOf, sizeOf } from "./numbers.ts";
+import { averageOf, decimalOf, moneyOf, paddedPrice, priceOf, ratioOf, sizeOf } from "./numbers.ts";
 import { Refused } from "./requests.ts";
 
 export const BOOK_DEPTH = 20;
@@ -51,13 +51,15 @@ export async function spotMeta({ chain, listing }: Context) {
       isCanonical: true,
       evmContract: null,
       fullName: null,
+      deployerTradingFeeShare: "0.0",
     })),
   };
 }
 
 /** Each market's prices and figures of the day. */
-export async function assetContexts({ chain }: Context, markets: readonly Listed[]) {
+export async function assetContexts({ chain, version }: Context, markets: readonly Listed[]) {
   const [tickers, contracts] = await Promise.all([chain.tickers.within(AGES_MS.prices), chain.contracts.within(AGES_MS.prices)]);
+  const supplies = markets.every(({ isContract }) => isContract) ? undefined : await chain.supplies.within(AGES_MS.supplies);
   return markets.map((market) => {
     const { bid = null, ask = null, last = null, open = null, volume = 0, value = 0n } = tickers.get(market.market) ?? {};
     const { mark = 0, fundingPpm = 0, openInterest = 0 } = contracts.get(market.market) ?? {};
@@ -66,10 +68,15 @@ export async function assetContexts({ chain }: Context, markets: readonly Listed
     const known = mark || (last ?? bid ?? ask ?? 0);
     const doubleMid = hasBook ? bid + ask : 2 * known;
     const midPx = doubleMid === 0 ? null : averageOf(market, { ticks: doubleMid, count: 2 });
-    const markPx = market.isContract ? priceOf(market, known) : (midPx ?? "0.0");
+    const price = market.isContract ? priceOf(market, known) : (midPx ?? "0.0");
+    // HG18: Hummingbot takes its tick from these decimals.
+    const markPx = version === 2 ? paddedPrice(market, price) : price;
     const dayNtlVlm = moneyOf(market.quote, value * BigInt(market.tickValue));
     const common = { prevDayPx: priceOf(market, open ?? last ?? known), dayNtlVlm, markPx, midPx, dayBaseVlm: sizeOf(market, volume) };
-    if (!market.isContract) return { ...common, coin: market.coin, circulatingSupply: "0.0", totalSupply: "0.0" };
+    if (!market.isContract) {
+      const supply = decimalOf(supplies?.get(market.base.asset) ?? 0n, 10n ** BigInt(market.base.decimals));
+      return { ...common, coin: market.coin, circulatingSupply: supply, totalSupply: supply };
+    }
     return {
       ...common,
       // The chain quotes its rate for 8 hours, and Hyperliquid for one.

@@ -22,6 +22,12 @@ export const priceOf = (market: MarketTerms, ticks: number): string => stepsOf(t
 export const sizeOf = (market: MarketTerms, lots: number): string => stepsOf(lots, lotOf(market));
 export const moneyOf = (asset: TradedAsset, grains: number | bigint): string => stepsOf(grains, grainOf(asset));
 
+/** With at least the decimals of the tick, such as "10.00". */
+export function paddedPrice(market: MarketTerms, price: string): string {
+  const [, decimals = ""] = priceOf(market, 1).split(".");
+  return price.padEnd(price.indexOf(".") + 1 + decimals.length, "0");
+}
+
 /** The price of `ticks / count`. */
 export function averageOf(market: MarketTerms, { ticks, count }: Readonly<Record<"ticks" | "count", number>>): string {
   const { numerator, denominator } = tickOf(market);

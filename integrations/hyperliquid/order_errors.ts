@@ -36,6 +36,7 @@ export function errorTextOf(
     tooLate: ERRORS.notFound,
     orderNotFound: ERRORS.notFound,
     triggerNotFound: ERRORS.notFound,
+    openSizeDiffers: "openSizeDiffers: A fill has overtaken the change. The order stays open at its old price; change it again.",
     duplicate: "Duplicate cloid: it belongs to an order that is open or has traded.",
   };
   return withAsset(market, texts[reason] ?? `${reason}: ${text}`);

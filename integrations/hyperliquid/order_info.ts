@@ -7,6 +7,7 @@ import type { Found } from "../orders/lookup.ts";
 import type { OrderName } from "../orders/sent_orders.ts";
 import { AGES_MS, type Context, orLate } from "./context.ts";
 import { FILLS_SHOWN_MAX, isForced, readFillsOf, tradeIdOf } from "./fills.ts";
+import { findOrder, latestReplaced, replacedWithOid } from "./order_versions.ts";
 import { type ShownOrder, type StatusView, shownOf, statusViewsOf } from "./order_views.ts";
 
 /** An open order or a waiting trigger that the gateway has not placed. */
@@ -43,15 +44,19 @@ export async function historicalOrders(context: Context): Promise<readonly Statu
     const chainId = isTrigger ? firedId : id;
     return chainId !== undefined && isOrderOfOthers(context, chainId);
   });
-  const own = store.latestOrders(ORDERS_SHOWN_MAX).flatMap(shownOf);
-  return (await viewsOf(context, [...own, ...open, ...foreign.map(shownOfFound), ...forced])).slice(0, ORDERS_SHOWN_MAX);
+  const own = [...store.latestOrders(ORDERS_SHOWN_MAX).flatMap(shownOf), ...latestReplaced(store, ORDERS_SHOWN_MAX)];
+  const all = [...own, ...open, ...foreign.map(shownOfFound), ...forced];
+  const openings = context.version === 2 ? all.filter(({ state }) => state === "filled").map(openingOf) : [];
+  return (await viewsOf(context, [...all, ...openings])).slice(0, ORDERS_SHOWN_MAX);
+}
+
+/** HG18: NautilusTrader takes a filled order's limit from an earlier row. The two times are of different clocks. */
+function openingOf(order: ShownOrder): ShownOrder {
+  return { ...order, state: "open", filledLots: 0, updatedMs: Math.min(order.createdMs, order.updatedMs - 1) };
 }
 
 export async function orderStatus(context: Context, oid: number | string) {
-  const { orders } = context.manager;
-  const own = typeof oid === "string" ? orders.named(oid.toLowerCase()) : orders.get(oid);
-  const shown = own !== undefined ? shownOf(own) : typeof oid === "number" ? await findOther(context, oid) : [];
-  const [order] = await viewsOf(context, shown);
+  const [order] = await viewsOf(context, await findShown(context, oid));
   return order === undefined ? { status: "unknownOid" } : { status: "order", order };
 }
 
@@ -99,6 +104,14 @@ async function viewsOf({ listing, store }: Context, orders: readonly ShownOrder[
   const views = statusViewsOf(listing, orders).sort((left, right) => right.statusTimestamp - left.statusTimestamp);
   await store.committed();
   return views;
+}
+
+async function findShown(context: Context, oid: number | string): Promise<readonly ShownOrder[]> {
+  const replaced = typeof oid === "number" ? replacedWithOid(context.store, oid) : undefined;
+  if (replaced !== undefined) return [replaced];
+  const own = findOrder(context, oid);
+  if (own !== undefined) return shownOf(own);
+  return typeof oid === "number" ? findOther(context, oid) : [];
 }
 
 async function findOther(context: Context, oid: number): Promise<readonly ShownOrder[]> {

@@ -4,6 +4,8 @@ import { isLive, type Order, termsOf } from "../orders/order.ts";
 import type { Placement, Terms } from "../orders/terms.ts";
 import type { Listed, Listing } from "./listing.ts";
 import { priceOf, sizeOf } from "./numbers.ts";
+import type { ApiVersion } from "./requests.ts";
+import type { Data } from "./store.ts";
 
 /** An order of the gateway, of another program, or of the chain. */
 export interface ShownOrder extends Pick<Order<unknown>, "id" | "clientId" | "state" | "why" | "filledLots" | "createdMs" | "updatedMs"> {
@@ -29,9 +31,15 @@ const REJECTIONS: Readonly<Record<string, string>> = {
   triggerReached: "badTriggerPxRejected",
 };
 
-export function shownOf(order: Order<unknown>): readonly ShownOrder[] {
+/** The order's present version, without what it has traded under an earlier `oid` (HG18). */
+export function shownOf(order: Order<Data>): readonly ShownOrder[] {
   const terms = termsOf(order);
-  return terms === undefined ? [] : [{ ...order, terms }];
+  if (terms === undefined) return [];
+  const { clientId, state, why, updatedMs, data } = order;
+  const { timeMs: createdMs = order.createdMs, filledLots: earlier = 0 } = data.since ?? {};
+  const size = terms.size === WHOLE_POSITION ? terms.size : terms.size - earlier;
+  const filledLots = order.filledLots - earlier;
+  return [{ id: data.oid ?? order.id, clientId, state, why, filledLots, createdMs, updatedMs, terms: { ...terms, size } }];
 }
 
 /** The form of `orderStatus`, `historicalOrders` and `orderUpdates`. It leaves out orders in markets that are not listed. */
@@ -45,6 +53,13 @@ export function statusViewsOf(listing: Listing, orders: readonly ShownOrder[]) {
 }
 
 export type StatusView = ReturnType<typeof statusViewsOf>[number];
+
+/** The form of an order in `openOrders` and `orderUpdates`. Under `/v2` it has no field that is unset (HG18). */
+export function shortViewOf(order: StatusView["order"], version: ApiVersion): object {
+  if (version === 1) return order;
+  const { cloid, reduceOnly, ...rest } = order;
+  return { ...rest, ...(cloid !== null && { cloid }), ...(reduceOnly && { reduceOnly }) };
+}
 
 function orderViewOf(market: Listed, { id, clientId, terms, filledLots, createdMs }: ShownOrder) {
   const { side, price, mode, trigger } = terms;

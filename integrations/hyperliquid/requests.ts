@@ -5,6 +5,9 @@ import { z } from "zod";
 /** The client gets the message. */
 export class Refused extends Error {}
 
+/** HG18: 2 for a request under the path `/v2`. */
+export type ApiVersion = 1 | 2;
+
 export const LIMITS = {
   /** Of an HTTP body, and of a message on a socket. */
   requestBytes: 2 ** 20,
@@ -18,6 +21,9 @@ export const LIMITS = {
   /** Of one socket. */
   subscriptions: 256,
   subscriptionFields: 16,
+  loggedRefusals: 16,
+  /** Of a refused message that its error repeats. */
+  repeatedCharacters: 4_096,
   unsentBytes: 4 * 2 ** 20,
   liveOrders: 4_096,
   keptOrders: 100_000,

@@ -3,7 +3,7 @@
 import { Buffer } from "node:buffer";
 import { createSecp256k1Verifier, keccak256 } from "../../crypto/secp256k1.ts";
 import type { ActionOf, SignedAction } from "./actions.ts";
-import { pack } from "./message_pack.ts";
+import { type Edition, pack } from "./message_pack.ts";
 
 export type UnsignedAction = Pick<SignedAction, "action" | "nonce" | "expiresAfter">;
 
@@ -30,24 +30,29 @@ const typedDigestOf = (domain: Uint8Array, message: Uint8Array): Uint8Array => h
 const EXCHANGE_DOMAIN = domainOf("Exchange", 1337);
 /** CCXT signs as for Hyperliquid's main network, and the SDK as for its testnet. */
 const SOURCES = { a: textOf("a"), b: textOf("b") };
+const FORMS = (["current", "first"] as const).flatMap((edition) => (["a", "b"] as const).map((source) => ({ source, edition })));
 
 export function createAuthenticator(publicKey: Uint8Array): (request: SignedAction) => boolean {
   const verify = createSecp256k1Verifier(publicKey);
-  let last: keyof typeof SOURCES = "a";
+  let forms = FORMS;
   return (request) => {
     const { action, signature } = request;
     if (action.type === "approveBuilderFee") return action.nonce === request.nonce && verify(approvalDigestOf(action), signature);
-    // A request does not name its source, so that of the last one is tried first.
-    const source = ([last, last === "a" ? "b" : "a"] as const).find((each) => verify(digestOf(request, each), signature));
-    last = source ?? last;
-    return source !== undefined;
+    // A request does not name its form, so that of the last one is tried first.
+    const form = forms.find(({ source, edition }) => verify(digestOf(request, source, edition), signature));
+    if (form !== undefined && form !== forms[0]) forms = [form, ...forms.filter((each) => each !== form)];
+    return form !== undefined;
   };
 }
 
-export function digestOf({ action, nonce, expiresAfter }: UnsignedAction, source: keyof typeof SOURCES): Uint8Array {
+export function digestOf(
+  { action, nonce, expiresAfter }: UnsignedAction,
+  source: keyof typeof SOURCES,
+  edition: Edition = "current",
+): Uint8Array {
   const noVault = Uint8Array.of(0);
   const expiry = typeof expiresAfter === "number" ? [Uint8Array.of(0), bytesOf(expiresAfter, 8)] : [];
-  const connectionId = hashOf(pack(action), bytesOf(nonce, 8), noVault, ...expiry);
+  const connectionId = hashOf(pack(action, edition), bytesOf(nonce, 8), noVault, ...expiry);
   return typedDigestOf(EXCHANGE_DOMAIN, hashOf(AGENT_TYPE, SOURCES[source], connectionId));
 }
 

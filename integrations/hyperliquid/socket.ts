@@ -2,14 +2,17 @@
 
 import type { WebSocket } from "ws";
 import { z } from "zod";
-import { LIMITS, parse, parseJson, Refused, whole } from "./requests.ts";
+import { type ApiVersion, LIMITS, parse, parseJson, Refused, whole } from "./requests.ts";
 
 /** What the listener serves. */
 export interface Api {
   /** It never rejects. `body` is the JSON if `status` is 200, and otherwise a text. */
-  respond(kind: "info" | "action", json: unknown): Promise<{ readonly status: number; readonly body: unknown }>;
+  respond(kind: "info" | "action", json: unknown, version: ApiVersion): Promise<{ readonly status: number; readonly body: unknown }>;
   /** Throws Refused. The stream runs until `signal` aborts, and throws if it would leave a gap. */
-  streamOf(subscription: unknown): (send: (channel: string, data: unknown) => void, signal: AbortSignal) => Promise<void>;
+  streamOf(
+    subscription: unknown,
+    version: ApiVersion,
+  ): (send: (channel: string, data: unknown) => void, signal: AbortSignal) => Promise<void>;
   log(line: string): void;
 }
 
@@ -31,11 +34,14 @@ const TRY_AGAIN = 1013;
 export class Session {
   readonly #socket: WebSocket;
   readonly #api: Api;
+  readonly #version: ApiVersion;
+  readonly #logged = new Set<string>();
   readonly #subscriptions = new Map<string, AbortController>();
 
-  constructor(socket: WebSocket, api: Api) {
+  constructor(socket: WebSocket, api: Api, version: ApiVersion) {
     this.#socket = socket;
     this.#api = api;
+    this.#version = version;
     socket.on("message", (data) => this.#receive(String(data)));
     // The library answers a ping by itself, into the same buffer.
     socket.on("ping", () => this.#isKeepingUp());
@@ -52,12 +58,20 @@ export class Session {
       else this.#change(request);
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      this.#send("error", error.message);
+      this.#refuse(text, error.message);
     }
   }
 
+  /** HG10: some clients find the request by the JSON that an error repeats, and others drop all errors, so the log gets it too. */
+  #refuse(request: string, reason: string): void {
+    this.#send("error", `${reason} Request: ${request.slice(0, LIMITS.repeatedCharacters)}`);
+    if (this.#logged.has(reason) || this.#logged.size >= LIMITS.loggedRefusals) return;
+    this.#logged.add(reason);
+    this.#api.log(`a message on a socket is refused: ${reason}`);
+  }
+
   async #post({ id, request: { type, payload } }: Extract<Message, { method: "post" }>): Promise<void> {
-    const { status, body } = await this.#api.respond(type, payload);
+    const { status, body } = await this.#api.respond(type, payload, this.#version);
     // CCXT recognises a failed action only by this payload, and would take a text for a success.
     const failure = type === "action" ? { type, payload: { status: "err", response: body } } : { type: "error", payload: body };
     const success = { type, payload: type === "info" ? { type: payload.type, data: body } : body };
@@ -66,10 +80,13 @@ export class Session {
 
   #change(request: Extract<Message, { subscription: object }>): void {
     const { method, subscription } = request;
-    const stream = this.#api.streamOf(subscription);
+    const stream = this.#api.streamOf(subscription, this.#version);
     const key = JSON.stringify(IDENTIFYING.map((name) => subscription[name]));
     const running = this.#subscriptions.get(key);
-    if ((running !== undefined) === (method === "subscribe")) throw new Refused(`Already ${method}d: ${JSON.stringify(subscription)}`);
+    if ((running !== undefined) === (method === "subscribe")) {
+      this.#send("error", `Already ${method}d: ${JSON.stringify(subscription)}`);
+      return;
+    }
     if (running === undefined && this.#subscriptions.size >= LIMITS.subscriptions)
       throw new Refused(`Cannot subscribe to more than ${LIMITS.subscriptions} channels on one socket.`);
     running?.abort();

@@ -8,14 +8,13 @@ import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { clearinghouseState, spotClearinghouseState } from "./account_info.ts";
 import { interval, readCandles } from "./candles.ts";
 import type { Context } from "./context.ts";
-import { FILL_SOURCES, type Fill, fillViewsOf, readFillsOf, tradeIdOf } from "./fills.ts";
-import { HISTORY_ROWS_MAX, NO_HASH } from "./history.ts";
+import { FILL_SOURCES, type Fill, fillViewsOf, readFillsOf, tradeViewOf } from "./fills.ts";
+import { HISTORY_ROWS_MAX } from "./history.ts";
 import { book, coin, handlerOf, user } from "./info.ts";
 import type { Listed } from "./listing.ts";
 import type { MarketFeed } from "./market_feed.ts";
 import { allMids, assetContexts, BOOK_DEPTH, bookOf, levelOf } from "./market_info.ts";
-import { priceOf, sizeOf } from "./numbers.ts";
-import { shownOf, statusViewsOf } from "./order_views.ts";
+import { type ShownOrder, shortViewOf, shownOf, statusViewsOf } from "./order_views.ts";
 import { dex, entryOf } from "./requests.ts";
 
 export interface Subscriber {
@@ -31,32 +30,25 @@ const POLL_MS = 1_000;
 /** However fast the account trades. */
 const POLL_MS_MIN = 25;
 const SNAPSHOT_FILLS = 2_000;
-const NOBODY = `0x${"0".repeat(40)}`;
 
 const STREAMS: Readonly<Record<string, (context: Context, json: unknown) => Stream>> = {
-  l2Book: handlerOf(book, (context, request) => {
-    const market = context.listing.ofCoin(request.coin);
-    return books(context, market, { channel: "l2Book", depth: BOOK_DEPTH, viewOf: (top) => bookOf(market, top) });
-  }),
-  bbo: handlerOf({ coin }, (context, request) => {
-    const market = context.listing.ofCoin(request.coin);
-    const bboOf = ({ bids, asks }: BookAnswer) => [bids, asks].map(([best]) => (best === undefined ? null : levelOf(market, best)));
-    return books(context, market, {
-      channel: "bbo",
-      depth: 1,
-      viewOf: (top) => ({ coin: market.coin, time: top.timeMs, bbo: bboOf(top) }),
-    });
-  }),
-  trades: handlerOf({ coin }, (context, request) => trades(context, context.listing.ofCoin(request.coin))),
-  candle: handlerOf({ coin, interval }, (context, request) => candles(context, context.listing.ofCoin(request.coin), request)),
-  allMids: handlerOf({ dex }, (context) => polled(context, "allMids", async () => ({ mids: await allMids(context) }))),
-  activeAssetCtx: handlerOf({ coin }, (context, request) => {
-    const market = context.listing.ofCoin(request.coin);
-    const channel = market.isContract ? "activeAssetCtx" : "activeSpotAssetCtx";
-    return polled(context, channel, async () => ({ coin: market.coin, ctx: (await assetContexts(context, [market]))[0] }));
-  }),
+  l2Book: handlerOf(book, (context, request) =>
+    ofCoin(context, request, (market) => books(context, market, { channel: "l2Book", depth: BOOK_DEPTH, repeats: true, viewOf: bookOf })),
+  ),
+  bbo: handlerOf({ coin }, (context, request) =>
+    ofCoin(context, request, (market) => books(context, market, { channel: "bbo", depth: 1, repeats: false, viewOf: bboOf })),
+  ),
+  trades: handlerOf({ coin }, (context, request) => ofCoin(context, request, (market) => trades(context, market))),
+  candle: handlerOf({ coin, interval }, (context, request) => ofCoin(context, request, (market) => candles(context, market, request))),
+  allMids: handlerOf({ dex }, (context) => repeated(context, "allMids", async () => ({ mids: await allMids(context) }))),
+  activeAssetCtx: handlerOf({ coin }, (context, request) =>
+    ofCoin(context, request, (market) => {
+      const channel = market.isContract ? "activeAssetCtx" : "activeSpotAssetCtx";
+      return repeated(context, channel, async () => ({ coin: market.coin, ctx: (await assetContexts(context, [market]))[0] }));
+    }),
+  ),
   clearinghouseState: handlerOf(user, (context) =>
-    polled(context, "clearinghouseState", async () => ({
+    repeated(context, "clearinghouseState", async () => ({
       dex: "",
       user: context.address,
       clearinghouseState: await clearinghouseState(context),
@@ -68,51 +60,92 @@ const STREAMS: Readonly<Record<string, (context: Context, json: unknown) => Stre
   orderUpdates: handlerOf(user, orderUpdates),
   userFills: handlerOf(user, userFills),
   userEvents: handlerOf(user, userEvents),
+  // Hummingbot subscribes by the name of the channel.
+  user: handlerOf(user, userEvents),
 };
 
 /** Throws Refused. */
 export const streamOf = (context: Context, subscription: unknown): Stream =>
   entryOf(STREAMS, subscription, "subscription")(context, subscription);
 
-function books(
-  { client }: Context,
-  { market }: Listed,
-  form: { channel: string; depth: number; viewOf: (top: BookAnswer) => object },
-): Stream {
+/** HG5: the stream of a coin's market, and after a new tick that of its successor. Throws Refused. */
+function ofCoin({ listing }: Context, request: { readonly coin: string }, streamIn: (market: Listed) => Stream): Stream {
+  const first = listing.ofCoin(request.coin);
+  return async (subscriber) => {
+    for (let market = first; !subscriber.signal.aborted; ) {
+      const replaced = new AbortController();
+      const timer = setInterval(() => {
+        const traded = listing.tradedAs(market.asset);
+        if (traded.market === market.market || traded.coin !== request.coin) return;
+        market = traded;
+        replaced.abort();
+      }, POLL_MS);
+      try {
+        await streamIn(market)({ ...subscriber, signal: AbortSignal.any([subscriber.signal, replaced.signal]) });
+      } catch (error) {
+        if (!replaced.signal.aborted) throw error;
+      } finally {
+        clearInterval(timer);
+      }
+    }
+  };
+}
+
+interface BookForm {
+  readonly channel: string;
+  readonly depth: number;
+  /** HG11: an unchanged book is sent again each second. */
+  readonly repeats: boolean;
+  viewOf(market: Listed, top: BookAnswer): object;
+}
+
+const bboOf = (market: Listed, { timeMs, bids, asks }: BookAnswer) => ({
+  coin: market.coin,
+  time: timeMs,
+  bbo: [bids, asks].map(([best]) => (best === undefined ? null : levelOf(market, best))),
+});
+
+function books(context: Context, listed: Listed, form: BookForm): Stream {
+  const { client, chain } = context;
+  const { market } = listed;
   const read = async () => new BookCopy(await client.read((rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
+  const levelsOf = ({ bids, asks }: BookAnswer): string => JSON.stringify([bids, asks]);
   return ({ feed, send, signal }) =>
     feed.follow(market, signal, async (blocks) => {
-      let [copy, shown] = [await read(), ""];
-      const show = (): void => {
-        const top = copy.top(form.depth) as BookAnswer;
-        const levels = JSON.stringify([top.bids, top.asks]);
-        if (levels !== shown) send(form.channel, form.viewOf(top));
-        shown = levels;
-      };
-      show();
-      for await (const [{ depth }] of blocks) {
-        if (depth === undefined || depth.height <= copy.height) continue;
-        copy.apply(depth);
-        if (copy.top(form.depth) === undefined) copy = await read();
-        show();
+      let copy = await read();
+      let shown = copy.top(form.depth) as BookAnswer;
+      function show(top: BookAnswer): void {
+        shown = { ...top, timeMs: Math.max(top.timeMs ?? 0, shown.timeMs ?? 0) };
+        if (!signal.aborted) send(form.channel, form.viewOf(listed, shown));
       }
+      async function showChanges(): Promise<void> {
+        for await (const [{ depth }] of blocks) {
+          if (depth === undefined || depth.height <= copy.height) continue;
+          copy.apply(depth);
+          if (copy.top(form.depth) === undefined) copy = await read();
+          const top = copy.top(form.depth) as BookAnswer;
+          if (levelsOf(top) !== levelsOf(shown)) show(top);
+        }
+      }
+      /** The time is the node's, so that a book does not look fresh while the node is down. */
+      async function showAgain(): Promise<void> {
+        while (!signal.aborted) {
+          const before = shown;
+          await pause(POLL_MS, signal);
+          if (shown !== before || signal.aborted) continue;
+          await chain.timeMs.within(POLL_MS / 2).then((timeMs) => show({ ...shown, timeMs }), ignoreNodeFailure);
+        }
+      }
+      show(shown);
+      await Promise.all([showChanges(), form.repeats && showAgain()]);
     });
 }
 
-function trades({ owner, address }: Context, market: Listed): Stream {
+function trades(context: Context, market: Listed): Stream {
   return ({ feed, send, signal }) =>
     feed.follow(market.market, signal, async (blocks) => {
       for await (const [{ fills }] of blocks) {
-        const rows = fills.map((fill) => ({
-          coin: market.coin,
-          side: fill.taker === "sell" ? "A" : "B",
-          px: priceOf(market, fill.price),
-          sz: sizeOf(market, fill.size),
-          time: fill.timeMs,
-          hash: NO_HASH,
-          tid: tradeIdOf({ ...fill, event: fill.index }),
-          users: [fill.buyer, fill.seller].map((party) => (party.owner === owner ? address : NOBODY)),
-        }));
+        const rows = fills.map((fill) => tradeViewOf(context, market, fill));
         if (rows.length > 0) send("trades", rows);
       }
     });
@@ -134,6 +167,11 @@ function candles(context: Context, market: Listed, request: Pick<Parameters<type
   };
 }
 
+/** HG11: sends what `read` gives each second, since bots take these messages for their clock. */
+function repeated(context: Context, channel: string, read: () => Promise<object>): Stream {
+  return ({ send, signal }) => repeat(context, signal, async () => send(channel, await read()));
+}
+
 /** Sends what `read` gives whenever it has changed. */
 function polled(context: Context, channel: string, read: () => Promise<object>): Stream {
   return ({ send, signal }) => {
@@ -148,13 +186,12 @@ function polled(context: Context, channel: string, read: () => Promise<object>):
 }
 
 /** The snapshot has the gateway's open orders. */
-function orderUpdates({ events, listing, manager }: Context): Stream {
+function orderUpdates({ events, listing, manager, version }: Context): Stream {
+  const viewsOf = (orders: readonly ShownOrder[]) =>
+    statusViewsOf(listing, orders).map((each) => ({ ...each, order: shortViewOf(each.order, version) }));
   return async ({ send, signal }) => {
-    const onOrders = (updates: readonly object[]): unknown => updates.length > 0 && send("orderUpdates", updates);
-    send(
-      "orderUpdates",
-      statusViewsOf(listing, [...manager.orders.live.values()].filter(({ state }) => state === "open").flatMap(shownOf)),
-    );
+    const onOrders = (updates: readonly ShownOrder[]): unknown => updates.length > 0 && send("orderUpdates", viewsOf(updates));
+    send("orderUpdates", viewsOf([...manager.orders.live.values()].filter(({ state }) => state === "open").flatMap(shownOf)));
     events.on("orders", onOrders);
     signal.addEventListener("abort", () => events.off("orders", onOrders));
   };
@@ -208,11 +245,15 @@ async function repeat({ events }: Context, signal: AbortSignal, step: () => Prom
   try {
     while (!signal.aborted) {
       waking = new AbortController();
-      await step().catch((error) => error instanceof ClientError || Promise.reject(error));
+      await step().catch(ignoreNodeFailure);
       await pause(POLL_MS_MIN, signal);
       await pause(POLL_MS - POLL_MS_MIN, waking.signal);
     }
   } finally {
     events.off("fill", wake);
   }
+}
+
+function ignoreNodeFailure(error: unknown): void {
+  if (!(error instanceof ClientError)) throw error;
 }

@@ -12,6 +12,7 @@ import { averageOf, priceOf, sizeOf } from "./numbers.ts";
 import { ERRORS, errorTextOf, withAsset } from "./order_errors.ts";
 import { type ForeignOrder, listForeign, oidOf } from "./order_info.ts";
 import { termsOfWire } from "./order_terms.ts";
+import { findOrder } from "./order_versions.ts";
 import { Refused } from "./requests.ts";
 import type { Data } from "./store.ts";
 
@@ -36,20 +37,30 @@ const READS_MAX = 3;
 
 export async function place(run: Run, { orders: wires, grouping }: ActionOf<"order">): Promise<readonly Status[]> {
   const { listing, manager } = run;
-  const entries = wires.map((wire) => ({ wire, market: listing.ofAsset(wire.a) }));
+  const entries = wires.map((wire) => ({ wire, market: listing.tradedAs(wire.a) }));
   const checks = await readChecks(run, wires);
   if (grouping === "normalTpsl" && wires.length > 1) return placeBracket(run, wires, checks);
+  /** By market, the results of the action's orders so far that may open a position at once. */
+  const opening = new Map<number, Promise<unknown>>();
   return Promise.all(
     entries.map(({ wire, market }) => {
       const terms = judge(run, wire, { ...checks, market });
-      return typeof terms === "string" ? { error: terms } : statusOf(run, market, manager.orders.place(askedOf(run, wire, terms)));
+      if (typeof terms === "string") return { error: terms };
+      const send = () => statusOf(run, market, manager.orders.place(askedOf(run, wire, terms)));
+      if (terms.trigger !== undefined) return send();
+      const earlier = opening.get(market.market);
+      // HG9: transactions are executed in any order, and an exit that overtook its entry would be refused.
+      if (terms.isReduceOnly) return earlier === undefined ? send() : earlier.then(send);
+      const status = send();
+      if (terms.mode !== "postOnly") opening.set(market.market, Promise.allSettled([earlier, status]));
+      return status;
     }),
   );
 }
 
 async function placeBracket(run: Run, wires: readonly WireOrder[], checks: Checks): Promise<readonly Status[]> {
   const [entry, ...exits] = wires as [WireOrder, ...WireOrder[]];
-  const market = run.listing.ofAsset(entry.a);
+  const market = run.listing.tradedAs(entry.a);
   const isExit = ({ a, b, r, t }: WireOrder): boolean => a === entry.a && b !== entry.b && r && "trigger" in t;
   if ("trigger" in entry.t || exits.length > 2 || !exits.every(isExit))
     throw new Refused("A normalTpsl group is an order and up to two reduce-only triggers on the other side of its market.");
@@ -67,7 +78,7 @@ async function placeBracket(run: Run, wires: readonly WireOrder[], checks: Check
 }
 
 export async function modify(run: Run, changes: ActionOf<"batchModify">["modifies"]): Promise<readonly Status[]> {
-  const entries = changes.map(({ oid, order: wire }) => ({ oid, wire, market: run.listing.ofAsset(wire.a) }));
+  const entries = changes.map(({ oid, order: wire }) => ({ oid, wire, market: run.listing.tradedAs(wire.a) }));
   const checks = await readChecks(
     run,
     entries.map(({ wire }) => wire),
@@ -85,7 +96,8 @@ export async function modify(run: Run, changes: ActionOf<"batchModify">["modifie
       // The client's size is what shall be open, and the layer's includes what has traded.
       const before = { filledLots: order.filledLots, filledValue: order.filledValue };
       const asked = askedOf(run, wire, { ...terms, size: terms.size + order.filledLots });
-      return statusOf(run, market, run.manager.orders.replace(order, asked), before);
+      const data = run.version === 2 ? { oid: run.store.nextId() } : order.data;
+      return statusOf(run, market, run.manager.orders.replace(order, { ...asked, data }), before);
     }),
   );
 }
@@ -107,12 +119,12 @@ export async function cancel(
     if (order !== undefined) return cancelOwn(run, order);
     if (typeof oid === "string") return { reason: "orderNotFound", text: "" };
     foreign ??= listForeign(run);
-    const inMarket = (await foreign).filter((each) => each.market === market.market);
+    const inMarket = (await foreign).filter((each) => isSameCoin(run, market, each.market));
     const found = inMarket.find((each) => oidOf(each) === oid);
     if (found === undefined) return { reason: "orderNotFound", text: "" };
     // X264: an entry ends with its exits, whose own cancels would then fail. So the action's triggers go first.
     const isNamed = (each: ForeignOrder): boolean =>
-      entries.some((entry) => entry.market.market === each.market && entry.oid === oidOf(each));
+      entries.some((entry) => isSameCoin(run, entry.market, each.market) && entry.oid === oidOf(each));
     await Promise.allSettled(inMarket.filter((each) => each.isTrigger && isNamed(each)).map(cancelOnce));
     await cancelOnce(found);
     return undefined;
@@ -173,9 +185,15 @@ async function settles(run: Run, order: Order<Data>): Promise<boolean> {
   return order.request === undefined;
 }
 
-function findOwn({ manager: { orders } }: Context, market: Listed, oid: number | string): Order<Data> | undefined {
-  const order = typeof oid === "string" ? orders.named(oid.toLowerCase()) : orders.get(oid);
-  return order !== undefined && termsOf(order)?.market === market.market ? order : undefined;
+function findOwn(context: Context, market: Listed, oid: number | string): Order<Data> | undefined {
+  const order = findOrder(context, oid);
+  return order !== undefined && isSameCoin(context, market, termsOf(order)?.market) ? order : undefined;
+}
+
+/** HG5: a market and its successor count as one. */
+function isSameCoin({ listing }: Context, market: Listed, number: number | undefined): boolean {
+  const other = number === undefined ? undefined : listing.ofMarket(number);
+  return other !== undefined && listing.tradedAs(other.asset).market === listing.tradedAs(market.asset).market;
 }
 
 /** HG7: a cloid is free again once its order has ended without a trade. */
@@ -232,8 +250,9 @@ async function statusOf(
   { order, result }: Submitted<Data>,
   before = { filledLots: 0, filledValue: 0 },
 ): Promise<Status> {
+  const oid = order.request?.data.oid ?? order.id;
   const refusal = await inTime(run, result);
-  const ids = { oid: order.id, ...(order.clientId !== undefined && { cloid: order.clientId }) };
+  const ids = { oid, ...(order.clientId !== undefined && { cloid: order.clientId }) };
   const terms = termsOf(order);
   if (refusal === LATE) await run.store.committed();
   else if (refusal !== undefined) return { error: errorTextOf(market, refusal, { terms }) };

@@ -9,7 +9,7 @@ import type { Order } from "./order.ts";
 import type { Orders } from "./orders.ts";
 import { type Gone, type ReductionEnd, reductionEndOf } from "./reductions.ts";
 import type { OrderStore } from "./store.ts";
-import { isWaitingTrigger } from "./terms.ts";
+import { isWaitingTrigger, type TriggerTerms } from "./terms.ts";
 import type { Venue } from "./venue.ts";
 
 export interface FollowerOptions<Data> {
@@ -73,7 +73,7 @@ export class Follower<Data> {
   }
 
   /** Applies the ends of triggers, at least those up to this height. It waits out a node that does not answer. */
-  async readTriggers(height: number, { findsOrderIds = false } = {}): Promise<void> {
+  async readTriggers(height: number, { readsWaiting = false } = {}): Promise<void> {
     const { orders, log, signal } = this.#options;
     for (let pauseMs = INDEX_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, TRIGGER_POLL_MS)) {
       try {
@@ -81,7 +81,7 @@ export class Follower<Data> {
           orders.triggers,
           (order) => (order.placement ?? order.request?.signed?.placement)?.subaccount ?? 0,
         );
-        const needed = findsOrderIds ? Math.max(height, await this.#readOrderIds(bySubaccount)) : height;
+        const needed = readsWaiting ? Math.max(height, await this.#readWaiting(bySubaccount)) : height;
         const heights = await Promise.all([...bySubaccount].map(([subaccount, own]) => this.#readEnds(subaccount, own)));
         this.#isFailureLogged = false;
         if (heights.every((toHeight) => toHeight >= needed)) return;
@@ -100,7 +100,7 @@ export class Follower<Data> {
     if (signal.aborted) return;
     const isUnknown = ({ id }: { readonly id: number }): boolean => originOfOrderId(id) === "trigger" && orders.ofChainId(id) === undefined;
     const steps = orders.triggers.size > 0 ? events.flatMap((event) => orders.stepsOf(event)) : [];
-    if (steps.some(isUnknown)) await this.readTriggers(height, { findsOrderIds: true });
+    if (steps.some(isUnknown)) await this.readTriggers(height, { readsWaiting: true });
     const reductionEnds = new Map<MarketChange, ReductionEnd | undefined>();
     for (const event of events)
       if (event.type === "gone" && event.why === "money") reductionEnds.set(event, await this.#reductionEndOf(event));
@@ -135,20 +135,26 @@ export class Follower<Data> {
   async #pollTriggers(): Promise<void> {
     const { signal } = this.#options;
     while (!signal.aborted) {
-      await this.readTriggers(0);
+      await this.readTriggers(0, { readsWaiting: true });
       await pause(TRIGGER_POLL_MS, signal);
     }
   }
 
-  /** OM11: notes the ids under which the persistent triggers trade. Returns a height by which those that it misses have ended. */
-  async #readOrderIds(bySubaccount: ReadonlyMap<number, readonly Order<Data>[]>): Promise<number> {
+  /** OM11: notes the ids under which the persistent triggers trade, and the triggers that have moved. Returns a height
+   *  by which those that it misses have ended. */
+  async #readWaiting(bySubaccount: ReadonlyMap<number, readonly Order<Data>[]>): Promise<number> {
     const { venue } = this.#options;
     let isMissing = false;
     for (const [subaccount, own] of bySubaccount) {
       const versions = own.flatMap((order) =>
         [order.placement, order.request?.signed?.placement].flatMap((each) => (each?.persists ? { order, id: each.id } : [])),
       );
-      const waiting = versions.length === 0 ? [] : await venue.waitingTriggers(subaccount);
+      const waiting = await venue.waitingTriggers(subaccount);
+      for (const order of own)
+        this.#noteMove(
+          order,
+          waiting.find(({ id }) => id === order.placement?.id),
+        );
       for (const { order, id } of versions) {
         const orderId = waiting.find((each) => each.id === id)?.orderId;
         if (orderId === undefined) isMissing = true;
@@ -156,6 +162,12 @@ export class Follower<Data> {
       }
     }
     return isMissing ? venue.height() : 0;
+  }
+
+  #noteMove(order: Order<Data>, terms: TriggerTerms | undefined): void {
+    const { orders, commit } = this.#options;
+    if (terms !== undefined && terms.market > (order.placement?.market ?? terms.market))
+      commit(() => orders.applyTriggerMove(order, terms));
   }
 
   #noteOrderId(order: Order<Data>, orderId: number): void {
@@ -172,9 +184,10 @@ export class Follower<Data> {
     const { ends, toHeight } = await venue.endedTriggers(subaccount, aboveHeight);
     for (const { order, placement } of asked) {
       const endOf = (version: typeof placement) =>
-        version && isWaitingTrigger(version) ? ends.find(({ id, market }) => id === version.id && market === version.market) : undefined;
+        version && isWaitingTrigger(version) ? ends.find(({ id, market }) => id === version.id && market >= version.market) : undefined;
       const signed = order.request?.signed?.placement;
       const [ofSigned, ofAccepted] = [endOf(signed), endOf(order.placement)];
+      if (ofAccepted?.terms) this.#noteMove(order, { ...ofAccepted.terms, market: ofAccepted.market });
       for (const each of [ofSigned, ofAccepted]) if (each?.terms?.persists && each.orderId !== null) this.#noteOrderId(order, each.orderId);
       // OM5: while a replacement is under way, a cancel may be its first half.
       const isReplaced = signed !== undefined && ofAccepted?.why === "cancelled";

@@ -27,7 +27,7 @@ export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" 
   readonly prepare?: (order: Order<Data>, request: Request<Data>) => Promise<Terms>;
   /** Updates have become durable, or a restart would find them again (`eventsWaitMs`). */
   readonly onCommitted?: () => void;
-  /** OM8: how long the chain's events may wait for the sync of the next order. Give it only if `onUpdate` stores nothing. */
+  /** OM8: how long the chain's events may wait for the sync of the next order. Give it only if a replay stores the same. */
   readonly eventsWaitMs?: number;
   /** The manager cannot go on, as when the disk is full. Abort `signal`, and close the store. */
   readonly fail: (error: unknown) => void;

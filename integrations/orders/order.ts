@@ -72,7 +72,11 @@ export interface OrderFill extends Readonly<Record<"height" | "index" | "price" 
 }
 
 export type Change<Data> =
-  | { readonly type: "accepted"; readonly request: Request<Data>; readonly previous: Pick<Order<Data>, "clientId" | "data"> }
+  | {
+      readonly type: "accepted";
+      readonly request: Request<Data>;
+      readonly previous: Pick<Order<Data>, "clientId" | "data"> & { readonly placement: Placement | undefined };
+    }
   /** The order is rejected if the request was to place it, and otherwise unchanged. */
   | { readonly type: "refused"; readonly request: Request<Data>; readonly refusal: Refusal }
   /** The chain has changed its size or its limit. If the size is now what has traded, the order is filled (OM10). */

@@ -19,7 +19,7 @@ import {
 } from "./order.ts";
 import type { ReductionEnd } from "./reductions.ts";
 import type { OrderStore } from "./store.ts";
-import { isWaitingTrigger, type Placement } from "./terms.ts";
+import { isWaitingTrigger, type Placement, type TriggerTerms } from "./terms.ts";
 
 export interface OrdersOptions<Data> {
   readonly store: OrderStore<Data>;
@@ -161,9 +161,23 @@ export class Orders<Data> {
     this.#report(order, { type: "triggered" }, timeMs);
   }
 
+  /** OM6: a new tick has moved the order's trigger to another market. */
+  applyTriggerMove(order: Order<Data>, { market, triggerPrice, limit, size }: TriggerTerms): void {
+    const before = order.placement;
+    if (before?.trigger === undefined || !isLive(order)) return;
+    order.placement = {
+      ...before,
+      market,
+      price: limit,
+      size: order.filledLots + size,
+      trigger: { ...before.trigger, price: triggerPrice },
+    };
+    this.#report(order, { type: "restated", before }, Date.now());
+  }
+
   /** The chain has executed the order's signed request. */
   accept(order: Order<Data>, timeMs: number): void {
-    const { request, clientId, data } = order;
+    const { request, clientId, data, placement: replaced } = order;
     if (request?.signed === undefined) return;
     const { placement, height } = request.signed;
     Object.assign(order, { placement, state: "open", clientId: request.clientId ?? clientId, data: request.data });
@@ -175,7 +189,7 @@ export class Orders<Data> {
       exit.placement = { ...exit.placement, entryId: placement.id };
       this.save(exit);
     }
-    this.#report(order, { type: "accepted", request, previous: { clientId, data } }, timeMs);
+    this.#report(order, { type: "accepted", request, previous: { clientId, data, placement: replaced } }, timeMs);
     this.#waiting.get(request)?.(undefined);
   }
 

@@ -39,6 +39,9 @@ export interface Placement extends Terms {
   readonly hasFired?: true;
 }
 
+/** What a new tick changes of a trigger on the chain. */
+export type TriggerTerms = Readonly<Record<"market" | "triggerPrice" | "limit" | "size", number>>;
+
 /** What a cancel needs to know of a placement. */
 export type Cancellable = Pick<Placement, "market" | "subaccount" | "id" | "trigger" | "firedId">;
 

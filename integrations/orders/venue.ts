@@ -16,7 +16,7 @@ import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../
 import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { Infer } from "../../types/schema/index.ts";
-import type { Rules } from "./terms.ts";
+import type { Rules, TriggerTerms } from "./terms.ts";
 
 /** The methods throw ClientError. */
 export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
@@ -34,7 +34,7 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   /** X10: undefined unless the signer is an agent now. */
   served(): Promise<SubaccountId | undefined>;
   /** A subaccount's triggers that wait. A persistent one has the id of its orders. */
-  waitingTriggers(subaccount: number): Promise<readonly { readonly id: number; readonly orderId?: number | undefined }[]>;
+  waitingTriggers(subaccount: number): Promise<readonly (TriggerTerms & { readonly id: number; readonly orderId?: number | undefined })[]>;
   /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
   endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
   /** The last changes of a position up to a time, the newest first. */

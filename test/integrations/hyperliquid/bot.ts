@@ -27,7 +27,8 @@ export function signed(action, secretKey: string, nonce: number, expiresAfter?: 
 }
 
 /** `config` is the file `sdk.json`. */
-export function botOf({ base_url: url, account_address: user, secret_key: key }) {
+export function botOf({ base_url: url, account_address: address, secret_key: key }) {
+  const user = address.toLowerCase();
   let nonce = 0;
   async function post(path: string, json: object) {
     const response = await fetch(url + path, {

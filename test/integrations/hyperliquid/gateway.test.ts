@@ -168,7 +168,7 @@ async function checkSnapshots(t: Test, bot: Bot): Promise<void> {
   socket.send({ method: "post", id: 3, request: { type: "action", payload: bot.sign(cancelOf(resting.oid)) } });
   t.match(await socket.next("post"), { id: 3, response: { payload: { response: { data: { statuses: ["success"] } } } } });
   t.match(await socket.next("orderUpdates"), [{ status: "canceled" }]);
-  t.match((await socket.next("l2Book")).levels[0], [{ px: "49995.0" }]);
+  t.match((await socket.next("l2Book", ({ levels }) => levels[0].length === 1)).levels[0], [{ px: "49995.0" }]);
 }
 
 /** The client sends the same signed request again after each crash, so it must take effect exactly once. */

@@ -15,8 +15,9 @@ const ON_NODE = { skip: "Deno" in globalThis && "it needs Node's own clients" };
 
 async function open(t: Test, stream = async (_send, _signal): Promise<void> => {}) {
   const seen = [];
+  const lines = [];
   const respond = async (kind, json) => seen.push(kind) && (json.fails ? { status: 503, body: "down" } : { status: 200, body: json });
-  const { port, close } = await listen({ respond, streamOf: () => stream, log() {} }, 0);
+  const { port, close } = await listen({ respond, streamOf: () => stream, log: (line) => lines.push(line) }, 0);
   t.teardown(close);
   async function post(headers: object, body = "{}", method = "POST"): Promise<string> {
     const [response] = await once(request({ host: "127.0.0.1", port, path: "/info", method, headers }).end(body), "response");
@@ -24,7 +25,7 @@ async function open(t: Test, stream = async (_send, _signal): Promise<void> => {
     if (response.statusCode === 403) t.equal(response.headers.connection, "close", "a page cannot hold the connections");
     return `${response.statusCode} ${await text(response)}`;
   }
-  return { seen, port, post, url: `ws://127.0.0.1:${port}/ws` };
+  return { seen, lines, port, post, url: `ws://127.0.0.1:${port}/ws` };
 }
 
 t.test("HG16: no other origin's page gets through, by HTTP or by a socket", ON_NODE, async (t) => {
@@ -83,4 +84,14 @@ t.test("HG11: a stream that would have a gap closes its socket", async (t) => {
   const client = await connect(url);
   client.send({ method: "subscribe", subscription: { type: "trades" } });
   t.match(await once(client.socket, "close"), [1013]);
+});
+
+t.test("HG10: a refusal on a socket repeats its request, and is logged once", async (t) => {
+  const { url, lines } = await open(t);
+  using client = await connect(url);
+  for (const id of [1, 2]) {
+    client.send({ method: "listen", id });
+    t.same(JSON.parse(/\{.*\}/.exec(await client.next("error"))[0]), { method: "listen", id });
+  }
+  t.match(lines, { length: 1, 0: /refused: Invalid message/ });
 });

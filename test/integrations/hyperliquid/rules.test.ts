@@ -13,6 +13,7 @@ import { Leverages } from "../../../integrations/hyperliquid/leverage.ts";
 import { Listing } from "../../../integrations/hyperliquid/listing.ts";
 import { fundingHistory } from "../../../integrations/hyperliquid/market_info.ts";
 import { Nonces } from "../../../integrations/hyperliquid/nonces.ts";
+import { paddedPrice } from "../../../integrations/hyperliquid/numbers.ts";
 import { termsOfWire } from "../../../integrations/hyperliquid/order_terms.ts";
 import { statusViewsOf } from "../../../integrations/hyperliquid/order_views.ts";
 import { LIMITS } from "../../../integrations/hyperliquid/requests.ts";
@@ -48,8 +49,16 @@ function openListing(t: Test, ...markets: object[]) {
   return { store, listing };
 }
 
-/** Signed by hyperliquid-python-sdk 0.24.0. */
+/** Signed by hyperliquid-python-sdk 0.24.0, but for the first. */
 const VECTORS = [
+  {
+    // Hummingbot 20260922, with the first edition of MessagePack.
+    action: { type: "cancelByCloid", cancels: [{ asset: 0, cloid: `0x${"ab".repeat(16)}` }] },
+    signature: {
+      r: "0xf97ae3eb6f215dbed434806a875ead76b53d86cb460c85b6223a218b62a46422",
+      s: "0x6391bf7379e412231da20416848d76966a2a5de55a831246d1f68e018a682e99",
+    },
+  },
   {
     action: orderAction(limit(2, 10.05, "Gtc", { a: 10_000, c: `0x${"ab".repeat(16)}` })),
     signature: {
@@ -165,6 +174,22 @@ t.test("HG5: a market keeps its number when others come and go, also after a res
   listing.update(catalogWith(perp(1, "BTC", { contract: undefined }), spot(5), perp(6, "ETH"), perp(7, "BTC"), spot(8)));
   t.same(namesOf(listing), ["0 BTC#1 3", "1 ETH 3", "2 BTC 3", "10000 @0 2", "10001 ETH/USDC 2"]);
   t.ok(listing.ofAsset(0).isDelisted);
+  t.same(
+    [0, 1, 10_000].map((asset) => listing.tradedAs(asset).market),
+    [7, 6, 5],
+    "only a closed market passes its number on",
+  );
+  const second = listing.under[2];
+  t.same(namesOf(second).slice(3), ["10000 @0 2"], "HG18");
+  t.same([second.tradedAs(10_000).market, second.ofCoin("@0").market, second.ofMarket(5).coin], [8, 8, "@0"]);
+});
+
+t.test("HG18: a round mark keeps the decimals of its tick", async (t) => {
+  const [market] = openListing(t, spot(1)).listing.spots;
+  t.same(
+    ["10.0", "10.005"].map((price) => paddedPrice(market, price)),
+    ["10.00", "10.005"],
+  );
 });
 
 t.test("HG6: an order counts with its new size while its change is under way", async (t) => {
