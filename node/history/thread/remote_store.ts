@@ -30,7 +30,9 @@ export function createRemoteStore(read: Read<StoreReads>): RemoteStore {
     known === undefined || isStale ? readHeights(Height.next(known?.finalHeight ?? Height.ZERO)) : known;
 
   function packedAt(height: Height): PackedBlock | undefined {
-    if (!blocks.has(height) && height <= heights().finalHeight) blocks = read("blocks", height);
+    // A read may bring blocks whose finality is not known here yet. An index could not finish those, and would note them again.
+    if (height > heights().finalHeight) return undefined;
+    if (!blocks.has(height)) blocks = read("blocks", height);
     return blocks.get(height);
   }
 

@@ -5,6 +5,8 @@ import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
 import { createFollowers } from "../../../node/events/followers.ts";
 import { createBackgroundWork, workWithoutRests } from "../../../node/history/background.ts";
+import { createRemoteStore } from "../../../node/history/thread/remote_store.ts";
+import { createStoreReads } from "../../../node/history/thread/store_reads.ts";
 import { createQuoter } from "../../../node/ingress/quoter.ts";
 import { coreOfStub } from "../../../node/ledger/core_stub.ts";
 import { FeePlans } from "../../../node/ledger/fee_plans.ts";
@@ -84,6 +86,19 @@ t.test("HK4: an index that has waited 100 ms for the store still gets its 10 ms 
   createBackgroundWork({ proceed: () => (nowMs === 0 ? blockOn() : ++nowMs) > 0 }).noteMore();
   timers.args()[0][0]();
   t.equal(nowMs, 110);
+});
+
+t.test("HK4: a block that is stored between two reads shows together with its finality", async (t) => {
+  const ifStored = (value) => (height) => (height <= store.finalHeight ? value : undefined);
+  const store = { finalHeight: 1, finality: ifStored({ blockHash: "b" }), operation: ifStored({ receipts: [], bundleReceipts: [] }) };
+  const reads = createStoreReads(store);
+  const remote = createRemoteStore((name, height) => reads[name](height));
+  const shownAt = (height) => [remote.operation(height), remote.finality(height)].filter(Boolean).length;
+  t.equal(remote.finalHeight, 1);
+  store.finalHeight = 2;
+  t.same([1, 2].map(shownAt), [2, 0]);
+  remote.noteChange();
+  t.same([1, 2].map(shownAt), [2, 2]);
 });
 
 t.test("NM7: a module on the ledger's thread can tell a busy peer from a silent one", async (t) => {
