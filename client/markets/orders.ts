@@ -193,8 +193,8 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   const number = context.cancelNumber();
   // An `id` that is undefined by mistake must not cancel everything.
   if ("id" in request) orderIdOf(id as number);
-  const owner = await context.tradedFor({ subaccount: given });
-  const named = name === undefined ? undefined : (await context.market(name)).market;
+  const naming = name === undefined ? undefined : context.market(name).then(({ market }) => market);
+  const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given }), naming]);
   if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
   const market = named ?? (await context.subaccount(owner))?.orders.find((order) => order.id === id)?.market;
   if (market === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);

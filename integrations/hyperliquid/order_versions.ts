@@ -27,9 +27,17 @@ export function findOrder({ manager: { orders }, store }: Context, oid: number |
   if (first !== undefined) return first;
   const [row] = store.all<{ orderId: number }>("SELECT orderId FROM replaced WHERE nextOid = ?", oid);
   if (row !== undefined) return orders.get(row.orderId);
-  // A change that is under way has no row yet, and an open order can outlive its row.
-  return [...orders.live.values()].find(({ data, request }) => data.oid === oid || request?.data.oid === oid);
+  // A late change may have no row, and an open order can outlive its row.
+  return orders.named(nameOf(oid)) ?? [...orders.live.values()].find(({ data }) => data.oid === oid);
 }
+
+/** HG8: a client has been given this `oid` before the change's result. If that fails, the client must still find the order. */
+export function keepLateOid(store: Store, order: Order<Data>, oid: number): void {
+  if (oid !== order.id) store.write(() => store.name(nameOf(oid), order));
+}
+
+/** No `cloid` has this form. */
+const nameOf = (oid: number): string => `oid ${oid}`;
 
 export const replacedWithOid = (store: Store, oid: number): ShownOrder | undefined => select(store, "WHERE oid = ?", oid)[0];
 
@@ -39,7 +47,9 @@ export const latestReplaced = (store: Store, count: number): readonly ShownOrder
 /** The ids that the order had at a block's time. Clients hash a fill's `oid`, so a later change must not alter it. */
 export function idsAt(store: Store, { id, clientId, data }: Order<Data>, timeMs: number): Pick<ShownOrder, "id" | "clientId"> {
   const isEarlier = timeMs < (data.since?.timeMs ?? 0);
-  const [old] = isEarlier ? select(store, "WHERE orderId = ? AND endMs > ? ORDER BY endMs LIMIT 1", id, timeMs) : [];
+  // A trigger's change has the gateway's time, which may be later than that of its fill. So only versions that have traded count.
+  const traded = "WHERE orderId = ? AND endMs > ? AND json_extract(json, '$.filledLots') > 0 ORDER BY endMs LIMIT 1";
+  const [old] = isEarlier ? select(store, traded, id, timeMs) : [];
   return old ?? { id: data.oid ?? id, clientId };
 }
 

@@ -12,7 +12,7 @@ import { averageOf, priceOf, sizeOf } from "./numbers.ts";
 import { ERRORS, errorTextOf, withAsset } from "./order_errors.ts";
 import { type ForeignOrder, listForeign, oidOf } from "./order_info.ts";
 import { termsOfWire } from "./order_terms.ts";
-import { findOrder } from "./order_versions.ts";
+import { findOrder, keepLateOid } from "./order_versions.ts";
 import { Refused } from "./requests.ts";
 import type { Data } from "./store.ts";
 
@@ -254,8 +254,10 @@ async function statusOf(
   const refusal = await inTime(run, result);
   const ids = { oid, ...(order.clientId !== undefined && { cloid: order.clientId }) };
   const terms = termsOf(order);
-  if (refusal === LATE) await run.store.committed();
-  else if (refusal !== undefined) return { error: errorTextOf(market, refusal, { terms }) };
+  if (refusal === LATE) {
+    keepLateOid(run.store, order, oid);
+    await run.store.committed();
+  } else if (refusal !== undefined) return { error: errorTextOf(market, refusal, { terms }) };
   if (isLive(order) || terms?.trigger !== undefined) return { resting: ids };
   const count = order.filledLots - before.filledLots;
   if (count > 0)
