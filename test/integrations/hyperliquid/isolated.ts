@@ -43,5 +43,6 @@ export const runPython = async (args: readonly string[], cwd: string, interprete
 function whyNot(missing: string | false): string | undefined {
   if ("Deno" in globalThis) return "Hyperliquid's clients run beside Node only";
   if (missing !== false) return missing;
+  if (spawnSync("python3", ["--version"]).status !== 0) return "python3 is not installed";
   return spawnSync("unshare", [...UNSHARE, "true"]).status === 0 ? undefined : "this machine allows no network namespace";
 }
