@@ -6,7 +6,7 @@ import { decodeMarketOperation } from "../../../types/markets/market_operation.t
 import { bracketIdsOf } from "../client/terms.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
 import { firedTextOf } from "../panel/screen/checks.ts";
-import { closePlanOf, WHOLE_AT_MARKET } from "../panel/screen/close_plan.ts";
+import { closePlanOf, movedTextOf, WHOLE_AT_MARKET } from "../panel/screen/close_plan.ts";
 import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
 import { movableOf, returnOf, waitingOf } from "../panel/screen/own.ts";
 import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
@@ -266,6 +266,13 @@ t.test("LG15: a position closes in part, at a limit, or with more slippage", asy
   for (const entry of [{ size: "4.001" }, { size: "0%" }, { size: "101%" }, { slippage: "1,5" }, { slippage: "-1" }])
     t.match(close(entry), { order: undefined, warning: String });
   t.match(close({}, { contract: { ...contract, isHalted: true } }), { order: undefined, warning: /halted/ });
+});
+
+t.test("LG15: an offer that has got worse since it was shown asks first", async (t) => {
+  const moved = (side, price) => movedTextOf(perpetual, { side, price }, [9_900, 10_000]);
+  t.equal(moved("sell", 9_600), "The price has moved from 100.00 to 96.00.");
+  t.equal(moved("buy", 10_000), "The price has moved from 99.00 to 100.00.");
+  t.same([moved("sell", 9_950), moved("sell", 10_400), moved("buy", 9_600)], [undefined, undefined, undefined]);
 });
 
 t.test("the account: waiting profit, the return on margin, and a stop that has not filled", async (t) => {

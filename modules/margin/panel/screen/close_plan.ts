@@ -40,6 +40,9 @@ export interface ClosePlan {
   readonly warning?: string;
 }
 
+/** By how much an offer may get worse without a question. */
+const OFFER_MOVE_SHARE = 0.005;
+
 export const WHOLE_AT_MARKET: CloseEntry = { type: "Market", size: "100%", slippage: "1", price: "" };
 
 export function closePlanOf(entry: CloseEntry, setting: CloseSetting): ClosePlan {
@@ -52,6 +55,13 @@ export function closePlanOf(entry: CloseEntry, setting: CloseSetting): ClosePlan
     if (!(error instanceof InputError)) throw error;
     return { rows: [], warning: `${capitalized(error.message)}.` };
   }
+}
+
+/** An offer follows the book, so it can change just before the click. `shown` are the prices that its button has had. */
+export function movedTextOf(market: MarketInfo, { side, price }: CloseOrder, shown: Iterable<number>): string | undefined {
+  const best = (side === "buy" ? Math.min : Math.max)(price, ...shown);
+  if (Math.abs(price - best) <= best * OFFER_MOVE_SHARE) return undefined;
+  return `The price has moved from ${priceText(market, best)} to ${priceText(market, price)}.`;
 }
 
 /** That many percent of `whole`, rounded down. */

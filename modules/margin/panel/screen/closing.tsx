@@ -1,15 +1,16 @@
 /** The dialog that closes a position: whole or in part, at the market or at a limit. */
 
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { formatPrice } from "../../../../client/catalog.ts";
-import { priceText } from "../../../../client/dashboard/units.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
 import { nextOrderId } from "./changes.ts";
 import { questionOf } from "./checks.ts";
-import { type CloseEntry, type CloseOrder, type CloseSetting, closePlanOf, WHOLE_AT_MARKET } from "./close_plan.ts";
+import { type CloseEntry, type CloseOrder, type CloseSetting, closePlanOf, movedTextOf, WHOLE_AT_MARKET } from "./close_plan.ts";
 import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Choice, Dialog, Figures } from "./controls.tsx";
+import { staleTextOf } from "./notice.tsx";
 import type { ScreenProps } from "./props.ts";
 import { useSender } from "./send.tsx";
 import { useBook } from "./use_venue.ts";
@@ -35,15 +36,19 @@ export function CloseButton(props: ClosingProps) {
 function Closing({ screen, activity, close, ...setting }: ClosingProps & { readonly close: () => void }) {
   const { market, position } = setting;
   const sender = useSender(screen);
-  const { book } = useBook(screen.node, market);
+  const live = useBook(screen.node, market);
   const { ask, dialog } = useConfirmation();
   const [entry, setEntry] = useState({ ...WHOLE_AT_MARKET, price: formatPrice(market, position.mark) });
   const edit = (change: Partial<CloseEntry>): void => setEntry((known) => ({ ...known, ...change }));
-  const { order, offer, rows, warning } = closePlanOf(entry, { ...setting, book });
-  function send(chosen: CloseOrder): void {
+  const { order, offer, rows, warning } = closePlanOf(entry, { ...setting, book: live.book });
+  const offered = useMemo(() => new Set<number>(), [entry]);
+  if (offer !== undefined) offered.add(offer.price);
+  function send(chosen: CloseOrder, moved?: string): void {
     const steps: Step[] = [{ type: "place", order: { ...chosen, id: nextOrderId() } }];
-    ask(questionOf(market, steps, position.mark), () => {
-      activity.run(`Closing ${market.symbol}…`, () => sender.trade(market, steps));
+    ask(questionOf(market, steps, position.mark) ?? moved, () => {
+      // Work with the same text runs once, so the text must tell this close from one that is still under way.
+      const doing = `Closing ${sizeText(market, chosen.size)} ${market.symbol} at ${priceText(market, chosen.price)} or better…`;
+      activity.run(doing, () => sender.trade(market, steps));
       close();
     });
   }
@@ -72,9 +77,9 @@ function Closing({ screen, activity, close, ...setting }: ClosingProps & { reado
         <button type="submit" class={offer ? "" : "main"} aria-disabled={order === undefined}>
           {entry.type} close
         </button>
-        <p class="warn">{warning}</p>
+        <p class="warn">{staleTextOf(screen, [live]) ?? warning}</p>
         {offer && (
-          <button type="button" class="main" onClick={() => send(offer)}>
+          <button type="button" class="main" onClick={() => send(offer, movedTextOf(market, offer, offered))}>
             Close at {priceText(market, offer.price)}
           </button>
         )}
