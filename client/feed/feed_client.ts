@@ -126,6 +126,8 @@ export class FeedClient {
       socket.addEventListener("open", () => {
         if (socket !== this.#socket) return;
         this.#isOpen = true;
+        // PF10: topics that name an account go last. A gateway has thousands, and all of its pages wait for the books.
+        for (const topic of this.#topics.values()) if (/\w{64}/.test(topic.name) && this.#unasked.delete(topic)) this.#unasked.add(topic);
         this.#ask();
       });
       socket.addEventListener("message", ({ data }) => socket === this.#socket && this.#receive(data));

@@ -15,15 +15,19 @@ const NO_UPGRADE = badRequest(
   'the feed is a WebSocket, and needs the headers "Connection: Upgrade" and "Upgrade: websocket"',
   "if a proxy stands in front of the node, let it pass on both; or poll the routes",
 );
+const OTHER_SPELLING = badRequest("the feed's path has no parameters and no escapes", `connect to ${feedRoute.path}`);
 const NO_FEED = notFound('this chain has no ledger, or "rpc.feedMb" of this node is 0', "poll the routes, or ask another node");
 
 export function serveFeed(core: { readonly feed?: NodeFeed | undefined }): ServedRoute {
   return serve(feedRoute, async (_, context, next) => {
     const { feed } = core;
     if (feed === undefined) return failureResponse(NO_FEED);
+    const { incoming, outgoing } = (context.env ?? {}) as Partial<HttpBindings>;
     // Only a request that the server did not take for an upgrade has a response object.
-    const isPlain = (context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined;
+    const isPlain = outgoing !== undefined;
     if (isPlain || context.req.header("upgrade")?.toLowerCase() !== "websocket") return failureResponse(NO_UPGRADE);
+    // PF7: the server tells the feed's connections by this text. Others would count among the RPC's, and could take all of them.
+    if (incoming?.url !== feedRoute.path) return failureResponse(OTHER_SPELLING);
     const address = addressOf(connectionOf(context));
     if (!feed.fanOut.hasRoomFor(address)) return failureResponse(busy("the feed has no room for another connection"));
     return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => feed.add(raw as WebSocket, address) }))(context, next)) as Response;

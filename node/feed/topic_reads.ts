@@ -25,12 +25,18 @@ interface Entry {
   changedHeight: number;
   /** The round in which its last read began. */
   readRound: number;
+  /** In how many recent rounds it had changed, as of `changedRound`. */
+  changeCount: number;
+  changedRound: number;
 }
 
 const READS_AT_ONCE = 128;
 const OVERDUE_ROUNDS = 10;
 const DRIFT = { readsPerRound: 50, roundsApart: 10 } as const;
-const ACCOUNT_TOPICS_MAX = 128;
+/** Only assets and orders are refused beyond it. An account's other topics are few, and no stranger can take their room. */
+const ACCOUNT_TOPICS_MAX = 64;
+/** For each round, so a change counts half after 17 s. */
+const CHANGE_DECAY = 0.98;
 /** They differ from block to block while an account stays the same. */
 const PROOF_FIELDS = { proof: undefined, header: undefined, certificate: undefined, root: undefined } as const;
 const TIME_FIELDS = { height: 0, executedHeight: 0, fromHeight: 0, toHeight: 0, timeMs: 0 } as const;
@@ -64,12 +70,20 @@ export class TopicReads {
 
   /** Returns the function that closes it. */
   open(name: string, kind: TopicKind): () => void {
-    const entry: Entry = { name, kind, isOpen: true, changedHeight: this.#options.height(), readRound: this.#round };
+    const entry: Entry = {
+      name,
+      kind,
+      isOpen: true,
+      changedHeight: this.#options.height(),
+      readRound: this.#round,
+      changeCount: 0,
+      changedRound: 0,
+    };
     const group = kind.type === "public" ? this.#public : (this.#byAccount.get(kind.account) ?? new Set());
     group.add(entry);
     if (kind.type === "account") this.#byAccount.set(kind.account, group);
     if (kind.type === "account" && kind.canDrift) this.#drifting.add(entry);
-    if (kind.type === "account" && group.size > ACCOUNT_TOPICS_MAX) this.#arrived.push([entry, "refused"]);
+    if (kind.type === "account" && kind.item !== undefined && group.size > ACCOUNT_TOPICS_MAX) this.#arrived.push([entry, "refused"]);
     else this.#queues.first.add(entry);
     return () => {
       entry.isOpen = false;
@@ -98,8 +112,7 @@ export class TopicReads {
     due.sort((left, right) => fanOut.followerCountOf(right.name) - fanOut.followerCountOf(left.name));
     queue.clear();
     for (const entry of due) this.#enqueue(entry, queue);
-    for (const entry of this.#nextRound) this.#enqueue(entry, this.#queues.changed);
-    this.#nextRound.clear();
+    this.#enqueueChanged();
     let count = 0;
     for (const entry of this.#drifting) {
       if (count++ === DRIFT.readsPerRound || round - entry.readRound < DRIFT.roundsApart) break;
@@ -125,11 +138,27 @@ export class TopicReads {
         continue;
       }
       this.#dueSinceRound.delete(entry);
-      if (reading === "refused") fanOut.drop(entry.name);
+      // A 404 has no height, so it does not tell whether the index is behind.
+      const isUnknownOrder = reading === null && entry.kind.type === "account" && entry.kind.item === "order";
+      if (reading === "refused" || isUnknownOrder) fanOut.drop(entry.name);
       else if (entry.kind.type === "account") this.#publishAccount(entry, reading);
       else if (reading === null || reading.output === null) fanOut.drop(entry.name);
       else fanOut.publish(entry.name, JSON.stringify(reading));
     }
+  }
+
+  /** PF6: what changes rarely goes first, since anybody can follow all market makers at no cost. */
+  #enqueueChanged(): void {
+    const queue = this.#queues.changed;
+    for (const entry of this.#nextRound) {
+      entry.changeCount = 1 + entry.changeCount * CHANGE_DECAY ** (this.#round - entry.changedRound);
+      entry.changedRound = this.#round;
+      queue.add(entry);
+    }
+    this.#nextRound.clear();
+    const due = [...queue].sort((left, right) => Math.floor(left.changeCount) - Math.floor(right.changeCount));
+    queue.clear();
+    for (const entry of due) this.#enqueue(entry, queue);
   }
 
   #enqueue(entry: Entry, queue: Set<Entry>): void {

@@ -34,6 +34,7 @@ export type EndReason = "client" | "malformed" | "slow" | "replaced";
 interface Topic {
   readonly id: number;
   readonly name: string;
+  readonly kind: TopicKind;
   readonly followers: Set<Follower>;
   readonly close: () => void;
   value: string | undefined;
@@ -47,6 +48,8 @@ interface Follower {
   readonly due: Map<Topic, "patch" | "snapshot">;
   readonly dropped: Set<string>;
   awaitedCount: number;
+  /** Since the last `keepAlive`. */
+  commandCount: number;
   sentCount: number;
   readCount: number;
   sentAtKeepAlive: number;
@@ -63,6 +66,8 @@ const SUBSCRIPTION_BYTES = 128;
 /** A message ends with the update that passes this length, and a socket with as many unsent bytes gets no further one. */
 const MESSAGE_LENGTH = 64 * 1_024;
 const BLOCKED_INTERVALS_MAX = 30;
+/** In one interval, for each topic that a connection may have. A gateway passes commands on, over the connection that all pages share. */
+const COMMANDS_PER_TOPIC = 8;
 
 export class FanOut<Message> {
   readonly totals = { messages: 0, bytes: 0, dropped: 0, ends: new Map<EndReason, number>() };
@@ -105,7 +110,7 @@ export class FanOut<Message> {
 
   /** The caller passes on the socket's messages and its end. */
   add(socket: FeedSocket<Message>, address: string): { readonly onMessage: (text: unknown) => void; readonly onClose: () => void } {
-    const counts = { awaitedCount: 0, sentCount: 0, readCount: 0, sentAtKeepAlive: 0, blockedIntervals: 0 };
+    const counts = { awaitedCount: 0, commandCount: 0, sentCount: 0, readCount: 0, sentAtKeepAlive: 0, blockedIntervals: 0 };
     const follower: Follower = { socket, topics: new Set(), due: new Map(), dropped: new Set(), ...counts };
     const isFull = this.#followers.size >= this.#options.limits.connectionsMax;
     const replaced = isFull ? (this.#shares.replaceableBy(address) ?? follower) : undefined;
@@ -168,6 +173,7 @@ export class FanOut<Message> {
       if (isOverLimit || follower.blockedIntervals > BLOCKED_INTERVALS_MAX) this.#end(follower, "slow");
       else if (follower.sentCount === follower.sentAtKeepAlive) this.#markDue(follower);
       follower.sentAtKeepAlive = follower.sentCount;
+      follower.commandCount = 0;
     }
   }
 
@@ -175,7 +181,8 @@ export class FanOut<Message> {
     if (!this.#followers.has(follower)) return;
     const isShort = typeof text === "string" && text.length <= COMMAND_LENGTH_MAX;
     const { follow, unfollow, read } = ((isShort && parseJson(text)) || {}) as Readonly<Record<string, unknown>>;
-    if (typeof follow === "string") this.#follow(follower, follow);
+    if (++follower.commandCount > COMMANDS_PER_TOPIC * this.#options.limits.topicsMax) this.#end(follower, "malformed");
+    else if (typeof follow === "string") this.#follow(follower, follow);
     else if (typeof unfollow === "string") this.#unfollow(follower, unfollow);
     else if (typeof read === "number" && Number.isInteger(read) && read > follower.readCount && read <= follower.sentCount) {
       follower.readCount = read;
@@ -205,27 +212,35 @@ export class FanOut<Message> {
     }
   }
 
-  /** A quarter of the memory is kept for values that grow. A page replaces a larger connection whatever their addresses are, since
-   *  behind a proxy all have the same. */
+  /** A quarter of the memory is kept for values that grow. A page takes its room from the largest connection whatever their
+   *  addresses are, since behind a proxy all have the same. That one stays open: a gateway would come back, and displace the next. */
   #makeRoomFor({ topics, awaitedCount, dropped }: Follower): boolean {
     const { topicsMax, bytesMax } = this.#options.limits;
     if (topics.size >= topicsMax || awaitedCount + dropped.size >= AWAITED_TOPICS_MAX) return false;
     const hasRoom = (): boolean => 4 * this.#bytes < 3 * bytesMax;
     if (hasRoom() || topics.size >= PAGE_TOPICS_MAX) return hasRoom();
     const [largest] = [...this.#large].sort((left, right) => right.topics.size - left.topics.size);
-    if (largest !== undefined) this.#end(largest, "replaced");
+    if (largest === undefined) return false;
+    let publicCount = 0;
+    for (const { name, kind } of largest.topics) {
+      if (hasRoom() || !this.#large.has(largest)) break;
+      if (kind.type === "public" && publicCount++ < PAGE_TOPICS_MAX) continue;
+      this.#unfollow(largest, name);
+      this.#refuse(largest, name);
+    }
     return hasRoom();
   }
 
   #open(name: string, kind: TopicKind): Topic {
     const close = this.#options.open(name, kind);
-    const topic: Topic = { id: this.#nextId++, name, followers: new Set(), close, value: undefined, patch: "" };
+    const topic: Topic = { id: this.#nextId++, name, kind, followers: new Set(), close, value: undefined, patch: "" };
     this.#topics.set(name, topic);
     this.#bytes += TOPIC_BYTES;
     return topic;
   }
 
   #unfollow(follower: Follower, name: string): void {
+    follower.dropped.delete(name);
     const topic = this.#topics.get(name);
     if (topic === undefined || !follower.topics.delete(topic)) return;
     follower.due.delete(topic);

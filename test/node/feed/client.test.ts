@@ -93,3 +93,13 @@ t.test("PF7, PF8: it asks for many topics in turn, and holds nothing without a n
     t.same(fanOut.size, { connections: 0, topics: 0, bytes: 0 });
   }),
 );
+
+t.test("PF10: on a new connection, books do not wait behind accounts", async (t) =>
+  withClient(({ client, sockets, fanOut }) => {
+    const later = BOOK.replace("s/1", "s/2");
+    for (let index = 0; index < 200; index++) client.follow(balanceOf(index), () => undefined);
+    client.follow(later, () => undefined);
+    sockets[0].open();
+    t.equal(fanOut.followerCountOf(later), 1);
+  }),
+);

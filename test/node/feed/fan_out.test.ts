@@ -64,8 +64,11 @@ t.test("PF7: neither one address nor one connection behind a proxy keeps pages o
     publish(balanceOf(index), "null");
   }
   t.same([fanOut.size.topics, greedy.isClosed], [130, false]);
-  const pages = [0, 1, 2, 3].map(() => join([BOOK]));
-  t.same([greedy.isClosed, fanOut.followerCountOf(BOOK), pages[3].isClosed], [true, 3, true]);
+  const pages = [join([BOOK])];
+  t.same([fanOut.followerCountOf(BOOK), fanOut.followerCountOf(balanceOf(0))], [1, 0]);
+  greedy.onClose();
+  pages.push(...[1, 2, 3].map(() => join([BOOK])));
+  t.same([fanOut.followerCountOf(BOOK), pages[3].isClosed], [3, true]);
   t.same([join([BOOK], "another").isClosed, pages[0].isClosed], [false, true]);
   publish(BOOK, "x".repeat(200_000));
   t.same([pages[1].messages, fanOut.size.bytes], [[[[BOOK, null]]], 0]);

@@ -1,5 +1,6 @@
 /** A fan-out with pages in memory. */
 
+import { TopicReads } from "../../../node/feed/topic_reads.ts";
 import { FanOut, FEED_LIMITS } from "../../../types/feed/fan_out.ts";
 
 export const BOOK = "/v1/markets/1/book?depth=100";
@@ -30,4 +31,24 @@ export function createFanOut(limits = {}, open = () => () => undefined) {
     flush();
   }
   return { fanOut, encoded, join, flush, publish };
+}
+
+export function createNode(respond) {
+  const asked = [];
+  const parts = createFanOut({}, (topic, kind) => reads.open(topic, kind));
+  const reads = new TopicReads({ fanOut: parts.fanOut, height: () => 1, read: async (topic) => asked.push(topic) && respond(topic) });
+  /** Resolves with what was read. */
+  async function rounds(count, readsMax = Number.POSITIVE_INFINITY) {
+    for (let round = 0; round < count; round++) {
+      reads.beginRound();
+      while (reads.hasWork && asked.length < readsMax) {
+        reads.startReads(() => asked.length < readsMax);
+        await Promise.resolve();
+        reads.publishArrived();
+      }
+      parts.flush();
+    }
+    return asked.splice(0);
+  }
+  return { ...parts, reads, rounds };
 }

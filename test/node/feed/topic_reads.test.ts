@@ -1,28 +1,7 @@
 /** When a node reads what pages follow. The test makes the rounds. */
 
 import t from "tap";
-import { TopicReads } from "../../../node/feed/topic_reads.ts";
-import { BOOK, balanceOf, createFanOut, idOf } from "./fixture.ts";
-
-function createNode(respond) {
-  const asked = [];
-  const parts = createFanOut({}, (topic, kind) => reads.open(topic, kind));
-  const reads = new TopicReads({ fanOut: parts.fanOut, height: () => 1, read: async (topic) => asked.push(topic) && respond(topic) });
-  /** Resolves with what was read. */
-  async function rounds(count) {
-    for (let round = 0; round < count; round++) {
-      reads.beginRound();
-      while (reads.hasWork) {
-        reads.startReads(() => true);
-        await Promise.resolve();
-        reads.publishArrived();
-      }
-      parts.flush();
-    }
-    return asked.splice(0);
-  }
-  return { ...parts, reads, rounds };
-}
+import { BOOK, balanceOf, createNode, idOf } from "./fixture.ts";
 
 t.test("PF4, PF5: a round reads a book once and no idle account, and sends an account only if it differs", async (t) => {
   const account = { height: 1, available: "5", proof: "ab" };
@@ -42,7 +21,7 @@ t.test("PF4, PF5: a round reads a book once and no idle account, and sends an ac
 t.test("PF5: a history is read until its index has the change", async (t) => {
   let toHeight = 1;
   const { join, rounds, reads } = createNode(() => ({ toHeight: toHeight++ }));
-  join([`/v1/margin/accounts/${idOf(1)}/1/fills?count=5`]);
+  join([`/v1/margin/accounts/${idOf(1)}/1/fills?count=50`]);
   await rounds(1);
   reads.noteChanged(idOf(1), 4);
   t.equal((await rounds(8)).length, 3);
