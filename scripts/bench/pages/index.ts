@@ -32,7 +32,7 @@ interface Scene extends Market, Run {
 
 type Measurement = Awaited<ReturnType<typeof measure>>;
 
-/** They use about a third of a core. */
+/** Few enough that the node keeps up with them. */
 const POLLING_PAGES = 100;
 const WARM_UP_MS = 3_000;
 const LOADING_AT_ONCE = 50;
@@ -147,10 +147,12 @@ async function measurePushing(scene: Scene) {
     await page.follow(traffic.publicTopicsOf(screen));
   });
   const visitor = await measure(scene, crowd);
-  say("logging them in");
+  say(`visitors: ${visitor.cores.toFixed(2)} cores, and books up to ${visitor.agesMs.at(-1)} ms old; logging them in`);
+  let loggedIn = 0;
   const loginMs = await loadEach(async (customer) => {
     await pages.get(customer)?.follow(traffic.ownTopicsOf(screen, customer));
     crowd.poll(traffic.auditsOf(screen, customer));
+    if (++loggedIn % 1_000 === 0) say(`${loggedIn} are logged in`);
   });
   scene.trades.onTrade = (customer) => {
     // The first proof after a change may be of an older state, so a page asks twice.
