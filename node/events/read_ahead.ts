@@ -1,5 +1,6 @@
 /** TH10: fetches the blocks of event streams from the engine's thread, a few heights ahead and without blocking. */
 
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { ask, isBlocking } from "../threads/ask.ts";
@@ -8,6 +9,7 @@ const AHEAD_HEIGHTS = 8;
 const BLOCKS_MAX = 32;
 /** A block that nobody has taken by then was for a follower that has left or is slow. */
 const KEPT_MS = 2_000;
+const EXPIRED_MAX = 4_096;
 
 interface Fetch {
   arrived?: { readonly stored: StoredBlock; readonly atMs: number };
@@ -21,6 +23,8 @@ export function createReadAhead(
 ): NodeCore["blockAt"] {
   if (!isBlocking(core, "blockAt")) return (height) => core.blockAt(height);
   const fetches = new Map<Height, Fetch>();
+  /** Reads of these block. Otherwise a follower would never advance while rounds last longer than `KEPT_MS`. */
+  const expired = createBoundedMap<Height, true>(EXPIRED_MAX);
 
   async function fetchBlock(height: Height): Promise<void> {
     fetches.set(height, {});
@@ -33,8 +37,12 @@ export function createReadAhead(
 
   return (height) => {
     const keptFromMs = performance.now() - KEPT_MS;
-    for (const [other, { arrived }] of fetches)
-      if (other !== height && arrived !== undefined && arrived.atMs < keptFromMs) fetches.delete(other);
+    for (const [other, { arrived }] of fetches) {
+      if (other === height || arrived === undefined || arrived.atMs >= keptFromMs) continue;
+      fetches.delete(other);
+      expired.set(other, true);
+    }
+    if (expired.delete(height) && !fetches.has(height)) return core.blockAt(height);
     const last = Math.min(core.replica.provenHeight, height + AHEAD_HEIGHTS - 1);
     for (let next = height; next <= last && fetches.size < BLOCKS_MAX; next = Height.next(next)) {
       if (!fetches.has(next) && !isKnown(next)) void fetchBlock(next);

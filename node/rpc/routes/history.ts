@@ -31,12 +31,10 @@ export const historyRoutes = (core: NodeCore): ServedRoute[] => [
     const wanted = { before: before === undefined ? undefined : locationOf(before), count };
     const [toHeight, locations] = await Promise.all([history.height, history.find(account, wanted)]);
     const transactions: Contents[] = [];
-    let stored: StoredBlock | undefined;
-    for (const [at, location] of locations.entries()) {
-      if (location.height !== locations[at - 1]?.height) stored = await ask(core, "blockAt", location.height);
-      const shown = contentsOf(core, stored, { location, account });
-      if (shown !== undefined) transactions.push(shown);
-      if (at % SLICE === SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
+    for (let start = 0; start < locations.length; start += SLICE) {
+      if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
+      for (const [height, ofHeight] of Map.groupBy(locations.slice(start, start + SLICE), (location) => location.height))
+        transactions.push(...(await readContents(core, height, ofHeight, account)));
     }
     const last = locations.length < count ? undefined : locations.at(-1);
     return { account, toHeight, transactions, next: last === undefined ? null : `${last.height}-${last.index}` };
@@ -49,6 +47,17 @@ function locationOf(cursor: string): TransactionLocation {
 }
 
 type Contents = Infer<typeof transactionContents>;
+
+/** TH2: each request gets its own copy of the block, so it must not hold one while it waits for the next. */
+async function readContents(
+  core: NodeCore,
+  height: Height,
+  locations: readonly TransactionLocation[],
+  account: AccountId,
+): Promise<Contents[]> {
+  const stored = await ask(core, "blockAt", height);
+  return locations.flatMap((location) => contentsOf(core, stored, { location, account }) ?? []);
+}
 
 /** With an `account` that did not send the transaction, only the operations that name that account are shown. */
 export function contentsOf(
