@@ -194,7 +194,7 @@ async function openPosition(page: Page): Promise<void> {
   await page.getByText("The order is open in the book.").waitFor();
   // Reading the notification of the fill removes it from above the account's figures.
   await page.getByRole("button", { name: /^Notifications, [1-9]/ }).click();
-  await page.getByRole("button", { name: "Mark all as read" }).click();
+  await page.getByRole("button", { name: "Mark all as read" }).press("Enter");
   await fieldOf(page, "Size").fill("0.2");
   await page.locator(".summary.proven").waitFor();
 }
