@@ -16,8 +16,8 @@ export interface Load<Value> {
   (signal: AbortSignal): Promise<Value | null | undefined>;
   /** How the feed gives the same value. */
   readonly pushed?: { readonly topics: readonly string[]; read(values: readonly unknown[]): Value | null | undefined };
-  /** Replaces the default schedule. Returns a function that ends it. */
-  readonly schedule?: (poll: Watched["poll"]) => () => void;
+  /** Replaces the default schedule. `shown` gives the last value. Returns a function that ends it. */
+  schedule?(poll: Watched["poll"], shown: () => Value | null | undefined): () => void;
 }
 
 const DEADLINE_MS = 5_000;
@@ -44,6 +44,10 @@ export function loadAll<Value>(urls: readonly string[], read: (values: readonly 
 export const loadJson = <Value>(url: string, read: (json: unknown) => Value | null | undefined): Load<Value> =>
   loadAll([url], ([json]) => (json === null ? null : read(json)));
 
+/** The same request on another schedule, and without its topics. */
+export const loadOn = <Value>(load: Load<Value>, schedule: NonNullable<Load<Value>["schedule"]>): Load<Value> =>
+  Object.assign((signal: AbortSignal) => load(signal), { schedule });
+
 /** `key` names what is loaded, and undefined loads nothing. The value stays while only `load` changes, as on failover to another node.
  *  Nothing is loaded after a value that `isFinal`. */
 export function usePolled<Value>(
@@ -61,10 +65,12 @@ export function usePolled<Value>(
     // Undefined while it is pushed: it is fresh then, however long ago it has changed.
     let respondedMs: number | undefined;
     let failures = 0;
+    let shown: Value | null | undefined;
     const show = (value: Value | null | undefined, atMs: number | undefined): boolean => {
       if (value === undefined) return false;
       respondedMs = atMs;
       failures = 0;
+      shown = value;
       setKnown({ value, key });
       if (value !== null && isFinal?.(value)) end();
       return true;
@@ -82,7 +88,7 @@ export function usePolled<Value>(
       // Effects run a frame after rendering, so `load` may be that of other topics already.
       return pushed?.topics.join() !== topics.join() || show(pushed.read(values), undefined);
     };
-    const end = load.schedule?.(poll) ?? watch({ topics, onPushed, poll, everyMs });
+    const end = load.schedule?.(poll, () => shown) ?? watch({ topics, onPushed, poll, everyMs });
     return end;
   }, [key, topics.join()]);
   return key !== undefined && known.key === key ? known : { value: undefined };

@@ -5,7 +5,7 @@ import { AUDIT_MS, changesTopicOf, parseJson } from "../../types/feed/messages.t
 import { integerOf, objectOf } from "../json.ts";
 import { after, whileSeen } from "./attention.ts";
 import type { Verdict } from "./proof/questions.ts";
-import { type Load, type Polled, usePolled } from "./use_polled.ts";
+import { type Load, loadOn, type Polled, usePolled } from "./use_polled.ts";
 import { pageFeed, type Watched } from "./watch.ts";
 
 /** A certified state and the histories are a little behind execution, so each change is read twice. */
@@ -14,11 +14,7 @@ const LOADS_PER_CHANGE = 2;
 /** Like `usePolled` with the account as its key. */
 export function useOnAccount<Value>(account: string, load: Load<Value>, everyMs: number): Polled<Value> {
   const schedule = (poll: Watched["poll"]) => watchAccounts([account], poll, everyMs);
-  return usePolled(
-    account,
-    Object.assign((signal: AbortSignal) => load(signal), { schedule }),
-    everyMs,
-  );
+  return usePolled(account, loadOn(load, schedule), everyMs);
 }
 
 /** PF9: proves until the certified state has the account's last change, and again after AUDIT_MS. */
@@ -42,14 +38,31 @@ export function useAccountProof<Value>(account: string, prove: () => Promise<Ver
   return usePolled(account, load, everyMs).value ?? undefined;
 }
 
+interface Audited {
+  readonly account: string;
+  readonly everyMs: number;
+  /** True asks for a load although the account has not changed. */
+  readonly isDue?: () => boolean;
+}
+
+/** PF5: like `watchAccounts`, and also loads after AUDIT_MS. */
+export function watchAudited(poll: Watched["poll"], { account, everyMs, isDue }: Audited): () => void {
+  let loadedMs = 0;
+  const load = (signal: AbortSignal): Promise<boolean> => {
+    loadedMs = Date.now();
+    return poll(signal);
+  };
+  return watchAccounts([account], load, everyMs, () => Math.abs(Date.now() - loadedMs) >= AUDIT_MS || isDue?.() === true);
+}
+
 /** `load` runs at once, and then at most every `everyMs`. It returns false if it has failed. Returns a function that ends it. */
-export function watchAccounts(accounts: readonly string[], load: (signal: AbortSignal) => Promise<boolean>, everyMs: number): () => void {
+export function watchAccounts(accounts: readonly string[], load: Watched["poll"], everyMs: number, isDue?: () => boolean): () => void {
   const ending = new AbortController();
   const pushed = new Set<string>();
   let loadsDue = 1;
   let callOff: (() => void) | undefined;
   async function repeat(): Promise<void> {
-    if (pushed.size < accounts.length || loadsDue > 0) {
+    if (pushed.size < accounts.length || loadsDue > 0 || isDue?.()) {
       loadsDue = Math.max(0, loadsDue - 1);
       if (!(await load(ending.signal))) loadsDue ||= 1;
     }

@@ -19,6 +19,8 @@ const PUBLIC_TOPICS: readonly (readonly [pattern: RegExp, rounds: number])[] = [
   [/^\/v1\/tickers$/, 1],
   [/^\/v1\/modules\/margin\/queries\/contracts$/, 1],
   [/^\/v1\/modules\/oracles\/queries\/feed\?symbol=([\w.-]|%2F)+$/, 1],
+  // PF5: the indices at which collateral is valued.
+  [/^\/v1\/modules\/oracles\/queries\/feeds$/, 2],
   [/^\/head$/, 4],
   [/^\/v1\/markets$/, 10],
 ];
@@ -33,6 +35,7 @@ const ACCOUNT_TOPICS: readonly (readonly [pattern: RegExp, item?: "asset" | "ord
   [/^\/v1\/margin\/accounts\/ID\/1\/((fills|triggers|funding)\?count=50|triggers\?count=20)$/],
   [/^\/v1\/modules\/margin\/queries\/(health|withdrawals|feeTiers)\?owner=ID&subaccount=1$/],
   [/^\/v1\/modules\/margin\/events\/(called|liquidating|positionClosed)\?where\.owner=ID&count=10$/],
+  [/^\/v1\/modules\/lending\/events\/(collateralSold|collateralSeized)\?where\.owner=ID&count=10$/],
   [/^\/v1\/modules\/custody\/events\/(credited|paid|refunded)\?where\.account=ID&count=10$/],
 ];
 const DRIFTING = /\/queries\/|\/funding\b|\/(subaccounts|orders)\/\d+$/;

@@ -5,6 +5,7 @@ import type { InboxProps, SitePage, SitePageProps } from "../../../client/dashbo
 import { moneyOf, type Source } from "../../../modules/custody/panel/transfers/context.ts";
 import { TransfersPage } from "../../../modules/custody/panel/transfers/page.tsx";
 import { useTransferNotifications } from "../../../modules/custody/panel/transfers/use_notifications.ts";
+import { useCollateralNotifications } from "../../../modules/lending/panel/use_notifications.ts";
 import { useInbox } from "../../../modules/margin/panel/notifications/inbox.tsx";
 import { useTradeNotifications } from "../../../modules/margin/panel/notifications/use_trades.ts";
 import { holdingOf, movableOf, type Own, POCKET_NAMES } from "../../../modules/margin/panel/screen/own.ts";
@@ -56,10 +57,11 @@ function sourceOf(
   };
 }
 
-/** One list for trades and transfers. The file's catalog also has the markets that were settled since it was written. */
+/** One list for trades, collateral and transfers. The file's catalog also has the markets that were settled since it was written. */
 export function Inbox({ venue, node, account }: InboxProps) {
   const trades = useTradeNotifications({ node, catalog: venue.catalog }, account);
-  const { bell, alerts } = useInbox(account, [...trades, ...useTransferNotifications(venue, node, account)]);
+  const collateral = useCollateralNotifications(venue, node, account);
+  const { bell, alerts } = useInbox(account, [...trades, ...collateral, ...useTransferNotifications(venue, node, account)]);
   return (
     <>
       {bell}

@@ -3,6 +3,7 @@
 import t from "tap";
 import { sortNotifications, withRead } from "../../../client/dashboard/notifications.ts";
 import { transferNotificationsOf } from "../../../modules/custody/panel/transfers/notifications.ts";
+import { collateralNotificationsOf } from "../../../modules/lending/panel/notifications.ts";
 import { FILLS_READ, tradeNotificationsOf } from "../../../modules/margin/panel/notifications/trades.ts";
 import { CATALOG } from "./catalog.ts";
 
@@ -59,4 +60,18 @@ t.test("LG13: deposits and withdrawals, of which a refund is no deposit", async 
   const events = { credited: [moved(2, 5n), moved(0, 1_000n)], refunded: [moved(1, 5n)], paid: [moved(3, 9n)] };
   const lines = linesOf(transferNotificationsOf({ decimals: 0, symbol: "USD" }, events));
   t.match(lines, /^info: Deposit arrived. 1,000 USD.*\ninfo: Withdrawal arrived. 9 USD.*\nwarning: Withdrawal refunded. 5 USD.*$/);
+});
+
+t.test("LG13: sales of collateral within a minute are told as one, and a seizure by itself", async (t) => {
+  const taken = (height, more) => ({ ...at(height), fields: { subaccount: 1, market: 1, asset: 1, lots: 500, grains: 45e6, ...more } });
+  const cases = [
+    [{ sales: [taken(2), taken(1)] }, /^loss: Collateral sold. The venue sold 1.000 ETH for 90.00 USD.*$/],
+    [{ sales: [taken(100), taken(1)] }, /^loss.*0.500 ETH.*\nloss.*0.500 ETH.*$/],
+    [{ sales: Array(10).fill(taken(1)) }, /^loss.*at least 5.000 ETH.*$/],
+    [{ sales: [taken(1, { market: 9 }), taken(1)] }, /^loss.*sold some of it.*\nloss.*0.500 ETH.*$/],
+    [{ seizures: [taken(1)] }, /^loss: Collateral seized.*lenders for 45.00 USD.$/],
+    [{ sales: [taken(1, { subaccount: 2 })], seizures: [taken(1, { subaccount: 2 })] }, /^$/],
+  ];
+  for (const [events, lines] of cases)
+    t.match(linesOf(collateralNotificationsOf(CATALOG, 1, { sales: [], seizures: [], ...events })), lines);
 });

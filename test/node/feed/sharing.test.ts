@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { Hono } from "hono";
 import t from "tap";
 import { WebSocket } from "ws";
+import { eventsPathOf } from "../../../modules/lending/panel/notifications.ts";
 import { HISTORIES } from "../../../modules/margin/panel/screen/history_rows.ts";
 import { NodeFeed } from "../../../node/feed/feed.ts";
 import { serveFeed } from "../../../node/feed/routes.ts";
@@ -38,6 +39,7 @@ t.test("PF5: an account has the topics that the site follows, each in one spelli
   const followed = [
     ...ownTopicsOf({ assets: [0, 12] }, { owner, agents: [] }),
     ...tables.map(({ pathOf }) => `${pathOf({ owner, subaccount: 1 })}count=50`),
+    ...["collateralSold", "collateralSeized"].map((name) => eventsPathOf(name, owner)),
     `/v1/accounts/${owner}/agents`,
     `/v1/accounts/${owner}/subaccounts/1/orders/123`,
   ];

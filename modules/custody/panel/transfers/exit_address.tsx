@@ -4,12 +4,11 @@ import { useState } from "preact/hooks";
 import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
 import type { OwnerUpkeep } from "../../../../client/dashboard/customers/customer_session.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
-import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { checksummed } from "../../crypto/address.ts";
 import { recipientOf, type TransfersContext } from "./context.ts";
-import { useLatest } from "./evm_side.ts";
 import type { Exit, ExitTask, SetExitTask } from "./tasks.ts";
+import { useOwnTask } from "./use_own_task.ts";
 
 const EVERY_MS = 8_000;
 
@@ -26,7 +25,7 @@ export function ExitAddress({ context }: { readonly context: TransfersContext })
   const [typed, setTyped] = useState<string | undefined>(undefined);
   const { run, isBusy, outcome } = useAction();
   const question: ExitTask = { type: "exit", account: login.account };
-  const exit = useLatest(login.account, () => runTask<Exit>(node, question).then((read) => (read.ok ? read : undefined)), EVERY_MS);
+  const exit = useOwnTask<Exit>(node, question, { everyMs: EVERY_MS });
   const text = typed ?? (exit?.address === undefined ? payer?.address : undefined) ?? "";
 
   async function set(): Promise<Done> {

@@ -20,9 +20,10 @@ import { Deposit } from "./deposit.tsx";
 import { type Payer, readEvmSide, USUAL_TIMES, useLatest } from "./evm_side.ts";
 import { ExitAddress } from "./exit_address.tsx";
 import { noticesOf } from "./notices.ts";
-import { History, UnderWay } from "./progress.tsx";
+import { History, openWithdrawalsOf, UnderWay } from "./progress.tsx";
 import { sentDepositsOf } from "./sent_deposits.ts";
 import type { Transfers, TransfersTask } from "./tasks.ts";
+import { useOwnTask } from "./use_own_task.ts";
 import { Withdraw } from "./withdraw.tsx";
 
 /** `children` move funds between the account, spot and perpetuals. */
@@ -123,9 +124,12 @@ function WithCustody(
   const payer = own !== undefined && method.type === "wallet" ? { wallet: own, address: method.address } : chosen;
   const evm = useLatest(payer?.address, async () => payer && readEvmSide(payer, terms), WALLET_EVERY_MS);
   const task: TransfersTask = { type: "transfers", account: login.account };
-  const read = () => runTask<Transfers>(node, task).then((result) => (result.ok ? result : undefined));
-  const transfers = useLatest(login.account, read, CHAIN_EVERY_MS);
   const sent = sentDepositsOf(`${venue.chainId}:${login.account}`);
+  const transfers = useOwnTask<Transfers>(node, task, {
+    everyMs: CHAIN_EVERY_MS,
+    // The signatures of witnesses change no account.
+    isUnderWay: (last) => sent.list.value.length + openWithdrawalsOf(last).length > 0,
+  });
   const context: TransfersContext = {
     sources,
     balanceText: props.balanceText,

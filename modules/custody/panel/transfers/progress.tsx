@@ -15,7 +15,7 @@ import { moneyOf, shortAddress, type TransfersContext } from "./context.ts";
 import { useLatest } from "./evm_side.ts";
 import type { SentDeposit } from "./sent_deposits.ts";
 import { aboutText, depositStages, Stages, withdrawalStages } from "./stages.tsx";
-import type { CancelTask } from "./tasks.ts";
+import type { CancelTask, Transfers } from "./tasks.ts";
 
 const EVERY_MS = 3_000;
 /** After this long, a deposit's transaction may have been replaced or dropped. */
@@ -36,9 +36,12 @@ const DETOURS: Readonly<Record<string, string>> = {
   voided: "The contract has voided it. The amount comes back to your account once that is final.",
 };
 
+export const openWithdrawalsOf = (transfers: Transfers | undefined): readonly WithdrawalView[] =>
+  transfers?.withdrawals.filter(({ stage }) => stage !== "paid" && stage !== "refunded") ?? [];
+
 export function UnderWay({ context }: { readonly context: TransfersContext }) {
   const deposits = useStore(context.sent.list);
-  const withdrawals = context.transfers?.withdrawals.filter(({ stage }) => stage !== "paid" && stage !== "refunded") ?? [];
+  const withdrawals = openWithdrawalsOf(context.transfers);
   if (deposits.length + withdrawals.length === 0) return null;
   return (
     <section class="panel" aria-label="Under way">

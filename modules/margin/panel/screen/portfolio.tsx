@@ -4,7 +4,8 @@ import { useState } from "preact/hooks";
 import { formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
-import { usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { loadOn, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { watchAudited } from "../../../../client/dashboard/watch_account.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import { cashText, signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import { fundingPaymentsRoute, marginFillsRoute } from "../../wire/history_routes.ts";
@@ -90,7 +91,9 @@ function ProfitPanel({ screen, own, quote }: { readonly screen: ScreenProps; rea
     const isPart = fills.next !== null || payments.next !== null || Math.max(fills.knownFromMs, payments.knownFromMs) > fromMs;
     return { ...profitOf({ fills: fills.entries, payments: payments.entries }, screen.catalog, Date.now()), isPart };
   }
-  const { value: profit } = usePolled(own && `${own.owner} ${own.subaccount} ${period}`, load, EVERY_MS);
+  const followed =
+    own && loadOn(load, (poll, shown) => watchAudited(poll, { account: own.owner, everyMs: EVERY_MS, isDue: () => shown() === null }));
+  const { value: profit } = usePolled(own && `${own.owner} ${own.subaccount} ${period}`, followed ?? load, EVERY_MS);
   const gain = (name: string, grains: number | undefined): Figure =>
     grains === undefined
       ? [name, "–"]

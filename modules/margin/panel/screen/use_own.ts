@@ -5,7 +5,7 @@ import type { TradedAsset } from "../../../../client/catalog.ts";
 import { accountOf } from "../../../../client/dashboard/explorer/responses.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { loadAll, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { loadAll, loadJson, loadOn, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { pageFeed } from "../../../../client/dashboard/watch.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { heldOf } from "../../../markets/panel/responses.ts";
@@ -17,6 +17,7 @@ import type { Own } from "./own.ts";
 import type { ScreenProps } from "./props.ts";
 import { revalue } from "./revalue.ts";
 import { hasMargin, loadQuery, useContracts } from "./use_venue.ts";
+import { watchHealth } from "./watch_health.ts";
 
 export interface Trading {
   readonly isLoggedIn: boolean;
@@ -44,11 +45,12 @@ export function useOwn(
   const marginKey = hasMargin(props) ? owner && `${owner} ${subaccount}` : undefined;
   const path = `${node}/v1/accounts/${owner}`;
   const queryOf = (name: string): string => `margin/queries/${name}?owner=${owner}&subaccount=${subaccount}`;
-  // The page cannot value collateral, futures or options, so it polls an account that has them.
-  const [isPolled, setPolled] = useState(false);
+  // The page cannot value collateral, futures or options, so it asks the node about an account that has them.
+  const [isAsked, setAsked] = useState(false);
   const loadHealth = loadQuery(node, queryOf("health"), readHealth);
-  const health = usePolled(marginKey, isPolled ? (signal) => loadHealth(signal) : loadHealth, EVERY_MS);
-  useEffect(() => setPolled(health.value ? !isPlain(health.value) : false), [health.value]);
+  const askHealth = owner && loadOn(loadHealth, (poll, shown) => watchHealth(poll, { account: owner, everyMs: EVERY_MS, shown }));
+  const health = usePolled(marginKey, isAsked && askHealth ? askHealth : loadHealth, EVERY_MS);
+  useEffect(() => setAsked(health.value ? !isPlain(health.value) : false), [health.value]);
   const listed = useContracts(node, { isWanted: venue === undefined && marginKey !== undefined && pageFeed.current !== undefined });
   const fees = usePolled(marginKey, loadQuery(node, queryOf("feeTiers"), readFees), FEES_EVERY_MS).value ?? undefined;
   const margined = usePolled(marginKey, loadJson(`${path}/subaccounts/${subaccount}`, heldOf), EVERY_MS);
