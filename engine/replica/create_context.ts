@@ -183,12 +183,11 @@ function createBlocks(
   const { config } = epochContext;
   const application = ledger.view;
   const { finalHead, recentFinalHeaders } = recovered.consensus;
-  const finalQueue: Blocks["finalQueue"] = [];
   return {
     bodies,
     transactionCache: createTransactionCache(),
     awaitingEarlier: new Set(),
-    finalQueue,
+    finalQueue: [],
     execution: createExecution({
       parts: {
         application,
@@ -202,7 +201,6 @@ function createBlocks(
       senders: quotes.senders,
       hasWaiting: (sender) =>
         batches.rows.noncesOf(sender) !== undefined || [pool, sealing?.pool, sealing?.listed].some((each) => each?.hasSender(sender)),
-      waitingCount: () => finalQueue.length,
       final: finalHead,
       roots: recovered.roots,
       snapshotBlocks: config.snapshotBlocks,

@@ -24,8 +24,6 @@ export interface DriverOptions {
   readonly perform: (effect: DriverEffect) => ReplicaInput | undefined;
   /** Called before inputs are taken from the queue, and may submit more. */
   readonly onRound?: () => void;
-  /** TH11: may put a write off until its promise resolves. The inputs that have come by then share the write. */
-  readonly beforeWrite?: ((waitedMs: number) => Promise<void> | undefined) | undefined;
   /** Called after each turn with its duration. */
   readonly onTurn?: (ms: number) => void;
   /** Called once, when the driver has halted permanently because of `error`. */
@@ -76,7 +74,8 @@ export function createDriver(options: DriverOptions): Driver {
     isTurnDue = true;
     setImmediate(() => {
       isTurnDue = false;
-      if (state === "running") startTurn();
+      // A turn can submit inputs before `turn` is set. A second turn would overtake its write.
+      if (state === "running" && turn === undefined) startTurn();
     });
   }
 
@@ -102,23 +101,12 @@ export function createDriver(options: DriverOptions): Driver {
       if (inputs.length === 0) return;
       const waiting: Waiting = { durables: [], effects: [] };
       for (const queued of inputs) stepOne(queued, waiting);
-      const more = waiting.durables.length === 0 ? undefined : options.beforeWrite?.(0);
-      if (more !== undefined) await gather(more, waiting);
       const durable = mergeDurable(waiting.durables);
       if (durable !== undefined) await saveOrFail(durable);
       performAll(waiting.effects);
       isFedBack = feedback.length > 0;
       queue.pushFirst(feedback);
       feedback = [];
-    }
-  }
-
-  async function gather(first: Promise<void>, waiting: Waiting): Promise<void> {
-    const startMs = now().nowMs;
-    for (let more: Promise<void> | undefined = first; more !== undefined; more = options.beforeWrite?.(now().nowMs - startMs)) {
-      await more;
-      if (state !== "running") return;
-      for (const queued of queue.takeAll()) stepOne(queued, waiting);
     }
   }
 

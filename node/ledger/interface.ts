@@ -86,8 +86,6 @@ export interface NodeLedger {
   connect(submit: (input: ReplicaInput) => void): void;
   /** The driver calls it between its rounds. */
   poll(): void;
-  /** For the driver (TH11). */
-  readonly beforeWrite?: (waitedMs: number) => Promise<void> | undefined;
   /** Resolves with the first failure. The node must stop then. */
   readonly failed: Promise<unknown>;
   /** For tools and injected faults. Undefined if the ledger has its own thread. */

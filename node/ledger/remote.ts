@@ -14,7 +14,6 @@ import type { Cleanup } from "../shutdown.ts";
 import { type CallMessage, Calls, createBlockingEnds } from "../threads/calls.ts";
 import { transferOf } from "../threads/port.ts";
 import { extend, share, stubOf } from "../threads/stubs.ts";
-import { CatchUpWait } from "./catch_up_wait.ts";
 import { clientCallsOf } from "./client_calls.ts";
 import {
   BUILDER_ACCESS,
@@ -37,7 +36,6 @@ import { createRequestSender, replyOf, sentRequestOf } from "./sent_messages.ts"
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
   const held = new HeldCalls(() => view.height);
   const { calls, port, failed, storeReads } = await startThread(options, held, cleanups);
-  const catchUp = new CatchUpWait();
   let submit: ((input: ReplicaInput) => void) | undefined;
   let restored: readonly Chunk[] = [];
   const sourceOf = (height: number): ChunkSource => ({
@@ -49,7 +47,6 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
       for (const reply of replies) {
         if (reply.type === "executed") held.noteResult(view.height + 1);
         submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
-        if (reply.type === "executed" || reply.type === "awaiting") catchUp.noteResult();
       }
     },
     onProofsVerified: () => submit?.({ type: "proofsVerified" }),
@@ -61,11 +58,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
   const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
   return {
     host: hostOf(end, calls, storeReads),
-    client: new LedgerClient(view, (request) => {
-      if (request.type === "execute") catchUp.noteBlock(request.waitingCount);
-      return send(request);
-    }),
-    beforeWrite: catchUp.beforeWrite,
+    client: new LedgerClient(view, send),
     async replay(request) {
       if (request.type === "restore") restored = request.snapshot.chunks;
       const reply = await end.replay(sentRequestOf(request));

@@ -112,8 +112,6 @@ export function createExecution(options: {
   /** M11: each result brings it up to date. */
   readonly senders: SenderTable;
   readonly hasWaiting: (sender: string) => boolean;
-  /** The length of the final queue. */
-  readonly waitingCount: () => number;
 }): Execution {
   const { parts, commonHeightsApart } = options;
   const schedule = createSnapshotSchedule(options);
@@ -143,7 +141,6 @@ export function createExecution(options: {
       block: prepared.executable,
       wantsSnapshot,
       senders,
-      waitingCount: options.waitingCount(),
       isParentProven: execution.proven.height === execution.final.height,
     });
     execution.running = { ...next, prepared, job };

@@ -17,9 +17,7 @@ export interface ExecuteRequest {
   readonly wantsSnapshot: boolean;
   /** M11: the senders to read after the block. */
   readonly senders: readonly string[];
-  /** TH11: the blocks with a checked CC that are not executed yet. */
-  readonly waitingCount: number;
-  /** TH12: the block before it has a checked CC. */
+  /** TH11: the block before it has a checked CC. */
   readonly isParentProven: boolean;
 }
 

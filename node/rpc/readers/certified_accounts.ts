@@ -39,7 +39,7 @@ export interface CertifiedAccounts {
   readonly noteAwaited: () => void;
   /** Call while the ledger stands at `height`. */
   noteExecuted(height: Height, nowMs: number): void;
-  /** TH12: call before the ledger leaves a height that has a checked CC, since `noteFinal` of that height may come later. */
+  /** TH11: call before the ledger leaves a height that has a checked CC, since `noteFinal` of that height may come later. */
   readonly noteProven: (height: Height, nowMs: number) => void;
   /** Call with executed blocks, in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;

@@ -1,11 +1,10 @@
-/** TH10, TH11: how the halves of a node avoid waiting for each other. thread.test.ts has a real node. */
+/** TH10: how the halves of a node avoid waiting for each other. thread.test.ts has a real node. */
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
 import { createDriver } from "../../../node/driver/driver.ts";
 import { createInputQueue } from "../../../node/driver/input_queue.ts";
 import { createReadAhead } from "../../../node/events/read_ahead.ts";
-import { CatchUpWait } from "../../../node/ledger/catch_up_wait.ts";
 import { INPUT_QUEUE_LIMITS } from "../../../node/limits.ts";
 import { ask, fewAtATime, withQuestion } from "../../../node/threads/ask.ts";
 import { createPrefetcher } from "../../../node/threads/prefetch.ts";
@@ -67,47 +66,28 @@ t.test("TH10: streams fetch blocks ahead, and block only when they are at too ma
   t.equal(read(50), undefined, "blocks that nobody took have made room");
 });
 
-t.test("TH11, R9: the blocks of a catch-up share writes for 10 ms, the last eight do not, and no effect precedes its write", async (t) => {
-  t.capture(globalThis, "setTimeout");
+t.test("R9: an input that a turn collects from another thread starts no second turn during its write", async (t) => {
   const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: () => false });
-  const catchUp = new CatchUpWait();
-  const done = Promise.withResolvers();
-  const writes = [];
-  let height = 0;
-
-  function step() {
-    catchUp.noteBlock(30 - ++height);
-    if (height < 30) void setImmediate().then(reply);
-    return { durable: { records: [], blocks: [], finality: [height], operations: [], evidence: [] }, effects: [{ height }] };
-  }
-
-  function reply() {
-    inputs.submit({ type: "ledger" });
-    catchUp.noteResult();
-  }
-
-  createDriver({
+  const written = Promise.withResolvers();
+  const polled = [{ type: "ledger" }];
+  const performed = [];
+  let count = 0;
+  const driver = createDriver({
     inputs,
-    replica: { step },
-    store: { save: async ({ finality }) => void writes.push(finality) },
-    now: () => ({ nowMs: height }),
-    beforeWrite: catchUp.beforeWrite,
-    perform(effect) {
-      if (!writes.flat().includes(effect.height)) throw new Error("performed before its write");
-      if (effect.height === 30) done.resolve();
-    },
-    onHalt: done.reject,
-  }).start();
-  await done.promise;
-  t.same(
-    writes.map(({ length }) => length),
-    [11, 11, 1, 1, 1, 1, 1, 1, 1, 1],
-  );
-});
-
-t.test("TH11: a slow block delays one write only", async (t) => {
-  const catchUp = new CatchUpWait();
-  catchUp.noteBlock(100);
-  await t.resolves(catchUp.beforeWrite(0));
-  t.equal(catchUp.beforeWrite(0), undefined);
+    replica: { step: () => ({ durable: count === 0 ? {} : undefined, effects: [++count] }) },
+    store: { save: () => written.promise },
+    now: () => ({ nowMs: 0 }),
+    onRound: () => polled.splice(0).map((input) => inputs.submit(input)),
+    perform: (effect) => void performed.push(effect),
+    onHalt: t.threw,
+  });
+  driver.start();
+  await setImmediate();
+  inputs.submit({ type: "ledger" });
+  await setImmediate();
+  t.same([count, performed], [2, []]);
+  written.resolve();
+  await setImmediate();
+  await driver.stop();
+  t.same(performed, [1, 2, 3]);
 });

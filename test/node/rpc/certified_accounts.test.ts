@@ -108,7 +108,7 @@ t.test("SP14: proofs cost no further checks where all validators check the same 
   t.ok(lag <= 8 && checked < 0.35, `${lag} heights behind, ${checked} checked`);
 });
 
-t.test("TH12: a height is proved although the ledger has left it before its block is stored", async (t) => {
+t.test("TH11: a height is proved although the ledger has left it before its block is stored", async (t) => {
   let height = 1;
   const accounts = createCertifiedAccounts(
     () => ({ height, count: 1 }) as FrozenAccounts,
