@@ -63,10 +63,12 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await page.locator(".bids button").first().press("Enter");
   t.equal(await price.inputValue(), await page.evaluate("clicked"), "so does the keyboard");
 
-  await price.fill("7");
+  await price.fill("70");
   await size.fill("2");
   await buy.click();
-  await page.getByRole("button", { name: "Send anyway" }).click();
+  await page.getByRole("button", { name: "Go back" }).click();
+  await price.fill("7");
+  await buy.click();
   await page.getByRole("tab", { name: "Open orders (1)" }).waitFor();
   await page.reload();
   await page.getByRole("tab", { name: "Open orders (1)" }).click();

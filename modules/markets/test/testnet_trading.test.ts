@@ -110,7 +110,7 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
   const deposit = (grains: number) =>
     perform({ key: { type: "seed", seed }, subaccount: 1, act: { type: "move", from: "main", to: "spot", asset: 1, grains } }, node);
   const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });
-  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: /^Failed: insufficient funds\. The main account has less/ });
+  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: /^Your main account has less than that/ });
   t.match(await subaccount(), { ok: false, failure: { code: "notFound" } }, "no subaccount is paid for");
   t.match(await deposit(5), { isDone: true });
   t.match(await subaccount(), { ok: true }, "the next deposit opens it");

@@ -107,7 +107,11 @@ async function checkFirstSteps(t: Test, page: Page): Promise<void> {
   await button("Borrow").click();
   t.match(await page.locator(".account .failed").textContent(), "You have no collateral yet. Post collateral first.");
   await openPage(page, "Markets");
+  const pane = (name: string) => page.getByRole("navigation", { name: "Panes" }).getByRole("button", { name });
+  await pane("Buy").click();
   await button("Move to Spot").click();
+  await page.getByText(/^Moved 10,?000/).waitFor();
+  await pane("Balances").click();
   await page.locator(".holdings tr", { hasText: /^USDSpot10,000\.00/ }).waitFor();
   await page.getByRole("heading", { level: 1 }).getByRole("button").click();
   t.match(await page.getByRole("table", { name: "Markets" }).textContent(), /\/USD.*-PERP|-PERP.*\/USD/, "one list has both kinds");
