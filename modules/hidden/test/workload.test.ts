@@ -3,6 +3,7 @@
 import t from "tap";
 import { testnet } from "../sim/testnet/index.ts";
 import { equalsPlain } from "../sim/testnet/plain_auction.ts";
+import { openPool } from "../sim/testnet/wallets.ts";
 
 t.test("PM13: the options give the fall and the accounts, and contradictions are named", async (t) => {
   const plan = (values) => testnet.plan(values, { application: "ledger" });
@@ -25,4 +26,14 @@ t.test("HO24: equalsPlain allows less than a scaled base unit a lot against the 
   t.notOk(isEqual(order(false, 100, 5, -5_006n, 4_950n)), "more than rounding");
   t.notOk(isEqual(order(false, 100, 5, -5_000n, 4_950n), { price: 101, volume: 5 }));
   t.notOk(isEqual(order(false, 100, 5, -5_000n, 4_950n), { price: 100, volume: 4 }));
+});
+
+t.test("the workload waits for a pool until a trader on a lagging validator sees it", async (t) => {
+  const pools = [{ pool: 7, market: 1, isLive: true, kind: "margin" }];
+  const module = { operations: { openPool: () => ({}) }, status: async () => ({ ok: true, value: { sharing: 1 } }) };
+  const venue = { hidden: { module }, secrets: { pools: async () => pools } };
+  const answers = [[], [], pools];
+  const until = async (what, read) => (await read()) ?? until(what, read);
+  t.equal(await openPool({ venue, until }, { market: 1 }, [{ secrets: { pools: async () => answers.shift() } }]), 7);
+  t.strictSame(answers, []);
 });

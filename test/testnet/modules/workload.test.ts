@@ -32,6 +32,12 @@ t.test("TN38: each module with traffic runs in the workload, or has a reason", a
 t.test("TN38: options on the command line win, and what cannot work is refused", async (t) => {
   t.match(optionsOf("--workload all --takers 9").modulePlans[0], { name: "markets", settings: { markets: 2, takers: 9 } });
   t.equal(optionsOf("--workload all --markets 0").workload?.leftOut.markets, "--workload markets:count=0");
+  const withMidpoint = (orders) => optionsOf(`--workload all --workload hidden:midpoint-orders=${orders}`);
+  t.equal(withMidpoint(0).workload?.leftOut.hidden, "--workload hidden:midpoint-orders=0");
+  t.has(
+    withMidpoint(6).modulePlans.find(({ name }) => name === "hidden"),
+    { settings: { orders: 6, isMidpoint: true } },
+  );
   for (const [line, message] of [
     ["--workload some", /no workload "some"/],
     ["--workload all --application null", /^--workload all needs --application ledger/],

@@ -65,7 +65,7 @@ export async function startAuction(
   const collectMs = Math.max(2_000 + 800 * traders.length, isLight === true ? LIGHT_COLLECT_MS : isMeasured ? 0 : COLLECT_MS.default);
   const market = await quotedMarket(traffic, maker);
   const index = isMidpoint && { feed: await feedOf(traffic, market, reporters) };
-  const pool = await openPool(traffic, { market, ...POOL_TERMS, collectMs, ...index });
+  const pool = await openPool(traffic, { market, ...POOL_TERMS, collectMs, ...index }, traders);
   await Promise.all(traders.map((trader) => fund(traffic, pool, trader)));
   const run: Run = { traffic, pool, traders, totals: { auctions: 0, void: 0, lots: 0, sums: 0, compared: 0, equal: 0 }, settleMs: [] };
   traffic.context.say(`${traders.length} traders send hidden orders to pool ${pool}, whose auctions collect for ${collectMs / 1_000} s`);

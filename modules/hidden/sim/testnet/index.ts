@@ -88,6 +88,8 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
       ].join(", "),
     };
   },
-  workload: () => ({ options: { "hidden-orders": `${AUCTION_ORDERS_MIN}` } }),
+  workload: ({ "midpoint-orders": atMid }) => ({
+    options: atMid === undefined ? { "hidden-orders": `${AUCTION_ORDERS_MIN}` } : { "midpoint-orders": `${atMid}` },
+  }),
   start: async (settings, context) => (await import("./run.ts")).startHidden(settings, context),
 };

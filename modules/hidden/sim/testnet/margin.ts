@@ -77,8 +77,8 @@ export async function startMargin(
   const fallen = (): number =>
     Date.now() < times.fallsAtMs ? 0 : Math.min(1, (Date.now() - times.fallsAtMs + 1) / (1_000 * drop.seconds));
   const market = await openPerpetual(traffic, accounts.slice(0, REPORTERS_MIN), () => FEED.price * (1 - (fallen() * drop.percent) / 100));
-  const pool = await openPool(traffic, { market, lots: 1, feePpm: 0, collectMs: 0 });
   const users = accounts.slice(REPORTERS_MIN).map(traffic.userOf);
+  const pool = await openPool(traffic, { market, lots: 1, feePpm: 0, collectMs: 0 }, users);
   const [taker, ...owners] = users;
   assert(taker !== undefined, "the plan asks for a taker");
   await Promise.all(

@@ -102,15 +102,21 @@ export async function openFeed(
   return feed;
 }
 
-/** Returns the market's live pool, which a resumed network has already. */
-export async function openPool({ senders, venue, until }: WalletWorkload, { feed, ...terms }: ListedPool): Promise<number> {
+/** Returns the market's live pool, which a resumed network has already. It waits until all `users` see the pool, since their
+ *  validators may be behind the venue's. */
+export async function openPool(
+  { senders, venue, until }: WalletWorkload,
+  { feed, ...terms }: ListedPool,
+  users: readonly User[],
+): Promise<number> {
   const { module } = venue.hidden;
   const isWanted = ({ market, isLive, kind, hasIndex }: StoredPool): boolean =>
     market === terms.market && isLive && (kind === "margin" || hasIndex === (feed !== undefined));
-  const find = async () => (await venue.secrets.pools()).findLast(isWanted)?.pool;
+  const find = async (user = venue) => (await user.secrets.pools()).findLast(isWanted)?.pool;
   const opening = feed === undefined ? module.operations.openPool(terms) : module.operations.openMidpoint({ ...terms, feed });
   await until("the validators make their sealing key", async () => (readValue(await module.status({}))?.sharing ?? 0) || undefined);
   if ((await find()) === undefined) await senders.require(venue, [opening]);
+  for (const user of users) await until("the pool opens", () => find(user));
   return until("the pool opens", find);
 }
 
