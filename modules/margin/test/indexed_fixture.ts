@@ -34,11 +34,12 @@ export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
   const rpc = createRpc({ baseUrl: "http://node", deadlineMs: 60_000, fetch: async (url, init) => app.request(url, init) });
   async function get(route, input = {}) {
     // A request indexes only a few of the heights that wait.
-    for (;;) {
+    for (let requests = 0; requests < 1_000 + ledger.height; requests++) {
       const answer = await rpc.call(route, input);
       if (!answer.ok) throw new Error(JSON.stringify(answer.failure));
       if ((answer.value.toHeight ?? ledger.height) >= ledger.height) return answer.value;
     }
+    throw new Error(`the history does not reach height ${ledger.height}`);
   }
   return {
     store,
