@@ -87,18 +87,21 @@ function startPair(senders: Senders, { maker, taker }: Pair, perSecond: number):
 }
 
 /** Each of a pair's four balances, in swaps. They are read again if a transaction came between the reads. */
-async function countsOf(reader: Dealer, pairs: readonly Pair[]) {
+export async function countsOf(reader: Dealer, pairs: readonly Pair[]) {
+  // The reader's validator may be behind a dealer's, and a deposit that it has yet to execute would count as half-done swaps.
+  const heightOf = async (dealer: Dealer): Promise<number> => (await dealer.read((rpc) => rpc.status())).executedHeight;
+  const fresh = { minHeight: Math.max(...(await Promise.all(pairs.flatMap(({ maker, taker }) => [maker, taker].map(heightOf))))) };
   const statusOf = async () => {
-    const { offers, open, swapped = 0 } = readValue(await reader.settlement.status({})) ?? {};
+    const { offers, open, swapped = 0 } = readValue(await reader.settlement.status({}, fresh)) ?? {};
     return { swapped, mark: `${offers} ${open} ${swapped}` };
   };
   const balanceOf = async ({ account }: Dealer, asset: number): Promise<bigint> =>
-    (await reader.read((rpc) => rpc.account({ account: account as AccountId, asset }, { nonces: 0 }))).available ?? 0n;
+    (await reader.read((rpc) => rpc.account({ account: account as AccountId, asset }, { nonces: 0 }), fresh)).available ?? 0n;
   async function legsOf({ maker, taker }: Pair): Promise<readonly number[]> {
     let locked = 0n;
     for (let from: number | undefined = 0; from !== undefined; ) {
       const page: readonly { readonly offer: number }[] =
-        readValue(await reader.settlement.offersOf({ account: maker.account ?? "", from }))?.offers ?? [];
+        readValue(await reader.settlement.offersOf({ account: maker.account ?? "", from }, fresh))?.offers ?? [];
       locked += BigInt(page.length) * LEGS.giveAmount;
       from = page.length === 0 ? undefined : (page.at(-1)?.offer ?? 0) + 1;
     }
