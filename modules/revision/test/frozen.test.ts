@@ -13,7 +13,7 @@ import { rowRuleOf } from "../../../types/modules/rows.ts";
 import { CHANGES, changesOf, LATEST_REVISION, openAt } from "../../../types/revisions.ts";
 import { t as field } from "../../../types/schema/index.ts";
 
-/** By revision, the changes in force. */
+/** By revision, the changes that it adds. */
 const RELEASED_REVISIONS = [
   [],
   [
@@ -60,9 +60,45 @@ const RELEASED_REVISIONS = [
     "derivativeFeeTiers",
     "checksWithoutRebates",
   ],
+  [
+    "answeredAbsence",
+    "freeVoucherNumbers",
+    "largestOffersEnd",
+    "recordsAfterHooks",
+    "timersCountAsHooks",
+    "pricedOrders",
+    "spotGrace",
+    "ordersByEquity",
+    "exposedFunding",
+    "gradualBasis",
+    "gradualVolatilities",
+    "staleOptionsLiquidate",
+    "optionsCountByPremium",
+    "displacedAtLowPrice",
+    "hedgesOffsetLosses",
+    "offsetsFade",
+    "positionsKeepMargin",
+    "gradualHaircuts",
+    "loweredCapKeepsValue",
+    "volumeUpToForward",
+    "prepaidRemovals",
+    "farJumpsWait",
+    "boundedLiquidations",
+    "everyPositionLiquidates",
+    "everyAccountLiquidates",
+    "coarseTicksOnlyReduce",
+    "loweredCapKeepsRate",
+    "reduceOnlyEnds",
+    "midpointBeatsBook",
+    "screenedLiquidations",
+    "uncrossedLadders",
+    "exitsNearMark",
+    "placesForLargeStops",
+    "roomToClose",
+  ],
 ];
 
-/** By revision, then by module and version: `costsHashOf`. No costs count at revision 0. */
+/** By revision, then by the modules' versions that came with it: `costsHashOf`. No costs count at revision 0. */
 const RELEASED_COSTS = [
   {},
   {
@@ -96,10 +132,23 @@ const RELEASED_COSTS = [
     "fastFinality 1": "25c6f62f35b91cb4",
     "revision 1": "18f70fcd85296a0e",
   },
+  {
+    "venue 2": "18311800ae612160",
+    "oracles 2": "f18c309caa78a96e",
+    "margin 2": "85022bc7d850b23c",
+    "options 2": "7894834f812c773a",
+    "lending 2": "2212bcd41f023817",
+    "blobs 2": "a28480e807c57bc4",
+    "rollups 2": "97328809801adfe2",
+    "validity 3": "e3746ef4e6220b86",
+    "custody 2": "e6e0d8bf64944395",
+    "rekey 1": "5bc3f0012b9b461d",
+    "revision 2": "18f70fcd85296a0e",
+  },
 ];
 
 /** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
-const OPEN_REVISION = 2;
+const OPEN_REVISION = 3;
 
 /** By module and version. */
 const RELEASED_DECLARATIONS = {
@@ -132,13 +181,24 @@ const RELEASED_DECLARATIONS = {
   "hidden 2": "4b0163bf1ff31ddb4755774b417e7ca3b37cc017e6112843cf8903337a3cd55c",
   "custody 1": "5bf372e4a34907e23be9f66769bf647d2c39e9071f708c8b4891b98fadf6b49f",
   "revision 1": "75d81abc02233aa7939d8eeecaff96c4c03e79a3ad16adeb879f0f36030a2841",
+  "venue 2": "7e11ecee5e70f03c20987ef1d5d7359d9a88a2f3cdad1d59823ddce66774f01d",
+  "oracles 2": "f730a69bef7a9f3dad8028f9ed134c2c46e28386130048479428d90c9e1e0e3c",
+  "margin 2": "48105997b60719ddf76d7c0454a410c5377e4aaa09f0571c1286b71cb113ec9e",
+  "options 2": "9ab418e0752b783d9c5e56187d83875a18236d6b9212b0ce39a65938e2ae5574",
+  "lending 2": "6504499ba95dcf6ebc683bde490aaab74e9443ce09f9ecc8cdf97f36bbcd5655",
+  "blobs 2": "52cf4bbe247c848f640ca5866e533c27c01ec7a44bbd75797215652217f05a01",
+  "rollups 2": "4fb7b13340a3857ae63f7c3361c2511e7170087b27ff8a44fb13074e957f1af5",
+  "validity 3": "faf246938fb1d715be10db2bfefd693a41a8c60c2983ca22d9fb5b51fe6bee74",
+  "custody 2": "ebb9f517fee66802b249a9285e47e41d8e083fd7cf4b937bd25dd7110b385437",
+  "rekey 1": "1dc19172b97e737f9853bc9f3fdc3d7e3faa62c07f2e58cf2298fdb7b74208ce",
+  "revision 2": "f8b69b4aebf279fccc810d58fb54f9c6fc6b887ab8b7fba7feba53809339a4a9",
 };
 
 t.test("RV6: a released revision has the changes that it was released with", async (t) => {
   const inForce = (revision) => Object.keys(CHANGES).filter((name) => changesOf(revision)[name]);
   t.strictSame(
     RELEASED_REVISIONS.map((_, revision) => inForce(revision)),
-    RELEASED_REVISIONS,
+    RELEASED_REVISIONS.map((_, revision) => RELEASED_REVISIONS.slice(0, revision + 1).flat()),
   );
   t.equal(RELEASED_REVISIONS.length, OPEN_REVISION, "every revision below the open one is pinned");
   t.ok(LATEST_REVISION <= OPEN_REVISION, "only one revision is open");
@@ -170,7 +230,7 @@ t.test("RV6: the modules of a released revision have the gas and the rows that t
   const present = Object.fromEntries(withAllVersions(MODULES).map(({ api }) => [`${api.name} ${api.version}`, costsHashOf(api)]));
   t.equal(RELEASED_COSTS.length, OPEN_REVISION, "every revision below the open one is pinned", { present });
   for (const pinned of RELEASED_COSTS.slice(1)) t.hasStrict(present, pinned);
-  if (OPEN_REVISION > 1) t.hasOwnProps(RELEASED_COSTS.at(-1), Object.keys(RELEASED_DECLARATIONS), "no module is left out");
+  t.hasOwnProps(Object.assign({}, ...RELEASED_COSTS), Object.keys(RELEASED_DECLARATIONS), "no module is left out");
 });
 
 t.test("RV6: each declared cost changes the pinned hash, and writing out a default does not", async (t) => {
