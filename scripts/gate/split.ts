@@ -34,6 +34,7 @@ export const ON_DENO: readonly string[] = [
   "test/p2p/two_nodes.test.ts",
   "test/p2p/web_sockets.test.ts",
   "test/released/store.test.ts",
+  "test/simulator/modules/command.test.ts",
   "test/simulator/modules/determinism.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/run.test.ts",
