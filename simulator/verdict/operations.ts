@@ -1,0 +1,26 @@
+/** VD3 Each kind of operation that was sent succeeds at least once. Otherwise the run says nothing about its handler. */
+
+import type { TallySummary } from "../modules/tally.ts";
+import { type Check, checkOf } from "./verdict.ts";
+
+/** The result of an operation whose handler threw. */
+const THREW = "handlerFailed";
+
+/** Empty if no operation of a declared module ran. `required` names the modules whose refused operations make the run inconclusive. */
+export function checkOperations({ results }: Pick<TallySummary, "results">, required: readonly string[]): readonly Check[] {
+  const sent = Object.entries(results).filter(([name, counts]) => !name.startsWith("(") && Object.keys(counts).length > 0);
+  if (sent.length === 0) return [];
+  const failed = sent.filter(([, counts]) => counts.ok === undefined);
+  const throwing = failed.filter(([, counts]) => counts[THREW] !== undefined);
+  const namesOf = (kinds: typeof sent): string => kinds.map(([name]) => name).join(", ");
+  return [
+    checkOf({
+      name: "operationsSucceed",
+      count: sent.length,
+      unit: "kinds of operations",
+      violation: throwing.length === 0 ? undefined : { kind: "liveness", detail: `${namesOf(throwing)} threw and never succeeded` },
+      incomplete: failed.length === 0 ? undefined : `${namesOf(failed)} never succeeded`,
+      isRequired: failed.some(([name]) => required.some((module) => name.startsWith(`${module}.`))),
+    }),
+  ];
+}

@@ -1,0 +1,92 @@
+/** The verdict of a run of `testnet`, `chaos` or `simulate`, as the text, the JSON, JUnit and the page all show it.
+ *  VD1 A check is held, violated or unchecked. VD2 A run that did not test what it was asked to test is inconclusive. */
+
+import { EXIT_CODES } from "../../node/command/failure.ts";
+
+/** Decides the exit code: crash 127, liveness 128, safety 129. */
+export type ViolationKind = "safety" | "liveness" | "crash";
+
+/** How many things a check looked at, or a fault did. `unit` is a plural, such as "final blocks" or "messages dropped". */
+export interface Counted {
+  readonly count: number;
+  readonly unit: string;
+}
+
+export type Check = Counted & { readonly name: string } & (
+    | { readonly outcome: "held" }
+    | { readonly outcome: "violated"; readonly kind: ViolationKind; readonly detail: string }
+    /** `isRequired`: without this check the run is inconclusive. */
+    | { readonly outcome: "unchecked"; readonly isRequired: boolean; readonly detail: string }
+  );
+
+/** The effects of one fault or Byzantine strategy. */
+export interface FaultEffects extends Counted {
+  /** Its path in the scenario, such as `faults[2]` or `byzantine[0]`, or the option that asked for it. */
+  readonly path: string;
+  /** A description for people. */
+  readonly fault: string;
+  /** The scenario says so, or a seed has drawn the fault. */
+  readonly isOptional: boolean;
+  /** Why it had no effect. Absent if it had one. */
+  readonly detail?: string;
+}
+
+export interface Verdict {
+  readonly outcome: "held" | "violated" | "inconclusive";
+  /** Only those that apply to the run. */
+  readonly checks: readonly Check[];
+  readonly faults: readonly FaultEffects[];
+}
+
+/** `git bisect run` skips a commit that ends with this code. */
+export const INCONCLUSIVE_EXIT_CODE = 125;
+
+export const INCONCLUSIVE_OPTION = {
+  "allow-inconclusive": { type: "boolean", about: `end an inconclusive run with exit code 0 instead of ${INCONCLUSIVE_EXIT_CODE}` },
+} as const;
+
+export interface InconclusiveChoice {
+  readonly allowsInconclusive?: boolean | undefined;
+}
+
+/** What a check has seen. */
+export interface Observation extends Counted {
+  readonly name: string;
+  readonly violation?: { readonly kind: ViolationKind; readonly detail: string } | undefined;
+  /** Why the check could not be completed, even though it may have looked at something. */
+  readonly incomplete?: string | undefined;
+  readonly isRequired?: boolean | undefined;
+}
+
+/** VD1: a check that looked at nothing is never held. */
+export function checkOf({ name, count, unit, violation, incomplete, isRequired = false }: Observation): Check {
+  if (violation !== undefined) return { name, outcome: "violated", count, unit, kind: violation.kind, detail: violation.detail };
+  if (count > 0 && incomplete === undefined) return { name, outcome: "held", count, unit };
+  return { name, outcome: "unchecked", count, unit, isRequired, detail: incomplete ?? `the run had no ${unit}` };
+}
+
+export function verdictOf({ checks, faults }: Omit<Verdict, "outcome">): Verdict {
+  if (checks.some(({ outcome }) => outcome === "violated")) return { outcome: "violated", checks, faults };
+  return { outcome: gapsOf({ checks, faults }).length === 0 ? "held" : "inconclusive", checks, faults };
+}
+
+/** VD2: what the run was asked to test and did not, one sentence for each. */
+export function gapsOf({ checks, faults }: Omit<Verdict, "outcome">): readonly string[] {
+  return [
+    ...faults
+      .filter(({ count, isOptional }) => count === 0 && !isOptional)
+      .map(({ path, fault, unit, detail }) => `${path} (${fault}) had no effect: ${detail ?? `0 ${unit}`}`),
+    ...checks.flatMap((check) => (check.outcome === "unchecked" && check.isRequired ? `${check.name} is unchecked: ${check.detail}` : [])),
+  ];
+}
+
+export const isAccepted = ({ outcome }: Pick<Verdict, "outcome">, { allowsInconclusive }: InconclusiveChoice): boolean =>
+  outcome === "held" || (outcome === "inconclusive" && allowsInconclusive === true);
+
+/** The gravest outcome decides. */
+export function exitCodeOfVerdicts(verdicts: readonly Verdict[], choice: InconclusiveChoice): number {
+  const kinds = new Set(verdicts.flatMap(({ checks }) => checks.flatMap((check) => (check.outcome === "violated" ? check.kind : []))));
+  const gravest = (["safety", "crash", "liveness"] as const).find((kind) => kinds.has(kind));
+  if (gravest !== undefined) return EXIT_CODES[gravest];
+  return verdicts.every((verdict) => isAccepted(verdict, choice)) ? EXIT_CODES.ok : INCONCLUSIVE_EXIT_CODE;
+}
