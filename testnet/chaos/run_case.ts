@@ -3,7 +3,6 @@
 import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
-import { findRuntime } from "../../node/command/runtimes.ts";
 import { INVARIANTS } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
@@ -17,13 +16,11 @@ import { createClusterGroups } from "../clusters/group.ts";
 import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
-import { planModules } from "../module_testnet.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type ProcessRunOptions, runProcesses } from "./process_run.ts";
-import { LOAD, runMixedReleases } from "./process_scenarios/mixed_releases.ts";
-import { planProcessScenario } from "./process_scenarios/plan.ts";
+import { runScripted } from "./process_scenarios/run.ts";
 import { BREAK_INVARIANTS, invariantsOf, PROCESS_SCENARIO_INVARIANTS, SHOWN_INVARIANTS } from "./report/invariants.ts";
 import { type MemoryUse, memoryOf } from "./report/memory.ts";
 import { createProcessRecorder } from "./report/process_recorder.ts";
@@ -163,29 +160,9 @@ function checkedIn(each: Case): readonly string[] {
 async function runReal(
   each: Case,
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  { loadTestnetModules, finality, revision, regions }: ChaosRunOptions,
+  options: ChaosRunOptions,
 ): Promise<readonly Finding[]> {
-  if (each.type === "story") {
-    const { scripted, checkout } = each;
-    const { validators } = scripted;
-    const { chaos, tell } = scripted.prepare(checkout);
-    const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision, regions };
-    if (scripted.traffic !== undefined) {
-      const modules = (await loadTestnetModules?.()) ?? [];
-      const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
-      const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
-      const traffic = { modules, modulePlans, receipts: true, load: scripted.load ?? LOAD };
-      return runMixedReleases({ ...common, runtime: mixes ? "mixed" : run.runtime, traffic });
-    }
-    const loaded = run.modules.findLast(({ name }) => name === scripted.loadedModule);
-    const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
-    const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
-    const active = modules?.flatMap(({ name, state, parameters = {} }) =>
-      state === undefined ? [] : { name, api: state.api, parameters },
-    );
-    if ((checkout ?? active) !== undefined) return runMixedReleases({ ...common, active });
-    return (await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell })).findings;
-  }
+  if (each.type === "story") return (await runScripted(each, run, options)).findings;
   assert(each.plan.ok, "what has no plan was refused before");
   const planned = { ...run, plan: each.plan.plan };
   return each.scenario.expectSpeed === undefined ? (await runProcesses(planned)).findings : runBesideBaseline(planned, runProcesses);

@@ -6,6 +6,7 @@ import type { FinalityChoice } from "../../../node/command/finality_option.ts";
 import type { Output } from "../../../node/command/output.ts";
 import type { RevisionChoice } from "../../../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
+import type { Check, FaultEffects } from "../../../simulator/verdict/verdict.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";
 import { keepTestnet } from "../../control/keeper.ts";
@@ -31,11 +32,19 @@ export interface MixedReleasesOptions extends FinalityChoice, RevisionChoice, Re
   readonly traffic?: Pick<LiveOptions, "modules" | "modulePlans" | "receipts" | "load"> | undefined;
 }
 
+export interface ScriptedResult {
+  readonly findings: readonly Finding[];
+  /** Every finding is also a violated check of the same name. */
+  readonly checks: readonly Check[];
+  /** What the script did to the testnet. */
+  readonly faults: readonly FaultEffects[];
+}
+
 const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
 export const LOAD = 20;
 const SETTLE_MS_MAX = 60_000;
 
-export async function runMixedReleases(options: MixedReleasesOptions): Promise<readonly Finding[]> {
+export async function runMixedReleases(options: MixedReleasesOptions): Promise<ScriptedResult> {
   const { name, validators, chaos, tell, runtime, output } = options;
   const down = new AbortController();
   claimDirectory(testnetDirectoryOf(name));
@@ -64,7 +73,11 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
     output.event({ type: "healed" });
     const { ended } = (await kept.testnet.perform({ type: "status" })) as { readonly ended: readonly string[] };
     const crashes = ended.map((detail): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail }));
-    return [...reported, ...crashes, ...(await untilAborted(kept.testnet.conclude(performance.now() + SETTLE_MS_MAX), signal))];
+    const findings = [...reported, ...crashes, ...(await untilAborted(kept.testnet.conclude(performance.now() + SETTLE_MS_MAX), signal))];
+    const checks = findings.map(
+      ({ invariant: name, kind, detail }): Check => ({ name, outcome: "violated", count: 1, unit: "findings", kind, detail }),
+    );
+    return { findings, checks, faults: [] };
   } finally {
     await kept.end();
   }
