@@ -6,6 +6,7 @@ import type { Durable } from "../../engine/replica/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { TimestampMs } from "../../types/ids.ts";
+import { bareFaultOf } from "../scenario/entries.ts";
 import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";
 import type { TraceEvent } from "../trace/events.ts";
@@ -181,7 +182,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   return {
     begin() {
       const late = new Set<number>();
-      for (const [index, fault] of scenario.faults.entries()) {
+      for (const [index, fault] of scenario.faults.map(bareFaultOf).entries()) {
         if (fault.action.type === "lateStart") {
           late.add(fault.action.validator);
           fire({ index, fault });

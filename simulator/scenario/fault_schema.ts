@@ -9,6 +9,7 @@ import {
   listOf,
   oneOf,
   oneOrMore,
+  optionalFlag,
   renamed,
   strict,
   tag,
@@ -138,18 +139,24 @@ const timing = {
   at: time.optional().describe("When the fault begins. Default: at the start."),
   when: triggerSchema.optional().describe('The event that begins the fault, instead of "at".'),
   for: time.optional().describe("How long the fault lasts. Default: until the fault phase ends."),
+  optional: optionalFlag,
 };
 
 const flatSchema = z.lazy(() =>
   faultsWith(timing, { at: "atMs", for: "forMs" })
     .refine(({ at, when }) => at === undefined || when === undefined, { error: 'give either "at" or "when", not both', path: ["at"] })
     .meta({ not: { required: ["at", "when"] } })
-    .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, ...fault }) => ({ when, fault: fault as ReadFault, forMs })),
+    .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, optional, ...fault }) => ({
+      when,
+      fault: fault as ReadFault,
+      forMs,
+      optional,
+    })),
 );
 
-const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: timing.for }, { for: "forMs" })
+const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: timing.for, optional: optionalFlag }, { for: "forMs" })
   .meta({ description: "The former layout of a fault.", doNotSuggest: true })
-  .transform(({ when, action, for: forMs }) => ({ when, fault: action, forMs }));
+  .transform(({ when, action, for: forMs, optional }) => ({ when, fault: action, forMs, optional }));
 
 /** Whether an entry of `faults` has the former layout, `{ when, action, forMs }`. */
 export const isNested = (entry: unknown): boolean => typeof entry === "object" && entry !== null && "action" in entry;
@@ -165,8 +172,7 @@ export const timedFaultSchema = either([flatSchema, nestedSchema], (entry) => {
 });
 export type TimedFault = z.output<typeof timedFaultSchema>;
 
-/** An entry of `byzantine` in a scenario, and the fields of that fault on a running testnet. */
-export const byzantineSchema = strict({
+const byzantineFields = {
   type: tag("byzantine").optional(),
   validator: validatorIndex,
   strategy: oneOrMore(oneOf(STRATEGIES).meta({ id: "strategy" }), { what: "strategies", min: 1, max: STRATEGIES.length }),
@@ -175,8 +181,15 @@ export const byzantineSchema = strict({
     .exactOptional()
     .describe('The views in which it misbehaves, instead of "chance".'),
   schedule: scheduleSchema.exactOptional().describe('The rules of the strategy "scheduled".'),
-}).refine(({ strategy, schedule }) => strategy.includes("scheduled") === (schedule !== undefined), {
-  error: 'the strategy "scheduled" and the key "schedule" need each other',
-  path: ["schedule"],
-});
+};
+
+const isScheduleFitting = ({ strategy, schedule }: { readonly strategy: readonly string[]; readonly schedule?: unknown }): boolean =>
+  strategy.includes("scheduled") === (schedule !== undefined);
+const SCHEDULE_MISTAKE = { error: 'the strategy "scheduled" and the key "schedule" need each other', path: ["schedule"] };
+
+/** An entry of `byzantine` in a scenario. */
+export const byzantineEntrySchema = strict({ ...byzantineFields, optional: optionalFlag }).refine(isScheduleFitting, SCHEDULE_MISTAKE);
+
+/** The fields of that fault on a running testnet. */
+export const byzantineSchema = strict(byzantineFields).refine(isScheduleFitting, SCHEDULE_MISTAKE);
 export type ReadByzantine = z.output<typeof byzantineSchema>;

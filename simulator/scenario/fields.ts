@@ -20,6 +20,15 @@ export const real = (min: number, max: number) => {
 
 export const flag = z.boolean({ error: "must be true or false" });
 
+/** SC15 */
+export const optionalFlag = flag.optional().describe("The run is conclusive even if this has no effect. Default: false.");
+
+/** Turns the key `optional` of a file into `isOptional` of the manifest. */
+export const withIsOptional = <Read extends { readonly optional?: boolean | undefined }>({ optional, ...rest }: Read) => ({
+  ...rest,
+  ...(optional === true && { isOptional: true as const }),
+});
+
 /** Names may use any script, but no control characters, line separators or bidirectional marks. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/u;
 

@@ -26,14 +26,27 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
-import { actionsOf, rolesOf } from "./fault_actions.ts";
-import { byzantineSchema, isNested, type TimedFault, timedFaultSchema } from "./fault_schema.ts";
-import { either, integer, listOf, oneOf, real, renamed, strict, tag, text, validatorIndex, variants } from "./fields.ts";
+import { byzantineEntriesOf, faultsOfEntries, rolesOfEntry } from "./entries.ts";
+import { byzantineEntrySchema, isNested, timedFaultSchema } from "./fault_schema.ts";
+import {
+  either,
+  integer,
+  listOf,
+  oneOf,
+  optionalFlag,
+  real,
+  renamed,
+  strict,
+  tag,
+  text,
+  validatorIndex,
+  variants,
+  withIsOptional,
+} from "./fields.ts";
 import { loadMatrix, ROUND_TRIP_MS_MAX, type TextReader } from "./latency.ts";
 import {
   BUILDER_STRATEGIES,
   type ClusterPlan,
-  type Fault,
   type Phases,
   type Scenario,
   SEALED_KINDS,
@@ -65,10 +78,9 @@ export function parseScenario(value: unknown, readText?: TextReader): ParsedScen
     return { ok: false, mistakes: parsed.error.issues.map(({ path, message }) => ({ path: pathText(path), message })) };
   }
   const scenario = scenarioOf(parsed.data);
-  const entries = [parsed.data, ...(parsed.data.clusters ?? [])];
   const given = [value as Written, ...((value as Written).clusters ?? [])];
   const ofClusters = clustersOf(scenario).flatMap((cluster, at) => {
-    const roleEntries = entries[at]?.byzantine.flatMap((entry, index) => rolesOf(entry).map(() => index)) ?? [];
+    const roleEntries = byzantineEntriesOf(cluster.byzantine);
     return scenarioMistakes(cluster)
       .flatMap((mistake) => asWritten(mistake, { written: given[at]?.faults ?? [], roleEntries }))
       .map(({ path, message }) => ({ path: at === 0 ? path : `clusters[${at - 1}].${path}`, message }));
@@ -97,25 +109,14 @@ const weightsOf = ({ weights, validators }: CheckedCluster): readonly number[] =
 function clusterOf(cluster: CheckedCluster, { faultsMs }: Phases): ClusterPlan {
   const { validators: _, weights: __, protocol, faults, byzantine, finality, ...rest } = cluster;
   const weights = weightsOf(cluster);
-  const byEntry = faults.map((entry) => faultsOf(entry, { validators: weights.length, faultsMs }));
   return {
     ...rest,
     ...(finality === "fast" && { finality }),
-    // The second directions of `bothWays` come last, so that each fault keeps the index that it has in the file.
-    faults: [...byEntry.flatMap((each) => each.slice(0, 1)), ...byEntry.flatMap((each) => each.slice(1))],
-    byzantine: byzantine.flatMap(rolesOf),
+    faults: faultsOfEntries(faults, { validators: weights.length, faultsMs }),
+    byzantine: byzantine.flatMap(rolesOfEntry),
     weights,
     protocol: { ...DEFAULT_PROTOCOL, ...definedOf(protocol) },
   };
-}
-
-function faultsOf(
-  entry: TimedFault,
-  { validators, faultsMs }: { readonly validators: number; readonly faultsMs: number },
-): readonly Fault[] {
-  // `stop` and `restart` are the same action, which ends by itself unless it has a duration.
-  const { when, fault, forMs = fault.type === "stop" ? faultsMs : undefined } = entry;
-  return actionsOf(fault, validators).map((action) => ({ when, action, ...(forMs === undefined ? {} : { forMs }) }));
 }
 
 /** Translates the path of a mistake in the scenario into its path in the file. */
@@ -223,7 +224,8 @@ const builderSchema = strict({
     .default([...DEFAULT_BUILDER.buildMs])
     .describe("The time that a bid takes."),
   chance: probability.default(DEFAULT_BUILDER.chance).describe("The probability that a Byzantine builder misbehaves when it could."),
-});
+  optional: optionalFlag,
+}).transform(withIsOptional);
 
 const asked = { at: time, validator: validatorIndex };
 
@@ -336,7 +338,7 @@ function clusterShape(readText: TextReader) {
     signers: signersSchema.exactOptional().describe("Simulator: validators with a remote signer and a standby node, and their faults."),
     workload: workloadSchema.prefault({}).describe("The transactions that clients send."),
     faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]).describe("What goes wrong, and when."),
-    byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })
+    byzantine: listOf(byzantineEntrySchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })
       .default([])
       .describe("Validators that misbehave for the whole run."),
     expect: oneOf(["pass", "stall", "break"])

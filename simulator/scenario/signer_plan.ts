@@ -42,6 +42,8 @@ export interface SignerFault {
   readonly atMs: number;
   /** It ends with the fault phase at the latest. */
   readonly forMs?: number;
+  /** SC15: the run is conclusive even if the fault has no effect. */
+  readonly isOptional?: true;
 }
 
 export interface SignersPlan {

@@ -1,7 +1,7 @@
 /** The key `signers` of a scenario file. */
 
 import * as z from "zod";
-import { listOf, oneOf, renamed, strict, validatorIndex } from "./fields.ts";
+import { listOf, oneOf, optionalFlag, renamed, strict, validatorIndex, withIsOptional } from "./fields.ts";
 import { duration } from "./quantities.ts";
 import { SIGNER_FAULTS, type SignersPlan } from "./signer_plan.ts";
 
@@ -17,9 +17,10 @@ const faultSchema = renamed(
     validator: validatorIndex,
     at: time,
     for: time.optional().describe("Default: until the fault phase ends."),
+    optional: optionalFlag,
   },
   { at: "atMs", for: "forMs" },
-).transform(({ at: atMs, for: forMs, ...fault }) => ({ ...fault, atMs, ...(forMs === undefined ? {} : { forMs }) }));
+).transform(({ at: atMs, for: forMs, ...fault }) => ({ ...withIsOptional(fault), atMs, ...(forMs === undefined ? {} : { forMs }) }));
 
 export const signersSchema: z.ZodType<SignersPlan> = strict({
   validators: listOf(validatorIndex, { what: "validators", min: 1, max: SIGNERS_MAX }).describe(

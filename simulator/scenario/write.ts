@@ -15,6 +15,7 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
+import { byzantineEntriesOf, faultEntriesOf } from "./entries.ts";
 import type { ByzantineRole, ClusterPlan, LatencyMatrix, MembersPlan, Scenario, SealingPlan, Topology, Workload } from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";
 import { writeFault } from "./write_fault.ts";
@@ -59,14 +60,14 @@ function clusterOf(scenario: ClusterPlan): Plain {
     finality: scenario.finality,
     revision: scenario.revision,
     sealing: scenario.sealing === undefined ? undefined : sealingOf(scenario.sealing),
-    builders: scenario.builders?.map((builder) => without({ ...builder }, { ...DEFAULT_BUILDER })),
+    builders: scenario.builders?.map((builder) => without(withOptional(builder), { ...DEFAULT_BUILDER })),
     markets: scenario.markets && without({ ...scenario.markets }, { ...DEFAULT_MARKETS }),
     members: scenario.members && membersOf(scenario.members),
     modules: scenario.modules && without({ ...scenario.modules }, { genesis: [], upgrades: [], lacking: [] }),
-    signers: scenario.signers,
+    signers: scenario.signers && { ...scenario.signers, faults: scenario.signers.faults.map(withOptional) },
     workload: unlessEmpty(workloadOf(workload)),
-    faults: unlessEmpty(scenario.faults.map((fault) => writeFault(fault, weights.length))),
-    byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),
+    faults: unlessEmpty(faultsOf(scenario)),
+    byzantine: unlessEmpty(byzantineOf(scenario.byzantine)),
     expect: scenario.expect,
     expectStateSync: scenario.expectStateSync,
   });
@@ -106,9 +107,27 @@ function membersOf({ seats, fromHeight, parameters, changes, silent }: MembersPl
   return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes), silent });
 }
 
-function byzantineOf({ validator, strategy, chance, views, schedule }: ByzantineRole): Plain {
-  return defined({ validator, strategy, chance: unless(chance, 1), views, schedule });
+/** Two directions become one entry only if reading it gives them their present positions, which seed their random streams. */
+function faultsOf({ faults, weights }: ClusterPlan): readonly Plain[] {
+  const entries = faultEntriesOf(faults);
+  const written = faults.map((fault) => writeFault(fault, weights.length));
+  const count = new Set(entries).size;
+  const reversed = entries.slice(count);
+  const isInOrder = reversed.every((entry, at) => entry < count && entry > (reversed[at - 1] ?? -1));
+  return isInOrder ? written.slice(0, count).map((fault, at) => (reversed.includes(at) ? { ...fault, bothWays: true } : fault)) : written;
 }
+
+function byzantineOf(roles: readonly ByzantineRole[]): readonly Plain[] {
+  const entries = byzantineEntriesOf(roles);
+  return [...Map.groupBy(roles, (_, index) => entries[index]).values()].map((listed) => {
+    const { validator, strategy, chance, views, isOptional } = listed[0] as ByzantineRole;
+    const strategies = listed.length === 1 ? strategy : listed.map((role) => role.strategy);
+    const schedule = listed.find((role) => role.schedule !== undefined)?.schedule;
+    return defined({ validator, strategy: strategies, chance: unless(chance, 1), views, schedule, optional: isOptional });
+  });
+}
+
+const withOptional = ({ isOptional, ...rest }: { readonly isOptional?: true }): Plain => defined({ ...rest, optional: isOptional });
 
 /** The fields that differ from these. */
 function without(value: Plain, defaults: Plain): Plain {

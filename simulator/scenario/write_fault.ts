@@ -8,12 +8,12 @@ type Plain = Readonly<Record<string, unknown>>;
 type LinkAction = Extract<FaultAction, { readonly type: "link" }>;
 
 /** Fields that have their default are undefined. `validators` is the number that "all" stands for. */
-export function writeFault({ when, action, forMs }: Fault, validators: number): Plain {
+export function writeFault({ when, action, forMs, isOptional }: Fault, validators: number): Plain {
   const start =
     when.on === "time"
       ? { at: unless(when.atMs, 0, writeDuration) }
       : { when: { ...when, nth: "nth" in when ? unless(when.nth, 1) : undefined } };
-  return { ...writeAction(action, validators), ...start, for: unless(forMs, undefined, writeDuration) };
+  return { ...writeAction(action, validators), ...start, for: unless(forMs, undefined, writeDuration), optional: isOptional };
 }
 
 /** Text with a unit, unless that would round the value. */

@@ -84,7 +84,10 @@ t.test("SC8: every fault: the command line, code, a scenario file and its former
 
 t.test("byzantine: the same strategies and fields everywhere, in any spelling", async (t) => {
   const roles = ["equivocatingLeader", "doubleVote"].map((strategy) => ({ validator: 3, strategy, chance: 0.5 }));
-  t.strictSame(scenarioOf("byzantine: [{ validator: 3, strategy: [equivocating_leader, double-vote], chance: 50% }]").byzantine, roles);
+  t.strictSame(scenarioOf("byzantine: [{ validator: 3, strategy: [equivocating_leader, double-vote], chance: 50% }]").byzantine, [
+    roles[0],
+    { ...roles[1], sharesEntry: true },
+  ]);
   const command = liveCommandOf({ type: "byzantine", validator: 3, strategy: ["equivocatingLeader", "doubleVote"], chance: 0.5 }, 4);
   t.match(command, { label: "byzantine 3 equivocating_leader,double_vote", actions: roles });
   t.strictSame(typed("byzantine 3 equivocatingLeader double_vote chance=50%"), command);
@@ -150,7 +153,7 @@ t.test("scenario files: a mistake is named by its place in the file, with what m
     ["{ type: clock_scew, validator: 1 }", /did you mean "clockSkew"\?/],
     [
       "{ type: kill, validater: 1 }",
-      /unknown "validater" \(did you mean "validator"\?\); allowed here: type, validator, unsynced, at, when, for$/m,
+      /unknown "validater" \(did you mean "validator"\?\); allowed here: type, validator, unsynced, at, when, for, optional.*$/m,
     ],
     ["{ type: kill, validator: 1, for: 2x }", /^faults\[0\]\.for: must be a duration from 0ms to 1h/],
     ["{ type: kill, validator: 1, at: 7s }", /^faults\[0\]\.at: must lie within the fault phase/],

@@ -1,0 +1,150 @@
+/** EF1 The unit in which each fault and strategy counts its effects, and the `FaultEffects` of a scenario. The simulator and real
+ *  processes both count by index, and name the result here. */
+
+import { describeFault } from "../report/describe_fault.ts";
+import { nameOf } from "../report/words.ts";
+import { byzantineEntriesOf, faultEntriesOf } from "../scenario/entries.ts";
+import type { BuilderStrategyName, Fault, FaultAction, FaultType, Scenario, StrategyName } from "../scenario/manifest.ts";
+import type { SignerFaultType } from "../scenario/signer_plan.ts";
+import { writtenNameOf } from "../scenario/write_fault.ts";
+import type { FaultEffects } from "./verdict.ts";
+
+/** What a driver has counted for one fault or strategy. */
+export interface EffectCount {
+  readonly count: number;
+  /** Why the count is 0. Ignored otherwise. */
+  readonly reason?: string | undefined;
+  /** Replaces the table's unit, where a driver cannot count that. */
+  readonly unit?: string | undefined;
+}
+
+/** Each list has the indices of the manifest's list of that name. A missing item counts 0. */
+export interface EffectCounts {
+  readonly faults: readonly (EffectCount | undefined)[];
+  readonly byzantine: readonly (EffectCount | undefined)[];
+  readonly signerFaults?: readonly (EffectCount | undefined)[];
+  readonly builders?: readonly (EffectCount | undefined)[];
+}
+
+/** The usual reasons for a count of 0. */
+export const NO_EFFECT = {
+  unreached: "its trigger was not reached within the fault phase",
+  late: "it would have begun after the fault phase",
+  down: "its validator was not running",
+  unmatched: "no message matched it",
+  idle: "it had nothing to act on",
+} as const;
+
+export const FAULT_UNITS: Readonly<Record<FaultType, string>> = {
+  partition: "messages dropped",
+  cut: "messages dropped",
+  link: "messages affected",
+  bandwidth: "messages delayed",
+  stall: "messages held",
+  reset: "connections reset",
+  halfOpen: "connections lost",
+  freeze: "messages held",
+  message: "messages scripted",
+  crash: "kills",
+  pause: "pauses",
+  upgrade: "shutdowns",
+  lateStart: "starts delayed",
+  wipe: "stores wiped",
+  diskFull: "writes refused",
+  slowDisk: "writes slowed",
+  bitFlip: "stores damaged",
+  truncate: "stores damaged",
+  rollback: "stores rolled back",
+  wrongResult: "blocks executed wrongly",
+  clockSkew: "clock readings changed",
+  clockDrift: "clock readings changed",
+};
+
+/** A `link` with one kind of trouble, by its name in a file. */
+const LINK_UNITS: Readonly<Record<string, string>> = {
+  delay: "messages delayed",
+  drop: "messages dropped",
+  duplicate: "messages duplicated",
+  reorder: "messages delayed",
+};
+
+const STRATEGY_UNIT = "messages forged, altered or withheld";
+const STRATEGY_UNITS: Readonly<Partial<Record<StrategyName, string>>> = {
+  equivocatingLeader: "conflicting proposals sent",
+};
+
+const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
+  kill: FAULT_UNITS.crash,
+  freeze: FAULT_UNITS.pause,
+  isolate: FAULT_UNITS.partition,
+  partition: FAULT_UNITS.partition,
+  hungDisk: FAULT_UNITS.slowDisk,
+  wrongClock: FAULT_UNITS.clockSkew,
+  stuckWorkers: "messages dropped",
+  splitBrain: "reports dropped",
+  killSigner: "kills",
+  signerPowerCut: "power cuts",
+  conflicts: "conflicting requests sent",
+  handover: "handovers requested",
+  hostile: "lease holders turned hostile",
+};
+
+const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
+
+export const unitOfFault = (action: FaultAction): string => LINK_UNITS[writtenNameOf(action)] ?? FAULT_UNITS[action.type];
+
+export const unitOfStrategy = (strategy: StrategyName): string => STRATEGY_UNITS[strategy] ?? STRATEGY_UNIT;
+
+/** One item for each written fault, strategy, fault of a signer and Byzantine builder of one cluster, as `clustersOf` gives it. */
+export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly FaultEffects[] {
+  const { byzantine, signers, builders = [], weights, cluster } = scenario;
+  const entries = byzantineEntriesOf(byzantine);
+  const rows: readonly Row[] = [
+    ...faultRowsOf(scenario.faults, counts.faults),
+    ...byzantine.map(({ validator, strategy, isOptional }, index) => ({
+      path: `byzantine[${entries[index]}]`,
+      fault: `${nameOf(validator)} plays ${strategy}`,
+      unit: unitOfStrategy(strategy),
+      isOptional,
+      counted: [counts.byzantine[index]],
+    })),
+    ...(signers?.faults ?? []).map(({ type, validator, atMs, isOptional }, index) => ({
+      path: `signers.faults[${index}]`,
+      fault: `${type} of ${nameOf(validator)}, which has a signer (from ${atMs} ms on)`,
+      unit: SIGNER_FAULT_UNITS[type],
+      isOptional,
+      counted: [counts.signerFaults?.[index]],
+    })),
+    ...builders.flatMap(({ strategy, isOptional }, index) => {
+      if (HONEST_BUILDERS.includes(strategy)) return [];
+      const fault = `builder ${weights.length + index} plays ${strategy}`;
+      return { path: `builders[${index}]`, fault, unit: "dishonest bids sent", isOptional, counted: [counts.builders?.[index]] };
+    }),
+  ];
+  return rows.map((row) => effectsOfRow(cluster === undefined ? row : { ...row, path: `clusters[${cluster - 1}].${row.path}` }));
+}
+
+interface Row extends Pick<FaultEffects, "path" | "fault" | "unit"> {
+  readonly isOptional: true | undefined;
+  readonly counted: readonly (EffectCount | undefined)[];
+}
+
+function faultRowsOf(faults: readonly Fault[], counts: EffectCounts["faults"]): readonly Row[] {
+  const entries = faultEntriesOf(faults);
+  return [...Map.groupBy(faults.keys(), (index) => entries[index] as number)].map(([entry, indices]) => {
+    const fault = faults[entry] as Fault;
+    return {
+      path: `faults[${entry}]`,
+      fault: `${describeFault(fault)}${indices.length > 1 ? ", both ways" : ""}`,
+      unit: unitOfFault(fault.action),
+      isOptional: fault.isOptional,
+      counted: indices.map((index) => counts[index]),
+    };
+  });
+}
+
+function effectsOfRow({ path, fault, unit, isOptional, counted }: Row): FaultEffects {
+  const count = counted.reduce((sum, each) => sum + (each?.count ?? 0), 0);
+  const detail = counted[0]?.reason ?? NO_EFFECT.idle;
+  return { path, fault, count, unit: counted[0]?.unit ?? unit, isOptional: isOptional === true, ...(count === 0 && { detail }) };
+}
