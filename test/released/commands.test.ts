@@ -14,9 +14,10 @@ for (const release of RELEASES) {
   t.test(`release ${release}: its commands take their flags and arguments`, async (t) => {
     t.strictSame(missingNames(readListing(`commands_${release}.txt`), present), []);
   });
+}
 
+for (const [release, lines] of Object.entries(TESTNET_LINES)) {
   t.test(`release ${release}: a running testnet understands its lines`, async (t) => {
-    for (const line of TESTNET_LINES[release])
-      t.doesNotThrow(() => commandOf(line.split(" "), { validators: 7, kinds: [], resumesSigning: false }), line);
+    for (const line of lines) t.doesNotThrow(() => commandOf(line.split(" "), { validators: 7, kinds: [], resumesSigning: false }), line);
   });
 }

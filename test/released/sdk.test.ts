@@ -7,8 +7,6 @@ import { listTypes, listValues } from "./sdk_surface.ts";
 
 t.setTimeout(240_000);
 
-const TYPES = { "9268fa6b": "sdk_types_9268fa6b.txt", "192e7369": "sdk_types_192e7369.txt.br", "2da39836": "sdk_types_2da39836.txt.br" };
-
 /** A function that declares one parameter can still be called with two or three. */
 function withMoreArguments(member: string): string[] {
   const [name, count] = member.split("/");
@@ -23,7 +21,7 @@ for (const release of RELEASES) {
   });
 
   t.test(`release ${release}: its types, their fields and their string literals keep their names`, async (t) => {
-    const recorded = readListing(TYPES[release]);
+    const recorded = readListing(`sdk_types_${release}.txt${release === "9268fa6b" ? "" : ".br"}`);
     t.strictSame(missingNames(recorded, listTypes(recorded)), []);
   });
 }
