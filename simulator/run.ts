@@ -17,6 +17,7 @@ import { findChoiceError } from "./modules/declared.ts";
 import { probeApplications } from "./modules/probe.ts";
 import type { Tally } from "./modules/tally.ts";
 import { clustersOf } from "./scenario/clusters.ts";
+import { findUnsimulated } from "./scenario/kernel_faults.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { baselineOf, compareSpeed, distantBaselineOf, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
 import { createLeaderCounter, leastShareOf } from "./speed/leader_shares.ts";
@@ -64,7 +65,7 @@ export interface RunResult extends ClusterResult {
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
   for (const each of clustersOf(scenario)) {
-    const error = findChoiceError(each, options.modules);
+    const error = findChoiceError(each, options.modules) ?? findUnsimulated(each);
     if (error !== undefined) throw new ScenarioError(each.cluster === undefined ? error : `clusters[${each.cluster - 1}].${error}`);
     const violation = probeApplications(each, options.modules);
     if (violation !== undefined) return failureWithoutRun(violation);

@@ -66,6 +66,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   }
 
   function apply(index: number, action: FaultAction): void {
+    assert(action.type !== "deadName", "KN5: the scenario was refused");
     switch (action.type) {
       case "partition":
       case "cut":
@@ -118,6 +119,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   }
 
   function lift(index: number, action: FaultAction): void {
+    assert(action.type !== "deadName", "KN5: the scenario was refused");
     switch (action.type) {
       case "partition":
       case "cut":

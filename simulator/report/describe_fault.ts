@@ -36,7 +36,9 @@ export function describeAction(action: FaultAction): string {
       return `${kind} message ${nth} of view ${view} from ${nameOf(from)} to ${nameOf(to)} ${fate}`;
     }
     case "crash":
-      return `${nameOf(action.validator)} is killed${UNSYNCED[action.unsynced]}`;
+      return `${nameOf(action.validator)} ${action.isPowerCut === true ? "loses power" : `is killed${UNSYNCED[action.unsynced]}`}`;
+    case "deadName":
+      return `queries for the name of ${nameOf(action.validator)} get no response`;
     case "pause":
       return `${nameOf(action.validator)} is paused`;
     case "upgrade":
@@ -88,7 +90,9 @@ export function labelOfAction(action: FaultAction): string {
     case "message":
       return action.delaysMs.length === 0 ? "message lost" : "message late";
     case "crash":
-      return "kill";
+      return action.isPowerCut === true ? "power cut" : "kill";
+    case "deadName":
+      return "dead name";
     case "pause":
       return "pause";
     case "upgrade":

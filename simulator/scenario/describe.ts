@@ -159,7 +159,7 @@ function actionText(action: FaultAction): string {
       return `message(${from}>${to},${kind},v${view},#${nth},${action.delaysMs.map((ms) => `${ms}ms`).join("/") || "lost"})`;
     }
     case "crash":
-      return `crash(${action.validator},${action.unsynced})`;
+      return action.isPowerCut === true ? `powerCut(${action.validator})` : `crash(${action.validator},${action.unsynced})`;
     case "slowDisk":
       return `slowDisk(${action.validator},${action.syncMs.join("-")}ms)`;
     case "rollback":
@@ -175,6 +175,7 @@ function actionText(action: FaultAction): string {
     case "lateStart":
     case "wipe":
     case "diskFull":
+    case "deadName":
     case "bitFlip":
     case "truncate":
       return `${action.type}(${action.validator})`;

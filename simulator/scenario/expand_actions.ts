@@ -7,7 +7,7 @@ import type { LossBudget } from "./loss_budget.ts";
 import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 
 /** Seeds draw no wrong results, which can halt a chain until they are corrected. */
-export type SampledType = Exclude<FaultType, "wrongResult">;
+export type SampledType = Exclude<FaultType, "wrongResult" | "deadName">;
 
 /** Faults that need two validators. */
 export const LINK_TYPES = ["partition", "cut", "link", "bandwidth", "stall", "reset", "message"] as const satisfies readonly FaultType[];

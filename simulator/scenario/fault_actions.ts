@@ -17,6 +17,8 @@ export function actionsOf(fault: ReadFault, validators: number): readonly FaultA
   switch (fault.type) {
     case "kill":
       return [{ ...fault, type: "crash" }];
+    case "powerCut":
+      return [{ ...fault, type: "crash", unsynced: "lost", isPowerCut: true }];
     case "stop":
     case "restart":
       return [{ ...fault, type: "upgrade" }];

@@ -64,8 +64,11 @@ export type FaultAction =
   | { readonly type: "freeze"; readonly from: readonly number[]; readonly to: readonly number[] }
   /** Scripts one message: its copies arrive after these delays, and with no delays it is lost. The shrinker uses this. */
   | { readonly type: "message"; readonly message: MessageName; readonly delaysMs: readonly number[] }
-  /** kill -9, and a restart after `forMs`. `unsynced`: what happens to writes that were not synced yet. */
-  | { readonly type: "crash"; readonly validator: number; readonly unsynced: "kept" | "lost" | "torn" }
+  /** kill -9, and a restart after `forMs`. `unsynced`: what happens to writes that were not synced yet. With `isPowerCut` a real
+   *  validator loses them too. */
+  | { readonly type: "crash"; readonly validator: number; readonly unsynced: "kept" | "lost" | "torn"; readonly isPowerCut?: true }
+  /** Queries for the name by which its peers list the validator get no response. */
+  | { readonly type: "deadName"; readonly validator: number }
   | { readonly type: "pause"; readonly validator: number }
   /** Orderly stop and start again, as a rolling upgrade does. */
   | { readonly type: "upgrade"; readonly validator: number }

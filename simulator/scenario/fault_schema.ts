@@ -126,6 +126,8 @@ function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Rec
       ...one,
       height: count,
     }),
+    fault("powerCut", "Kills the validator, and loses its unsynced writes. Real processes need --kernel.", one),
+    fault("deadName", "Queries for the validator's DNS name get no response. Needs --kernel.", one),
     fault("message", "Sets the delay of each copy of one message. The shrinker writes this. Simulator only.", scripted),
   ]);
 }

@@ -27,7 +27,8 @@ export interface Messages extends Links {
   readonly kinds?: MessageKind | readonly MessageKind[];
 }
 
-/** A fault of a running testnet. Scenario files also have `lateStart`, `clockDrift`, `wrongResult` and `message`. */
+/** A fault of a running testnet. Scenario files also have `lateStart`, `clockDrift`, `wrongResult`, `powerCut`, `deadName` and
+ *  `message`. */
 export type FaultInput =
   /** Only validators that share a group reach each other. */
   | { readonly type: "partition"; readonly groups: readonly (readonly number[])[] }

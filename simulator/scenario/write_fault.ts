@@ -36,6 +36,7 @@ function writeAction(action: FaultAction, validators: number): Plain {
     case "message":
       return { ...action, message: { ...action.message, view: unless(action.message.view, 0), nth: unless(action.message.nth, 0) } };
     case "crash":
+      if (action.isPowerCut === true) return { type: "powerCut", validator: action.validator };
       return { ...action, type: "kill", unsynced: unless(action.unsynced, "lost") };
     case "upgrade":
       return { ...action, type: "restart" };

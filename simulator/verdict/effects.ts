@@ -46,6 +46,7 @@ export const FAULT_UNITS: Readonly<Record<FaultType, string>> = {
   freeze: "messages held",
   message: "messages scripted",
   crash: "kills",
+  deadName: "queries ignored",
   pause: "pauses",
   upgrade: "shutdowns",
   lateStart: "starts delayed",

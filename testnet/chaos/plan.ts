@@ -7,7 +7,9 @@ import { stallGraceMs } from "../../simulator/checks/stall.ts";
 import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../../simulator/modules/declared.ts";
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
+import { needsKernel } from "../../simulator/scenario/kernel_faults.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
+import { writtenNameOf } from "../../simulator/scenario/write_fault.ts";
 import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
 import { chainOf } from "./chain.ts";
@@ -103,6 +105,7 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
+  if (needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
   const kind = kindOf(action.type);
   if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;
   const acts = kind.plan(action, { slot, label });

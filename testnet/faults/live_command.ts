@@ -86,6 +86,8 @@ function commandOf(fault: ReadFault, validators: number): LiveCommand {
     case "lateStart":
     case "clockDrift":
     case "wrongResult":
+    case "powerCut":
+    case "deadName":
     case "message":
       throw usage(`${fault.type} exists only in scenario files`);
     default:

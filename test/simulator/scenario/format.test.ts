@@ -28,8 +28,8 @@ t.test("faults.md: each row's command and fields are the same fault, and no faul
   const missing = namesIn(faultSchema.safeParse({ type: "" })).filter((name) => !rows.some(([, , type]) => type === name));
   t.same(
     missing,
-    ["link", "lateStart", "clockDrift", "wrongResult", "message"],
-    "a former name, three in scenarios.md, and what only the shrinker writes",
+    ["link", "lateStart", "clockDrift", "wrongResult", "powerCut", "deadName", "message"],
+    "a former name, three in scenarios.md, two in kernel.md, and what only the shrinker writes",
   );
   t.match(SCENARIOS, /`lateStart`.*`clockDrift`.*`wrongResult`/s);
 });
