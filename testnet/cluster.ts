@@ -3,18 +3,17 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { RevisionChoice } from "../node/command/revision_option.ts";
 import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
-import { CORES_VARIABLE, ownCores } from "../node/threads/count.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import { writeApplicationFile } from "./directory.ts";
+import { inheritedVariables } from "./environments.ts";
 import { hasModules } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
@@ -84,7 +83,6 @@ export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "h
 };
 
 export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice, RevisionChoice, RegionsChoice {
-  readonly builders: number;
   /** Whether the validators accept bids. */
   readonly takesBids: boolean;
   readonly application: ApplicationName;
@@ -134,7 +132,7 @@ export function createCluster(options: ClusterOptions): Cluster {
   const supervisor = createSupervisor({
     plans: [...plans, ...(options.more?.plansOf((validator, folder) => planOf(options, validator, folder)) ?? [])],
     cwd: PROJECT_ROOT,
-    env: { ...inheritedEnvironment(plans.length), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
+    env: { ...inheritedVariables(), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
     onCrash: (exit) => {
       ready.delete(exit.index);
       options.onCrash(exit);
@@ -313,14 +311,6 @@ async function applicationPlanOf(options: ClusterOptions, operator?: AccountId):
   if (directory.kept !== undefined || (chain !== undefined && "plan" in chain)) return undefined;
   const hasParameters = parameters !== undefined || loaded.api.parameters.bytes > 0;
   return hasParameters ? withPlanned(ofModules, loaded.api, parameters ?? {}) : genesisPlanOf(loaded, ofModules);
-}
-
-/** TH1: the nodes share the cores, unless the variable says how many each has.
- *  `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */
-function inheritedEnvironment(nodeCount: number): Readonly<Record<string, string | undefined>> {
-  const { NODE_OPTIONS: flags, ...others } = process.env;
-  others[CORES_VARIABLE] ||= String(Math.max(1, Math.floor(ownCores() / nodeCount)));
-  return flags === undefined ? others : { ...others, NODE_OPTIONS: flags.replace(/--input-type[= ]\S+/g, "") };
 }
 
 const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> =>

@@ -5,6 +5,7 @@ import { commandLineOf, type RuntimeChoice, runtimeOf } from "../node/command/ru
 import { applicationArguments } from "../node/modules/application_option.ts";
 import type { RunDirectory } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
+import { variablesOf } from "./environments.ts";
 import { launcherOf } from "./launcher_program.ts";
 import type { GivenChain } from "./network_files.ts";
 import type { ProcessPlan } from "./processes.ts";
@@ -14,6 +15,9 @@ import type { Watch } from "./trace/watches.ts";
 export interface Layout {
   readonly directory: RunDirectory;
   readonly validators: number;
+  readonly builders: number;
+  /** TN50: some nodes have all threads and the others none. By default all have what their share of the cores gives. */
+  readonly mixesThreads?: boolean;
   /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
   readonly applicationFile?: string | undefined;
   readonly runtime: RuntimeChoice;
@@ -47,6 +51,7 @@ export function planOf(layout: Layout, index: number, own: string): ProcessPlan 
     ...(layout.chain?.builders[index - layout.validators]?.bidsUnheld === true ? ["--unheld-bids"] : []),
   ];
   const name = index < layout.validators ? `validator ${index}` : `builder ${index - layout.validators}`;
+  const variables = variablesOf(index, { nodes: layout.validators + layout.builders, mixesThreads: layout.mixesThreads === true });
   return {
     index,
     name,
@@ -55,7 +60,8 @@ export function planOf(layout: Layout, index: number, own: string): ProcessPlan 
     logPath: join(own, "log"),
     get commandLine() {
       const checkout = layout.checkoutOf?.(index);
-      const line = commandLineOf(runtime, launcherOf(checkout), args, checkout);
+      const plain = commandLineOf(runtime, launcherOf(checkout), args, checkout);
+      const line = { ...plain, env: { ...plain.env, ...variables } };
       return layout.smallDisks?.includes(index) === true ? onSmallDisk(line, join(own, "data")) : line;
     },
   };

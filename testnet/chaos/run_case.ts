@@ -16,6 +16,7 @@ import { createClusterGroups } from "../clusters/group.ts";
 import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
+import { chaosEnvironments, describeThreads, type ValidatorEnvironment } from "../environments.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -36,6 +37,8 @@ export interface ScenarioResult {
   readonly violations: readonly Finding[];
   /** Covers the validators that ran long enough. Absent if the driver does not measure memory. */
   readonly memory?: readonly MemoryUse[];
+  /** On real processes, each validator's threads, time zone and locale. */
+  readonly environments?: readonly ValidatorEnvironment[];
   /** Left out: no declared module ran. */
   readonly operations?: TallySummary;
   /** On real processes, the result of each cluster if there are several. */
@@ -113,6 +116,8 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     nowMs: () => performance.now(),
     timeMs: () => Date.now(),
   });
+  const environments = chaosEnvironments(about.validators);
+  output.say(describeThreads(environments));
   let isUp = false;
   const event: Output["event"] = (reported) => {
     isUp ||= reported.type === "started";
@@ -133,6 +138,7 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     recoveryMs: each.type === "story" ? null : (recorded.recoveryMs ?? null),
     violations: findings,
     memory: memoryOf(recorded.looks),
+    environments,
     ...(context.across === undefined && operationsOf(tally)),
   };
   const violations = findings.map((finding) => ({

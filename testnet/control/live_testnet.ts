@@ -381,6 +381,7 @@ function processOptionsOf(options: LiveOptions, directory: string) {
     revision,
     regions: options.regions,
     devName: isDevChain === true ? name : undefined,
+    mixesThreads: options.chaos !== undefined,
     ...(options.chaos && clusterPartsOf(options.chaos, directory)),
   };
 }
