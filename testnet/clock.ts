@@ -1,14 +1,19 @@
 /** Skews or jumps the wall clock of a validator's whole process. The monotonic clock, which measures durations, is not affected. */
 
-import type { FaultFeed } from "./faults/in_force.ts";
+import type { CountingFeed } from "./faults/in_force.ts";
 
 /** Must be called before any code captures the system's clock. */
-export function setClock(feed: FaultFeed, self: number): void {
+export function setClock(feed: CountingFeed, self: number): void {
   const systemNow = Date.now.bind(Date);
   let offsetMs = 0;
-  Date.now = () => systemNow() + offsetMs;
+  let ids: readonly number[] = [];
+  Date.now = () => {
+    if (offsetMs !== 0) for (const id of ids) feed.countEffect(id);
+    return systemNow() + offsetMs;
+  };
   feed.follow((faults) => {
-    const own = faults.flatMap(({ action }) => (action.type === "clockSkew" && action.validator === self ? [action.offsetMs] : []));
-    offsetMs = own.reduce((sum, offset) => sum + offset, 0);
+    const own = faults.flatMap(({ id, action }) => (action.type === "clockSkew" && action.validator === self ? [{ id, ...action }] : []));
+    offsetMs = own.reduce((sum, skew) => sum + skew.offsetMs, 0);
+    ids = own.map(({ id }) => id);
   });
 }

@@ -37,7 +37,7 @@ async function run(line: string, modules: readonly LaunchedModule[]): Promise<nu
   const [{ runCommandLine }] = await LOADED;
   if (PLANTED_BUGS > 0) await plantBugs(modules, JSON.parse(process.argv[PLANTED_BUGS + 1] ?? ""));
   const args = JSON.parse(line) as string[];
-  const parts = await withWatch(await withBids(await withStateSync(await partsOf(args))));
+  const parts = await withWatch(await withBids(await withStateSync(await partsOf(args)), args));
   // Bugs are planted in this thread's copy of a module.
   return runCommandLine(args, { modules, ...parts, ...(PLANTED_BUGS > 0 && { mayPart: () => false }) });
 }
@@ -50,7 +50,7 @@ async function plantBugs(modules: readonly LaunchedModule[], bugs: Readonly<Reco
 }
 
 /** Applies a builder's `--unheld-bids` and `--bid-facts`. Bids are recorded as they are sent. */
-async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
+async function withBids(given: Partial<ReplaceableParts>, args: readonly string[]): Promise<Partial<ReplaceableParts>> {
   let parts = given;
   if (BID_EVENTS > 0) {
     const { withBidTrace } = await import("./trace/bid_recorder.ts");
@@ -58,7 +58,7 @@ async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<Repla
   }
   if (!process.argv.includes("--unheld-bids")) return parts;
   const { withUnheldBids } = await import("./byzantine/unheld_bids.ts");
-  return withUnheldBids(parts);
+  return withUnheldBids(parts, directoryOf(args));
 }
 
 async function withStateSync(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
@@ -82,10 +82,11 @@ async function partsOf(args: readonly string[]): Promise<Partial<ReplaceablePart
   if (socket === undefined || token === undefined) {
     throw new CommandFailure("usage", `--control needs a socket, and its token in ${TOKEN_VARIABLE}: npm run testnet -- up gives both`);
   }
-  const configFile = args[args.indexOf("--config") + 1] ?? "";
   const feed = await followFaultsAt(socket, token);
-  return createFaultyParts({ feed, directory: dirname(configFile), conspire: (onReported) => conspireAt(socket, token, onReported) });
+  return createFaultyParts({ feed, directory: directoryOf(args), conspire: (onReported) => conspireAt(socket, token, onReported) });
 }
+
+const directoryOf = (args: readonly string[]): string => dirname(args[args.indexOf("--config") + 1] ?? "");
 
 /** On this signal a serving validator shuts down gracefully, and one that is still starting just exits. */
 function exitWithTestnet(): void {

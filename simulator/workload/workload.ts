@@ -49,6 +49,8 @@ export interface Workload {
   follow(order: Order, atUs: number): void;
   /** Ends the fault phase, possibly early. New transactions stop soon afterwards. */
   noteHeal(atUs: number): void;
+  /** The fault phase ends this much later than the scenario says. */
+  postponeHeal(byUs: number): void;
 }
 
 export interface WorkloadOptions {
@@ -83,7 +85,8 @@ function startWorkload(options: WorkloadOptions): Workload {
   const { clients, perSecond, burst, mix } = scenario.workload;
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
   const simulatedClient = createSimulatedClient({ validators: scenario.weights.length, byzantineValidators, stream });
-  let endsAtUs = scenario.phases.faultsMs * 1_000 + NEW_AFTER_FAULTS_US;
+  const plannedEndUs = scenario.phases.faultsMs * 1_000 + NEW_AFTER_FAULTS_US;
+  let endsAtUs = plannedEndUs;
   const isBusy = clients > 0 && perSecond > 0;
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
@@ -147,6 +150,9 @@ function startWorkload(options: WorkloadOptions): Workload {
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
+    },
+    postponeHeal(byUs) {
+      endsAtUs = plannedEndUs + byUs;
     },
     observe(event) {
       if (sealed !== undefined && event.type === "keyLive" && !byzantineValidators.has(event.validator)) sealed.key = event.key;

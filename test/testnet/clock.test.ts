@@ -13,10 +13,12 @@ t.test("setClock: ahead, behind and right again, and nobody else's", async (t) =
   const follow = (onFaults: typeof notify): void => {
     notify = onFaults;
   };
-  setClock({ follow }, 2);
+  const counted: number[] = [];
+  setClock({ follow, countEffect: (id) => void counted.push(id) }, 2);
   const offBy = (validator: number, offsetMs: number): number => {
     notify([{ id: 1, action: { type: "clockSkew", validator, offsetMs } }]);
     return Math.round((Date.now() - systemNow()) / 1_000);
   };
   t.same([offBy(2, 60_000), offBy(2, -5_000), offBy(1, 60_000)], [60, -5, 0]);
+  t.same(counted, [1, 1], "PF1: each changed reading counts");
 });

@@ -10,12 +10,15 @@ import { assert } from "../../types/assert.ts";
 import { bidSigningBytes, type OfferedBid } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import { createEffectCounter } from "../faults/effect_counts.ts";
 import { withInstead } from "../faults/instead.ts";
 
 /** The size of a transfer with one operation. */
 const UNHELD_BYTES = 200;
 
-export function withUnheldBids(parts: Partial<ReplaceableParts>): Partial<ReplaceableParts> {
+/** `directory` is the builder's own. */
+export function withUnheldBids(parts: Partial<ReplaceableParts>, directory: string): Partial<ReplaceableParts> {
+  const effects = createEffectCounter(directory);
   const { wrapMachine, openNetwork = createNetwork } = parts;
   let machine: Machine | undefined;
   return {
@@ -30,6 +33,7 @@ export function withUnheldBids(parts: Partial<ReplaceableParts>): Partial<Replac
         send(to, message) {
           const isBid = message.type === "bid" && machine !== undefined;
           network.send(to, isBid ? { type: "bid", ...withUnheld(message, machine as Machine) } : message);
+          if (isBid) effects.count("unheldBids");
         },
       });
     },

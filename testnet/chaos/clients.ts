@@ -63,6 +63,8 @@ export interface ClientsOptions {
   readonly members?: MemberNodes | undefined;
   /** Gets what `reader` reads, as soon as the clients do. */
   readonly onEvent?: (event: TraceEvent) => void;
+  /** PF3: how much later than planned the heal comes. New transactions go on for that much longer. */
+  readonly lateMs: () => number;
   /** Records submissions and their responses. */
   readonly tell: (event: TraceEvent) => void;
 }
@@ -137,6 +139,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
           observe(event);
         }
         const elapsedUs = nowUs() - startUs;
+        if (!isHealed) workload.postponeHeal(Math.round(options.lateMs() * 1_000));
         if (!isHealed) for (const order of bundles.submitDue(elapsedUs, finalHeight)) workload.follow(order, elapsedUs);
         for (const submission of workload.due(elapsedUs)) void submit(submission);
       }, TICK_MS);

@@ -1,93 +1,167 @@
-/** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it, at the heal at the latest unless
- *  it is prolonged. */
+/** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it. Times are those of the scenario's
+ *  clock (PF3). PF4 No fault is skipped because the machine is slow. */
 
-import type { LiveCommand } from "../control/commands.ts";
 import type { PlannedFault } from "./plan.ts";
-import { sleepUntil } from "./waiting.ts";
+import { createScenarioClock, type ScenarioClock } from "./scenario_clock.ts";
 
 export interface FaultSchedule {
-  /** Call when a validator reaches this fault's trigger. Returns once the fault's first command is sent, or false if the clock has not
-   *  started. */
+  /** Call when a validator reaches this fault's trigger. Returns once the fault's first command is sent, or false if the validator has
+   *  to report the trigger again. */
   reached(fault: number): boolean;
   /** Starts the clock. Resolves when all faults have ended. */
   run(): Promise<void>;
+  /** How much later than planned the heal comes, as far as that is known by now. */
+  readonly lateMs: number;
+  /** Whether the time of the heal has come. */
+  readonly isHealing: boolean;
+  /** Why faults never began, by index. */
+  readonly missed: ReadonlyMap<number, Miss>;
 }
+
+/** unreached: its trigger did not occur. late: its time is after the heal. down: another fault held its validator's process until the
+ *  heal. cancelled: the heal came early. */
+export type Miss = "unreached" | "late" | "down" | "cancelled";
 
 export interface ScheduleParts {
   readonly faults: readonly PlannedFault[];
   readonly healMs: number;
-  readonly perform: (command: LiveCommand) => Promise<unknown>;
-  /** begin: before the fault is applied. ending: before it is undone. over: after that. missed: it never began, because its trigger did
-   *  not occur or another fault held its validator's process. */
+  /** How long after `healMs` a fault with a trigger may still begin and last. */
+  readonly overtimeMs: number;
+  /** Each resolves when its step is complete, as a restart is once the validator serves. Neither rejects. */
+  readonly inject: (fault: PlannedFault) => Promise<void>;
+  readonly lift: (fault: PlannedFault) => Promise<void>;
+  /** begin: before the fault is applied. ending: before it is undone. over: after that. missed: it never began. */
   readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "missed") => void;
   /** Called as a fault begins. The fault ends only once the returned wait has resolved, even after the heal time. */
-  readonly prolong?: ((fault: PlannedFault) => (() => Promise<void>) | undefined) | undefined;
-  /** A command was refused, or failed. */
-  readonly onFailure: (error: unknown) => void;
+  readonly prolong?: ((fault: PlannedFault) => ((clock: Pick<ScenarioClock, "hold">) => Promise<void>) | undefined) | undefined;
   readonly signal: AbortSignal;
   /** Aborting this signal heals at once. */
   readonly healNow?: AbortSignal | undefined;
 }
 
 export function createFaultSchedule(parts: ScheduleParts): FaultSchedule {
-  const { faults, onEdge, signal, healNow } = parts;
-  /** The last action on each process. A process that is still starting takes no other command. */
-  const lastActs = new Map<number, Promise<void>>();
-  /** Validators whose process is held by a fault. */
-  const taken = new Set<number>();
-  const triggered = new Map(faults.filter(({ when }) => when.on !== "time").map((fault) => [fault.index, fault]));
-  const underWay: Promise<void>[] = [];
-  let healAtMs: number | undefined;
+  const missed = new Map<number, Miss>();
+  let run: Run | undefined;
+  return {
+    reached: (index) => run?.reached(index) ?? false,
+    run() {
+      run = new Run(parts, missed);
+      return run.finish();
+    },
+    get lateMs() {
+      return run?.lateMs ?? 0;
+    },
+    get isHealing() {
+      return run?.isHealing ?? false;
+    },
+    missed,
+  };
+}
 
-  function perform(command: LiveCommand): Promise<void> {
-    const act = (): Promise<void> => parts.perform(command).then(() => undefined, parts.onFailure);
-    if (command.type !== "process") return act();
-    const done = lastActs.get(command.validator)?.then(act) ?? act();
-    lastActs.set(command.validator, done);
-    return done;
+class Run {
+  readonly #parts: ScheduleParts;
+  readonly #missed: Map<number, Miss>;
+  readonly #startMs = performance.now();
+  readonly #clock: ScenarioClock;
+  /** The faults that wait for their trigger, by index. */
+  readonly #waiting: Map<number, PlannedFault>;
+  readonly #allTriggered = Promise.withResolvers<void>();
+  /** By validator: resolves when the fault that holds its process is over. */
+  readonly #taken = new Map<number, Promise<void>>();
+  readonly #underWay: Promise<void>[] = [];
+  /** Resolves when no fault can begin any more. */
+  readonly #healed: Promise<void>;
+  #isHealing = false;
+
+  constructor(parts: ScheduleParts, missed: Map<number, Miss>) {
+    this.#parts = parts;
+    this.#missed = missed;
+    this.#clock = createScenarioClock(parts);
+    this.#waiting = new Map(parts.faults.filter(({ when }) => when.on !== "time").map((fault) => [fault.index, fault]));
+    this.#noteTriggers();
+    this.#healed = this.#awaitHeal();
   }
 
-  async function performAll(commands: readonly LiveCommand[]): Promise<void> {
-    for (const command of commands) await perform(command);
+  get lateMs(): number {
+    return performance.now() - this.#startMs - Math.min(this.#clock.nowMs, this.#parts.healMs);
   }
 
-  async function bringAbout(fault: PlannedFault, latestMs: number): Promise<void> {
+  get isHealing(): boolean {
+    return this.#isHealing;
+  }
+
+  reached(index: number): boolean {
+    const fault = this.#waiting.get(index);
+    if (fault === undefined || this.#isHealing) return true;
+    // The write that triggered it is over by the time that the process is free.
+    if (fault.when.on === "save" && fault.process !== undefined && this.#taken.has(fault.process)) return false;
+    this.#waiting.delete(index);
+    const underWay = this.#bringAbout(fault, this.#clock.nowMs);
+    // Its only failure is the abort, which `finish` reports.
+    underWay.catch(() => undefined);
+    this.#underWay.push(underWay);
+    this.#noteTriggers();
+    return true;
+  }
+
+  async finish(): Promise<void> {
+    const { faults, healMs } = this.#parts;
+    const timed = faults.map(async (fault) => {
+      if (fault.when.on !== "time") return;
+      if (fault.when.atMs > healMs) return this.#miss(fault, "late");
+      await this.#clock.until(fault.when.atMs);
+      await this.#bringAbout(fault, fault.when.atMs);
+    });
+    try {
+      await Promise.all([...timed, this.#healed]);
+      await Promise.all(this.#underWay);
+    } finally {
+      this.#clock.stop();
+    }
+    for (const fault of this.#waiting.values()) this.#miss(fault, "unreached");
+  }
+
+  /** A slow chain reaches a trigger later, so the heal waits for those of faults that are not optional. */
+  async #awaitHeal(): Promise<void> {
+    const { healMs, overtimeMs } = this.#parts;
+    await this.#clock.until(healMs);
+    await Promise.race([this.#allTriggered.promise, this.#clock.until(healMs + overtimeMs)]);
+    this.#isHealing = true;
+  }
+
+  #noteTriggers(): void {
+    if ([...this.#waiting.values()].every(({ fault }) => fault.isOptional === true)) this.#allTriggered.resolve();
+  }
+
+  #miss(fault: PlannedFault, why: Miss): void {
+    const isCancelled = this.#parts.healNow?.aborted === true;
+    this.#missed.set(fault.index, isCancelled ? "cancelled" : why);
+    if (!isCancelled) this.#parts.onEdge(fault, "missed");
+  }
+
+  async #bringAbout(fault: PlannedFault, dueMs: number): Promise<void> {
     const { process } = fault;
-    if (process !== undefined && taken.has(process)) return onEdge(fault, "missed");
-    if (process !== undefined) taken.add(process);
-    const endMs = Math.min(latestMs, performance.now() + fault.lastsMs);
+    const mustWait = process !== undefined && this.#taken.has(process);
+    while (process !== undefined && this.#taken.has(process)) await this.#taken.get(process);
+    if (this.#parts.healNow?.aborted === true || (mustWait && this.#isHealing)) return this.#miss(fault, "down");
+    const over = Promise.withResolvers<void>();
+    if (process !== undefined) this.#taken.set(process, over.promise);
+    await this.#perform(fault, mustWait ? this.#clock.nowMs : dueMs);
+    if (process !== undefined) this.#taken.delete(process);
+    over.resolve();
+  }
+
+  async #perform(fault: PlannedFault, beginMs: number): Promise<void> {
+    const { onEdge, inject, lift, prolong, healMs, overtimeMs } = this.#parts;
+    const endMs = beginMs + fault.lastsMs;
+    const latestMs = fault.when.on === "time" ? healMs : healMs + overtimeMs;
     onEdge(fault, "begin");
-    await performAll(fault.begin);
-    const prolonged = parts.prolong?.(fault);
-    await sleepUntil(endMs, signal, healNow);
-    await prolonged?.();
+    await this.#clock.hold(inject(fault));
+    const prolonged = prolong?.(fault);
+    await (endMs <= latestMs ? this.#clock.until(endMs) : this.#healed);
+    await prolonged?.(this.#clock);
     onEdge(fault, "ending");
-    await performAll(fault.end);
-    if (process !== undefined) taken.delete(process);
+    await this.#clock.hold(lift(fault));
     onEdge(fault, "over");
   }
-
-  return {
-    reached(index) {
-      if (healAtMs === undefined) return false;
-      const fault = triggered.get(index);
-      if (fault === undefined || performance.now() >= healAtMs) return true;
-      triggered.delete(index);
-      underWay.push(bringAbout(fault, healAtMs));
-      return true;
-    },
-    async run() {
-      const startMs = performance.now();
-      const endMs = startMs + parts.healMs;
-      healAtMs = endMs;
-      const timed = faults.map(async (fault) => {
-        if (fault.when.on !== "time") return;
-        await sleepUntil(startMs + fault.when.atMs, signal, healNow);
-        if (healNow?.aborted !== true) await bringAbout(fault, endMs);
-      });
-      await Promise.all([...timed, sleepUntil(endMs, signal, healNow)]);
-      await Promise.all(underWay);
-      for (const fault of triggered.values()) onEdge(fault, "missed");
-    },
-  };
 }

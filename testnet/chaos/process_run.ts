@@ -12,6 +12,7 @@ import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { probeApplications } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
+import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
@@ -27,6 +28,7 @@ import { prepareAcross } from "./across.ts";
 import { type Audit, createAudit, describeGuilty } from "./audit.ts";
 import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
+import { createInjector } from "./injector.ts";
 import { readMemberNodes } from "./member_nodes.ts";
 import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
@@ -35,8 +37,9 @@ import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
 import { createRecovery, type Recovery } from "./recovery.ts";
 import { wordsOfAction } from "./report/faults.ts";
+import { settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
-import { sleepUntil, untilAborted } from "./waiting.ts";
+import { untilAborted } from "./waiting.ts";
 import { createGoOnCheck } from "./whole_quorum.ts";
 
 export interface ProcessRunOptions {
@@ -63,6 +66,8 @@ export interface ProcessRunResult {
   readonly findings: readonly Finding[];
   readonly finalHeight: number;
   readonly transactionsFinal: number;
+  /** PF1: the effects of the scenario's faults and strategies. */
+  readonly faults: readonly FaultEffects[];
   /** With `expectSpeed`. */
   readonly speed?: Speed | undefined;
 }
@@ -78,7 +83,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const impure = probeApplications(scenario, options.modules);
   // Other clusters would wait for this one.
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
-  if (impure !== undefined) return { findings: [impure], finalHeight: 0, transactionsFinal: 0 };
+  if (impure !== undefined) return { findings: [impure], finalHeight: 0, transactionsFinal: 0, faults: [] };
   let weights: readonly number[] | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
@@ -126,6 +131,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       serving: () => testnet.serving,
       servingBuilders: () => testnet.servingBuilders,
       onEvent: present.observe,
+      lateMs: () => schedule?.lateMs ?? 0,
       tell: audit.tell,
     });
     const runAcross =
@@ -169,12 +175,17 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const startMs = performance.now();
   const atMs = (): number => Math.round(performance.now() - startMs);
   const recovery = createRecovery();
-  const failures: string[] = [];
+  const injector = createInjector(testnet, plan);
+  /** Once agreement is broken, honest validators rightly blame each other as soon as they reconnect. */
+  let checkedUntilUs = Number.POSITIVE_INFINITY;
+  const stopChecking = (): void => {
+    if (expect === "break") checkedUntilUs = Math.min(checkedUntilUs, nowUs());
+  };
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     if (edge === "begin") recovery.begin();
     if (edge === "over") recovery.end(performance.now());
     if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
-    if (edge === "ending") return;
+    if (edge === "ending") return schedule.isHealing ? stopChecking() : undefined;
     const { label } = wordsOfAction(planned.fault.action, plan.validators);
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
     output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, atMs: atMs() });
@@ -185,20 +196,19 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const schedule = createFaultSchedule({
     faults: plan.faults,
     healMs: plan.healMs,
+    overtimeMs: Math.min(plan.healMs, plan.settleMsMax),
     signal,
     healNow,
     onEdge,
-    perform: (command) => testnet.perform(command),
-    prolong: prolongForStateSync(plan, { finalHeight: () => finalHeightOf(testnet), signal, healNow }),
-    onFailure: (error) => void failures.push(messageOf(error)),
+    inject: injector.inject,
+    lift: injector.lift,
+    prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),
   });
 
   async function run(): ReturnType<ChaosRun["run"]> {
-    // Once agreement is broken, honest validators rightly blame each other as soon as they reconnect.
-    let checkedUntilUs = expect === "break" ? nowUs() + 1_000 * plan.healMs : Number.POSITIVE_INFINITY;
     const onBroken = (): void => {
       if (expect !== "break" || broken.signal.aborted) return;
-      checkedUntilUs = Math.min(checkedUntilUs, nowUs());
+      stopChecking();
       output.say(`${(atMs() / 1_000).toFixed(1)} s: agreement is broken`);
       broken.abort();
     };
@@ -207,23 +217,24 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const across = context.runAcross?.().catch((error: unknown) => [crashOf(messageOf(error))]);
     const reported = tell === undefined ? [] : await describeScenario(tell, stageOf(testnet, output, signal));
     if (tell === undefined) await schedule.run();
+    stopChecking();
     audit.reportHeal();
     clients.noteHeal();
     output.event({ type: "healed", atMs: atMs() });
-    const untilMs = performance.now() + (expect === "break" ? 0 : plan.settleMsMax);
     recovery.require(performance.now());
-    while (!(recovery.isOver && clients.isSettled && findOwed(context).length === 0) && performance.now() < untilMs)
-      await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
+    const isSettled = (): boolean => recovery.isOver && clients.isSettled && findOwed(context).length === 0;
+    const untilMs = expect === "break" ? 0 : await settle(plan, { isSettled, look: () => statusOf(testnet), signal });
     const waiting = findOwed(context).map(seenNow);
     const dueMs = Date.now();
     const ofAcross = (await across) ?? [];
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
-    const crashes = [...last.ended, ...failures].map(crashOf);
+    const crashes = [...last.ended, ...injector.failures].map(crashOf);
     const figures = {
       checkedUntilUs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
+      faults: await injector.count(schedule.missed),
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
@@ -232,7 +243,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
       findings: [...reported, ...ofAcross, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
-      checkedUntilUs,
+      ...figures,
       finalHeight,
       transactionsFinal,
     };
@@ -247,8 +258,7 @@ export function noRecovery(settleMsMax: number, why: string | null): Finding {
   return { invariant: "progress", kind: "liveness", validators: [], detail: why === null ? detail : `${detail} Reason: ${why}` };
 }
 
-const finalHeightOf = async (testnet: LiveTestnet): Promise<number> =>
-  ((await testnet.perform({ type: "status" })) as LiveStatus).finalHeight;
+const statusOf = (testnet: LiveTestnet): Promise<LiveStatus> => testnet.perform({ type: "status" }) as Promise<LiveStatus>;
 
 const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
 
@@ -295,6 +305,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
         weights: present.weights,
         faults: testnet.faults.map(({ action }) => action),
         finalHeight,
+        heights: validators.map((row) => row.finalHeight),
       },
       nowMs,
     );

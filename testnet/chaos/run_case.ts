@@ -171,7 +171,7 @@ async function runReal(
   if (each.type === "story") return (await runScripted(each, run, options)).findings;
   assert(each.plan.ok, "what has no plan was refused before");
   const planned = { ...run, plan: each.plan.plan };
-  return each.scenario.expectSpeed === undefined ? (await runProcesses(planned)).findings : runBesideBaseline(planned, runProcesses);
+  return (await (each.scenario.expectSpeed === undefined ? runProcesses(planned) : runBesideBaseline(planned, runProcesses))).findings;
 }
 
 /** A scenario without a name goes by its file. */

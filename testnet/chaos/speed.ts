@@ -7,11 +7,12 @@ import type { Finding } from "../control/conclusion.ts";
 import { planProcesses } from "./plan.ts";
 import type { ProcessRunOptions, ProcessRunResult } from "./process_run.ts";
 
-/** `run` runs one plan on real processes. Returns the findings of both runs and of their comparison. */
+/** `run` runs one plan on real processes. Returns the result of the run under attack, with the finding of the comparison, or
+ *  that of the baseline if it fails. */
 export async function runBesideBaseline(
   options: ProcessRunOptions,
   run: (options: ProcessRunOptions) => Promise<ProcessRunResult>,
-): Promise<readonly Finding[]> {
+): Promise<ProcessRunResult> {
   const { plan, modules, output, healNow } = options;
   const calm = planProcesses(baselineOf(plan.scenario), modules);
   assert(calm.ok, "a scenario that real processes can run has a baseline that they can run");
@@ -19,17 +20,23 @@ export async function runBesideBaseline(
   // The report and the events describe only the run under attack.
   const { tally: _, ...untallied } = options;
   const before = await run({ ...untallied, plan: calm.plan, output: { ...output, event: () => undefined }, onLook: undefined });
-  if (before.findings.length > 0)
-    return before.findings.map(({ timeMs: _, ...found }) => ({ ...found, detail: `In the run without the attack: ${found.detail}` }));
+  if (before.findings.length > 0) {
+    const findings = before.findings.map(({ timeMs: _, ...found }) => ({
+      ...found,
+      detail: `In the run without the attack: ${found.detail}`,
+    }));
+    return { ...before, findings };
+  }
   output.say("now with the attack");
-  const { findings, speed } = await run(options);
+  const attacked = await run(options);
+  const { findings, speed } = attacked;
   // Ctrl-C has ended a measurement early.
-  if (speed === undefined || before.speed === undefined || healNow?.aborted === true) return findings;
+  if (speed === undefined || before.speed === undefined || healNow?.aborted === true) return attacked;
   const comparison = compareSpeed({ attacked: speed, baseline: before.speed });
   output.say(`under attack: ${describeSpeed(comparison)}`);
   output.event({ type: "speed", ...comparison });
   const violation = findSpeedViolation(comparison, 0);
-  return violation === undefined
-    ? findings
-    : [...findings, { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail }];
+  if (violation === undefined) return attacked;
+  const slow: Finding = { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail };
+  return { ...attacked, findings: [...findings, slow] };
 }

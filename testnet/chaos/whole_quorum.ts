@@ -37,7 +37,8 @@ function harms(fault: LinkFault, from: number, to: number): boolean {
 }
 
 export interface GoOnCheck {
-  observe(view: WholeView & { readonly finalHeight: number }, nowMs: number): void;
+  /** `heights` are the final heights by validator, null without a response. PF6: one that catches up is not stuck. */
+  observe(view: WholeView & { readonly finalHeight: number; readonly heights?: readonly (number | null)[] }, nowMs: number): void;
   /** One at most. */
   readonly findings: readonly Finding[];
 }
@@ -47,17 +48,20 @@ export interface GoOnCheck {
  *  owe no block. */
 export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly number[]) => boolean = () => true): GoOnCheck {
   let last: { readonly sinceMs: number; readonly height: number; readonly names: string } | undefined;
+  const reached = new Map<number, number>();
   let isGoing = false;
   let found: Finding | undefined;
 
   return {
-    observe({ finalHeight, ...view }, nowMs) {
+    observe({ finalHeight, heights = [], ...view }, nowMs) {
       const connected = findWhole(view);
       const whole = knowsSet(connected) ? connected : [];
       const names = whole.join(", ");
       const isNew = last !== undefined && finalHeight > last.height;
       isGoing = whole.length > 0 && (isGoing || isNew);
-      if (last === undefined || isNew || names !== last.names) last = { sinceMs: nowMs, height: finalHeight, names };
+      const risen = whole.filter((one) => (heights[one] ?? -1) > (reached.get(one) ?? -1));
+      for (const one of risen) reached.set(one, heights[one] ?? -1);
+      if (last === undefined || isNew || risen.length > 0 || names !== last.names) last = { sinceMs: nowMs, height: finalHeight, names };
       const ms = Math.round(nowMs - last.sinceMs);
       if (!isGoing || ms <= stillMsMax) return;
       const detail = `nothing became final above height ${finalHeight} for ${ms} ms, although ${names} run, and each of them is connected to a quorum`;

@@ -115,6 +115,8 @@ export interface LiveTestnet {
   readonly servingBuilders: readonly ServingBuilder[];
   /** The active link faults. */
   readonly faults: readonly ActiveFault[];
+  /** The connections that the command with this label has broken or frozen. */
+  readonly countConnections: (label: string) => Promise<number>;
   /** Whether two validators have reported different final blocks or states. */
   isBroken(): boolean;
   /** Stops the load. Resolves with the violations once every transaction has its outcome and all validators report the same blocks, or at
@@ -314,6 +316,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     get faults() {
       return [...ofLinks(faults.active), ...(connections?.stalls ?? [])];
     },
+    countConnections: async (label) => connections?.count(label) ?? 0,
     isBroken: () => monitor.agreement.divergences.length > 0,
     conclude(untilMs) {
       const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;

@@ -6,9 +6,11 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { OpenStore } from "../../node/machine/recovery_start.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
+import { createStream, type Stream } from "../../simulator/trace/streams.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import type { FaultFeed, InsideFault } from "../faults/in_force.ts";
+import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import type { Store } from "../../storage/interface.ts";
+import type { CountingFeed, InsideFault } from "../faults/in_force.ts";
 import { emptyDisk, fillDisk, isSmallDisk } from "./small_disk.ts";
 
 type FaultOf<Type extends InsideFault["type"]> = Extract<InsideFault, { readonly type: Type }>;
@@ -20,34 +22,64 @@ const GROWING = /^before (append|create|write|replace) /;
 const ROOM = "room";
 
 /** `directory` is the validator's own, outside its store. */
-export function createFaultyDisk(feed: FaultFeed, { self, directory }: { readonly self: number; readonly directory: string }): OpenStore {
+export function createFaultyDisk(
+  feed: CountingFeed,
+  { self, directory }: { readonly self: number; readonly directory: string },
+): OpenStore {
   const room = join(directory, ROOM);
   const store = join(directory, "data");
-  let isFull = false;
-  let slow: { readonly syncMs: readonly [number, number]; readonly stream: ReturnType<typeof createStream> } | undefined;
+  /** The ids of the faults that fill the disk. */
+  let filling: readonly number[] = [];
+  let isSmall = false;
+  let slow: { readonly id: number; readonly syncMs: readonly [number, number]; readonly stream: Stream } | undefined;
 
   feed.follow((faults) => {
     const own = faults.filter(({ action }) => "validator" in action && action.validator === self);
-    const wantsFull = own.some(({ action }) => action.type === "diskFull");
-    if (isSmallDisk(store)) {
-      if (wantsFull) fillDisk(store);
-      else emptyDisk(store);
-    } else {
-      isFull = wantsFull;
-      setRoom(room, !isFull);
-    }
+    filling = own.filter(({ action }) => action.type === "diskFull").map(({ id }) => id);
+    isSmall = isSmallDisk(store);
+    if (!isSmall) setRoom(room, filling.length === 0);
+    else if (filling.length > 0) fillDisk(store);
+    else emptyDisk(store);
     const found = own.find(({ action }) => action.type === "slowDisk");
-    slow =
-      found === undefined ? undefined : { syncMs: (found.action as FaultOf<"slowDisk">).syncMs, stream: createStream(found.id, "disk") };
+    slow = found && { id: found.id, syncMs: (found.action as FaultOf<"slowDisk">).syncMs, stream: createStream(found.id, "disk") };
   });
 
-  function onDurableWrite(_: number, label: string): void {
-    if (isFull && GROWING.test(label))
-      throw Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC", path: join(room, "journal") });
-    if (slow !== undefined && label.startsWith(SAVE)) standStill(slow.syncMs[0] + slow.stream.real() * (slow.syncMs[1] - slow.syncMs[0]));
+  function countRefusal(error: unknown): never {
+    if (fullDiskOf(error) !== undefined) for (const id of filling) feed.countEffect(id);
+    throw error;
   }
 
-  return (options) => openFileStore({ ...options, onDurableWrite });
+  function onDurableWrite(_: number, label: string): void {
+    if (!isSmall && filling.length > 0 && GROWING.test(label))
+      countRefusal(Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC", path: join(room, "journal") }));
+    if (slow === undefined || !label.startsWith(SAVE)) return;
+    const ms = slow.syncMs[0] + slow.stream.real() * (slow.syncMs[1] - slow.syncMs[0]);
+    if (ms > 0) feed.countEffect(slow.id);
+    standStill(ms);
+  }
+
+  return async (options) => {
+    const opening = openFileStore({ ...options, onDurableWrite });
+    return isSmall ? withFailures(await opening.catch(countRefusal), countRefusal) : opening;
+  };
+}
+
+/** Passes the failure of any call to `onFailure`, since any of them may be the first to find a real disk full. */
+function withFailures(store: Store, onFailure: (error: unknown) => never): Store {
+  return new Proxy(store, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name, target);
+      if (typeof value !== "function") return value;
+      return (...args: readonly unknown[]): unknown => {
+        try {
+          const result: unknown = Reflect.apply(value, target, args);
+          return result instanceof Promise ? result.catch(onFailure) : result;
+        } catch (error) {
+          return onFailure(error);
+        }
+      };
+    },
+  });
 }
 
 function setRoom(room: string, isThere: boolean): void {

@@ -9,6 +9,7 @@ import { setClock } from "../clock.ts";
 import { createFaultyDisk } from "../disk/faulty_disk.ts";
 import { openRoster } from "../trace/roster.ts";
 import { withDyingWorker } from "./dying_worker.ts";
+import { withEffectCounts } from "./effect_counts.ts";
 import { withFaults } from "./faulty_network.ts";
 import type { FaultFeed } from "./in_force.ts";
 
@@ -19,7 +20,8 @@ export interface FaultyPartsOptions {
   readonly conspire: Conspire;
 }
 
-export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOptions): Partial<ReplaceableParts> {
+export function createFaultyParts({ feed: given, directory, conspire }: FaultyPartsOptions): Partial<ReplaceableParts> {
+  const feed = withEffectCounts(given, directory);
   const self = Number(/^v(\d+)$/.exec(basename(directory))?.[1] ?? Number.NaN);
   setClock(feed, self);
   const misbehaviour = createMisbehaviour({ feed, conspire, tell: createLogWriter("byzantine") });

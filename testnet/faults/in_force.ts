@@ -14,12 +14,19 @@ export interface FaultInForce {
   /** Identifies the fault and seeds its random decisions. */
   readonly id: number;
   readonly action: LinkFault | InsideFault;
+  /** That of the command which began it. */
+  readonly slot?: string;
 }
 
 /** A validator's subscription to the active faults. */
 export interface FaultFeed {
   /** Calls `onFaults` at once, and whenever something changes. */
   follow(onFaults: (faults: readonly FaultInForce[]) => void): void;
+}
+
+export interface CountingFeed extends FaultFeed {
+  /** PF1: counts one effect of the fault with this id. */
+  countEffect(id: number): void;
 }
 
 export const isInside = (action: LinkFault | InsideFault): action is InsideFault => "validator" in action;

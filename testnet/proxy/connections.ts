@@ -5,7 +5,7 @@ import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { oneWayMsOf, type RegionsTopology } from "../regions.ts";
 import type { Pair } from "./relay.ts";
-import type { RelayOrder, RelayResponse } from "./relay_worker.ts";
+import type { RelayOrder, RelayRequest, RelayResponse } from "./relay_worker.ts";
 
 /** Returns the port at which `from` reaches `to`, which itself listens on `port`. `beside` names the validators in whose regions the two
  *  run, and defaults to `pair`. */
@@ -15,6 +15,8 @@ export interface Connections {
   readonly route: Route;
   /** Returns a description of the effect. */
   perform(command: ConnectionCommand): string;
+  /** PF1: the connections that the last command with this label has broken, or whose data it has held. */
+  count(label: string): Promise<number>;
   /** Thaws all frozen connections and returns their labels. */
   heal(): readonly string[];
   /** The active freezes. */
@@ -37,14 +39,24 @@ export function createConnections(nowMs: () => number, topology?: RegionsTopolog
   const worker = new Worker(new URL("./relay_worker.ts", import.meta.url), { execArgv: [], env: {} });
   // It never keeps the process from ending.
   worker.unref();
-  const routes = new Map<number, (port: number) => void>();
+  const requests = new Map<number, (value: number) => void>();
+  const counts = new Map<string, Promise<number>>();
   const stalls = new Map<string, Stall>();
   let nextId = 0;
-  worker.on("message", ({ id, port }: RelayResponse) => {
-    routes.get(id)?.(port);
-    routes.delete(id);
+  worker.on("message", ({ id, value }: RelayResponse) => {
+    requests.get(id)?.(value);
+    requests.delete(id);
   });
   const order = (given: RelayOrder): void => worker.postMessage(given);
+  const ask = (request: RelayRequest): Promise<number> =>
+    new Promise((resolve) => {
+      requests.set(nextId, resolve);
+      order({ ...request, id: nextId++ });
+    });
+  function count(label: string): Promise<number> {
+    const pairs = stalls.get(label)?.pairs;
+    return pairs === undefined ? (counts.get(label) ?? Promise.resolve(0)) : ask({ type: "countHeld", pairs });
+  }
   const reportStalls = (): void => order({ type: "stall", pairs: [...stalls.values()].flatMap(({ pairs }) => pairs) });
 
   return {
@@ -54,23 +66,21 @@ export function createConnections(nowMs: () => number, topology?: RegionsTopolog
         backMs: oneWayMsOf(topology, { from: to, to: from }),
         jitter: topology.jitter,
       };
-      const id = nextId++;
-      return new Promise((resolve) => {
-        routes.set(id, resolve);
-        order({ type: "route", id, pair, port, distance });
-      });
+      return ask({ type: "route", pair, port, distance });
     },
+    count,
     perform({ act, label, ways }) {
       const pairs = ways.flatMap(({ from, to }) =>
         from.flatMap((one) => to.flatMap((other) => (one === other ? [] : [{ from: one, to: other }]))),
       );
       if (act === "freeze" || act === "thaw") {
+        counts.set(label, count(label));
         stalls.delete(label);
         if (act === "freeze") stalls.set(label, { label, sinceMs: nowMs(), pairs });
         reportStalls();
         return act === "freeze" ? `${label}: the connections stay, and nothing flows` : `${label}: that is over`;
       }
-      for (const pair of pairs) order({ type: act, pair });
+      counts.set(label, ask({ type: act, pairs }));
       return act === "reset" ? `${label}: those connections are broken off` : `${label}: one end has lost them, the other does not know`;
     },
     heal() {

@@ -13,12 +13,14 @@ export interface Pair {
 export interface Relay {
   /** The port where `from` reaches `to`, which itself listens on `port`. A later call redirects it to the new port. */
   route(pair: Pair, port: number, distance?: Distance): Promise<number>;
-  /** Resets every connection between the two, whoever dialed. Both ends notice. */
-  reset(pair: Pair): void;
-  /** Ends every connection between the two for `from` only. `to` does not notice, and whatever it sends is lost. */
-  halfOpen(pair: Pair): void;
+  /** Resets every connection between the two, whoever dialed. Both ends notice. Returns their number. */
+  reset(pair: Pair): number;
+  /** Ends every connection between the two for `from` only. `to` does not notice, and whatever it sends is lost. Returns their number. */
+  halfOpen(pair: Pair): number;
   /** Stalls traffic from the first to the second of exactly these pairs. Their connections stay open. */
   stall(pairs: readonly Pair[]): void;
+  /** The connections in which data of these stalled pairs waits, or waited when they ended. */
+  countHeld(pairs: readonly Pair[]): number;
   close(): void;
 }
 
@@ -36,7 +38,8 @@ const HOST = "127.0.0.1";
 export function createRelay(clock?: Clock): Relay {
   const routes = new Map<string, { readonly server: Server; readonly own: number; port: number }>();
   const connections = new Set<Connection>();
-  let stalled: ReadonlySet<string> = new Set();
+  /** By stalled pair: the connections that ended with data held back. */
+  let stalled = new Map<string, number>();
 
   function accept(pair: Pair, near: Socket, distance: Distance): void {
     const port = routes.get(keyOf(pair))?.port;
@@ -45,10 +48,7 @@ export function createRelay(clock?: Clock): Relay {
     const connection: Connection = { ...pair, near, far, ...openLines(distance, clock), isOrphan: false };
     connections.add(connection);
     far.connect({ port, host: HOST });
-    for (const [socket, other, line] of [
-      [near, far, connection.out],
-      [far, near, connection.back],
-    ] as const) {
+    for (const [socket, other, line, way] of waysOf(connection)) {
       socket.setNoDelay(true);
       socket.on("data", (chunk: Buffer) => {
         if (connection.isOrphan) return;
@@ -64,6 +64,8 @@ export function createRelay(clock?: Clock): Relay {
       // "close" follows, and ends the other side the same way.
       socket.on("error", () => undefined);
       socket.on("close", (hadError) => {
+        const ended = stalled.get(keyOf(way));
+        if (ended !== undefined && socket.readableLength > 0) stalled.set(keyOf(way), ended + 1);
         if (!connection.isOrphan) line.carry(0, () => closeSocket(other, hadError));
         if (near.destroyed && far.destroyed) connections.delete(connection);
       });
@@ -72,11 +74,8 @@ export function createRelay(clock?: Clock): Relay {
   }
 
   /** Reads from each end unless it is stalled, or its line or the other end is full. */
-  function flow({ from, to, near, far, out, back }: Connection): void {
-    for (const [socket, other, line, way] of [
-      [near, far, out, { from, to }],
-      [far, near, back, { from: to, to: from }],
-    ] as const) {
+  function flow(connection: Connection): void {
+    for (const [socket, other, line, way] of waysOf(connection)) {
       if (stalled.has(keyOf(way)) || line.isFull || other.writableNeedDrain) socket.pause();
       else socket.resume();
     }
@@ -103,23 +102,30 @@ export function createRelay(clock?: Clock): Relay {
       return own;
     },
     reset(pair) {
-      for (const { near, far } of between(pair)) {
+      return countClosed(between(pair), ({ near, far }) => {
         closeSocket(near, true);
         closeSocket(far, true);
-      }
+      });
     },
     halfOpen(pair) {
-      for (const connection of between(pair)) {
-        if (connection.isOrphan) continue;
+      return countClosed(between(pair), (connection) => {
+        if (connection.isOrphan) return;
         connection.isOrphan = true;
         const [gone, left] = connection.from === pair.from ? [connection.near, connection.far] : [connection.far, connection.near];
         closeSocket(gone, true);
         left.resume();
-      }
+      });
     },
     stall(pairs) {
-      stalled = new Set(pairs.map(keyOf));
+      stalled = new Map(pairs.map(keyOf).map((key) => [key, stalled.get(key) ?? 0]));
       for (const connection of connections) if (!connection.isOrphan) flow(connection);
+    },
+    countHeld(pairs) {
+      const keys = new Set(pairs.map(keyOf));
+      const waiting = [...connections]
+        .flatMap(waysOf)
+        .filter(([socket, , , way]) => keys.has(keyOf(way)) && !socket.destroyed && socket.isPaused() && socket.readableLength > 0);
+      return [...keys].reduce((sum, key) => sum + (stalled.get(key) ?? 0), waiting.length);
     },
     close() {
       for (const { server } of routes.values()) server.close();
@@ -129,6 +135,21 @@ export function createRelay(clock?: Clock): Relay {
       }
     },
   };
+}
+
+/** For each direction: the socket that is read, the one that is written, the line between them, and who sends to whom. */
+const waysOf = ({ from, to, near, far, out, back }: Connection): readonly (readonly [Socket, Socket, DelayLine, Pair])[] => [
+  [near, far, out, { from, to }],
+  [far, near, back, { from: to, to: from }],
+];
+
+/** The number of intact connections of which `close` has closed a socket. */
+function countClosed(connections: readonly Connection[], close: (connection: Connection) => void): number {
+  const isIntact = ({ near, far }: Connection): boolean => !near.destroyed && !far.destroyed;
+  const intact = connections.filter(isIntact);
+  for (const connection of connections) close(connection);
+  // A socket that still connects is reset once it has connected.
+  return intact.filter((connection) => !isIntact(connection)).length;
 }
 
 const keyOf = ({ from, to }: Pair): string => `${from}>${to}`;

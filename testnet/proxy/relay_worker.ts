@@ -4,24 +4,27 @@ import { parentPort } from "node:worker_threads";
 import type { Distance } from "./delay_line.ts";
 import { createRelay, type Pair } from "./relay.ts";
 
-export type RelayOrder =
-  | { readonly type: "route"; readonly id: number; readonly pair: Pair; readonly port: number; readonly distance: Distance | undefined }
-  | { readonly type: "reset" | "halfOpen"; readonly pair: Pair }
-  | { readonly type: "stall"; readonly pairs: readonly Pair[] };
+/** The orders that get a number as their response: a port, or a count of connections. */
+export type RelayRequest =
+  | { readonly type: "route"; readonly pair: Pair; readonly port: number; readonly distance: Distance | undefined }
+  | { readonly type: "reset" | "halfOpen" | "countHeld"; readonly pairs: readonly Pair[] };
 
-/** The response to `route`. */
+export type RelayOrder = (RelayRequest & { readonly id: number }) | { readonly type: "stall"; readonly pairs: readonly Pair[] };
+
 export interface RelayResponse {
   readonly id: number;
-  readonly port: number;
+  readonly value: number;
 }
 
 const relay = createRelay();
 
+async function respond(request: RelayRequest): Promise<number> {
+  if (request.type === "route") return relay.route(request.pair, request.port, request.distance);
+  const { type, pairs } = request;
+  return type === "countHeld" ? relay.countHeld(pairs) : pairs.reduce((sum, pair) => sum + relay[type](pair), 0);
+}
+
 parentPort?.on("message", (order: RelayOrder) => {
   if (order.type === "stall") relay.stall(order.pairs);
-  else if (order.type !== "route") relay[order.type](order.pair);
-  else
-    void relay
-      .route(order.pair, order.port, order.distance)
-      .then((port) => parentPort?.postMessage({ id: order.id, port } satisfies RelayResponse));
+  else void respond(order).then((value) => parentPort?.postMessage({ id: order.id, value } satisfies RelayResponse));
 });

@@ -4,31 +4,45 @@ import t from "tap";
 import { prolongForStateSync } from "../../../testnet/chaos/state_sync_outage.ts";
 
 const scenario = { protocol: { joiningLead: 30, commonHeightsApart: 16 }, expectStateSync: [2] };
-const kill = (validator: number) => ({ fault: { action: { type: "crash", validator } } });
+const outage = (type: string, validator: number, lastsMs = 1) => ({ fault: { action: { type, validator } }, process: validator, lastsMs });
 const { signal } = new AbortController();
 
-t.test("prolongForStateSync: only the named validator is held, until the chain is far ahead of where it was killed", async (t) => {
+function prolongOf(faults: readonly object[], heights: number[], { canDecide = true, settleMsMax = 600_000, healNow = signal } = {}) {
+  const look = async () => ({ finalHeight: heights.shift() ?? 10, canDecide });
+  return prolongForStateSync({ scenario, faults, settleMsMax }, { look, signal, healNow });
+}
+
+function countingClock() {
+  const clock = {
+    holds: 0,
+    hold<Result>(step: Promise<Result>): Promise<Result> {
+      clock.holds++;
+      return step;
+    },
+  };
+  return clock;
+}
+
+t.test("PF5: only the longest kill of the named validator is held, until the chain is far ahead of where it was killed", async (t) => {
+  const faults = [outage("crash", 1), outage("crash", 2), outage("crash", 2, 9)];
   const heights = [10, 20, 55, 56, 57];
-  const prolong = prolongForStateSync(
-    { scenario, faults: [{ process: 2 }], settleMsMax: 600_000 },
-    { finalHeight: async () => heights.shift(), signal, healNow: signal },
-  );
-  t.equal(prolong(kill(1)), undefined);
-  const twice = { scenario, faults: [{ process: 2 }, { process: 2 }], settleMsMax: 1 };
-  t.equal(prolongForStateSync(twice, { finalHeight: async () => 10, signal, healNow: signal })(kill(2)), undefined);
-  await prolong(kill(2))();
-  t.same(heights, [57]);
+  const prolong = prolongOf(faults, heights);
+  t.same([prolong(faults[0]), prolong(faults[1])], [undefined, undefined]);
+  const clock = countingClock();
+  await prolong(faults[2])(clock);
+  t.same([heights, clock.holds], [[57], 3]);
 });
 
-t.test("prolongForStateSync: a chain that stands, the wait ends at its bound or with an early heal", async (t) => {
-  for (const [settleMsMax, healNow] of [
-    [1, signal],
-    [600_000, AbortSignal.abort()],
-  ]) {
-    const prolong = prolongForStateSync(
-      { scenario, faults: [{ process: 2 }], settleMsMax },
-      { finalHeight: async () => 10, signal, healNow },
-    );
-    await t.resolves(prolong(kill(2))());
-  }
+t.test("PF5: a wiped validator is held until the chain is far ahead of genesis; without a quorum the clock runs", async (t) => {
+  const faults = [outage("crash", 2, 9), outage("wipe", 2)];
+  const heights = [20, 45, 46, 47];
+  const clock = countingClock();
+  await prolongOf(faults, heights, { canDecide: false })(faults[1])(clock);
+  t.same([heights, clock.holds], [[47], 1]);
+});
+
+t.test("PF5: a chain that stands, the wait ends at its bound or with an early heal", async (t) => {
+  const kill = outage("crash", 2);
+  for (const more of [{ settleMsMax: 1 }, { healNow: AbortSignal.abort() }])
+    await t.resolves(prolongOf([kill], [], more)(kill)(countingClock()));
 });

@@ -7,13 +7,15 @@ import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { createFaultyDisk } from "../../../testnet/disk/faulty_disk.ts";
-import type { FaultFeed, FaultInForce, InsideFault } from "../../../testnet/faults/in_force.ts";
+import type { CountingFeed, FaultInForce, InsideFault } from "../../../testnet/faults/in_force.ts";
 import { IDENTITY, scriptedSaves } from "../../storage/fixtures.ts";
 
 async function openFaulty(t: Test) {
   const directory = await mkdtemp(join(tmpdir(), "ss-disk-"));
   let notify: (faults: readonly FaultInForce[]) => void = () => undefined;
-  const feed: FaultFeed = {
+  const counted: number[] = [];
+  const feed: CountingFeed = {
+    countEffect: (id) => void counted.push(id),
     follow(onFaults) {
       notify = onFaults;
       onFaults([]);
@@ -28,17 +30,18 @@ async function openFaulty(t: Test) {
   const [first, second, third] = scriptedSaves(3);
   if (first === undefined || second === undefined || third === undefined) throw new Error("three heights make three saves");
   const setFault = (...actions: readonly InsideFault[]): void => notify(actions.map((action, id) => ({ id, action })));
-  return { store, setFault, saves: [first, second, third] as const };
+  return { store, setFault, counted, saves: [first, second, third] as const };
 }
 
 t.test("createFaultyDisk: full, a save fails as on a full disk, and there is room again when the fault is over", async (t) => {
-  const { store, setFault, saves } = await openFaulty(t);
+  const { store, setFault, counted, saves } = await openFaulty(t);
   setFault({ type: "diskFull", validator: 2 });
   await store.save(saves[0]);
   setFault({ type: "diskFull", validator: 1 });
   const error: unknown = await store.save(saves[1]).catch((failure: unknown) => failure);
   const full = fullDiskOf(error);
   t.match(full, { isWorthWaiting: true });
+  t.same(counted, [0], "PF1: only the refused write counts");
   const room = dirname(full?.path ?? "");
   t.notOk(existsSync(room), "nobody can write there");
   setFault();
@@ -46,10 +49,11 @@ t.test("createFaultyDisk: full, a save fails as on a full disk, and there is roo
 });
 
 t.test("createFaultyDisk: slow, each save takes its time", async (t) => {
-  const { store, setFault, saves } = await openFaulty(t);
+  const { store, setFault, counted, saves } = await openFaulty(t);
   setFault({ type: "slowDisk", validator: 1, syncMs: [80, 90] });
   const startedMs = performance.now();
   await store.save(saves[0]);
   await store.save(saves[1]);
   t.ok(performance.now() - startedMs >= 160);
+  t.same(counted, [0, 0], "PF1: each slowed write counts");
 });

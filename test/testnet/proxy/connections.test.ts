@@ -49,11 +49,13 @@ t.test("createConnections: frozen until the heal, listed meanwhile, and reset", 
   // The thread takes orders in turn: once it has answered, it knows of the freeze.
   await connections.route({ from: 5, to: 6 }, 1);
   dialer.write("b");
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  while ((await connections.count("freeze 0:1,2")) === 0) await new Promise((resolve) => setTimeout(resolve, 5));
   t.equal(heard(), "a");
   t.same(connections.heal(), ["freeze 0:1,2"]);
   await until(() => heard() === "ab");
   t.same(connections.all, []);
   connections.perform({ type: "connections", act: "reset", label: "reset", ways: WAYS });
   await until(() => dialer.destroyed);
+  connections.perform({ type: "connections", act: "reset", label: "again", ways: WAYS });
+  t.same([await connections.count("reset"), await connections.count("again")], [1, 0], "PF1: only an open connection counts");
 });

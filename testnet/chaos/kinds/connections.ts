@@ -6,7 +6,11 @@ import type { ActionOf, FaultKind } from "./kind.ts";
 /** These faults have no duration. */
 export const brokenKind: FaultKind<ActionOf<"reset" | "halfOpen">> = {
   lastsMs: 0,
-  plan: ({ type, from, to }, { label }) => ({ begin: [{ type: "connections", act: type, label, ways: [{ from, to }] }], end: [] }),
+  plan: ({ type, from, to }, { slot, label }) => ({
+    begin: [{ type: "connections", act: type, label: `${slot} ${label}`, ways: [{ from, to }] }],
+    end: [],
+    count: async ({ connections }) => ({ count: await connections(`${slot} ${label}`), reason: "there was no such connection" }),
+  }),
 };
 
 export const freezeKind: FaultKind<ActionOf<"freeze">> = {
@@ -14,7 +18,13 @@ export const freezeKind: FaultKind<ActionOf<"freeze">> = {
     const act = (name: "freeze" | "thaw"): ConnectionCommand => {
       return { type: "connections", act: name, label: `${slot} ${label}`, ways: [{ from, to }] };
     };
-    return { begin: [act("freeze")], end: [act("thaw")] };
+    return {
+      begin: [act("freeze")],
+      end: [act("thaw")],
+      // The relay sees encrypted bytes, and cannot count messages.
+      unit: "connections whose data was held",
+      count: async ({ connections }) => ({ count: await connections(`${slot} ${label}`), reason: "no connection had data to hold" }),
+    };
   },
 };
 

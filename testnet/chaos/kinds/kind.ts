@@ -1,6 +1,7 @@
 /** A kind of fault on real processes. Each has a file here and a line in `all.ts`. A scenario with any other kind is refused. */
 
 import type { FaultAction, FaultType } from "../../../simulator/scenario/manifest.ts";
+import type { EffectCount } from "../../../simulator/verdict/effects.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 
 export interface FaultKind<Action extends FaultAction = FaultAction> {
@@ -18,6 +19,22 @@ export interface FaultActs {
   /** Commands that run in order. Empty if the fault is active from the start. */
   readonly begin: readonly LiveCommand[];
   readonly end: readonly LiveCommand[];
+  /** PF1: counts the fault's effects at the end of the run, if it began. The reason is shown only for a count of 0. */
+  readonly count: (evidence: Evidence) => Omit<EffectCount, "unit"> | Promise<Omit<EffectCount, "unit">>;
+  /** Replaces the simulator's unit. */
+  readonly unit?: string;
+}
+
+/** What a run has seen of one fault. */
+export interface Evidence {
+  /** The effects that the validators have counted for its commands of type `fault`. */
+  readonly inValidators: number;
+  /** 1 if its process gave no response while it lasted. */
+  readonly outages: number;
+  /** Its commands that changed or removed the journal of a store. */
+  readonly storeChanges: number;
+  /** The connections that the relay has broken or frozen under this label. */
+  readonly connections: (label: string) => Promise<number>;
 }
 
 export interface FaultContext {

@@ -1,0 +1,154 @@
+/** Performs the commands of a scenario's faults, and collects the evidence of their effects.
+ *  PF1 A command that was sent is no effect. The evidence comes from where the fault acts. */
+
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { messageOf } from "../../node/command/failure.ts";
+import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import { type EffectCount, effectsOf, NO_EFFECT } from "../../simulator/verdict/effects.ts";
+import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
+import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
+import { factsOf } from "../cluster.ts";
+import type { LiveCommand } from "../control/commands.ts";
+import type { LiveTestnet } from "../control/live_testnet.ts";
+import { storeOf } from "../control/store_faults.ts";
+import { readEffectCount } from "../faults/effect_counts.ts";
+import { createRpcClient } from "../rpc_client.ts";
+import type { Miss } from "./fault_schedule.ts";
+import type { PlannedFault, ProcessPlan } from "./plan.ts";
+
+export interface Injector {
+  /** Sends the fault's first command before it returns. Neither this nor `lift` rejects. */
+  inject(fault: PlannedFault): Promise<void>;
+  lift(fault: PlannedFault): Promise<void>;
+  /** Why commands were refused or failed. */
+  readonly failures: readonly string[];
+  /** The effects of the scenario's faults and strategies so far. */
+  count(missed: ReadonlyMap<number, Miss>): Promise<readonly FaultEffects[]>;
+}
+
+export type InjectedTestnet = Pick<LiveTestnet, "perform" | "inForce" | "serving" | "servingBuilders" | "countConnections"> & {
+  readonly files: { readonly directory: string };
+};
+
+/** What was seen of one fault. */
+interface Seen {
+  /** Those under which the validators count. */
+  readonly ids: number[];
+  outages: number;
+  storeChanges: number;
+  isLifted: boolean;
+  failure?: string;
+}
+
+/** A paused validator responds only when it resumes. */
+const PROBE_MS_MAX = 5_000;
+
+export function createInjector(testnet: InjectedTestnet, plan: Pick<ProcessPlan, "scenario" | "faults">): Injector {
+  const seen = new Map<number, Seen>();
+  const failures: string[] = [];
+
+  async function perform(command: LiveCommand, own: Seen): Promise<void> {
+    const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
+    const digest = (): string => (changesStore ? digestOfJournal(storeOf(testnet.files.directory, command.validator)) : "");
+    try {
+      const before = digest();
+      await testnet.perform(command);
+      if (digest() !== before) own.storeChanges++;
+      if (command.type === "fault") own.ids.push(...testnet.inForce.filter(({ slot }) => slot === command.slot).map(({ id }) => id));
+    } catch (error) {
+      own.failure ??= messageOf(error);
+      failures.push(messageOf(error));
+    }
+  }
+
+  function rpcOf(node: number): string | undefined {
+    const builder = node - plan.scenario.weights.length;
+    return (testnet.serving.find((each) => each.validator === node) ?? testnet.servingBuilders.find((each) => each.builder === builder))
+      ?.rpc;
+  }
+
+  return {
+    async inject({ index, begin, process, fault }) {
+      const own: Seen = { ids: [], outages: 0, storeChanges: 0, isLifted: false };
+      seen.set(index, own);
+      const rpc = process === undefined ? undefined : rpcOf(process);
+      for (const command of begin) await perform(command, own);
+      if (process === undefined || own.failure !== undefined) return;
+      own.outages = 1;
+      const probed = responds(rpc).then((doesRespond) => {
+        if (doesRespond && !own.isLifted) own.outages = 0;
+      });
+      if (fault.action.type !== "pause") await probed;
+    },
+    async lift({ index, end }) {
+      const own = seen.get(index) as Seen;
+      own.isLifted = true;
+      // A validator need not refuse a store that nothing has happened to.
+      const isIntact = own.storeChanges === 0;
+      for (const command of end) await perform(isIntact && "mustRefuse" in command ? { ...command, mustRefuse: false } : command, own);
+    },
+    failures,
+    count: (missed) => countEffects(testnet, plan, { seen, missed }),
+  };
+}
+
+async function countEffects(
+  testnet: InjectedTestnet,
+  { scenario, faults }: Pick<ProcessPlan, "scenario" | "faults">,
+  { seen, missed }: { readonly seen: ReadonlyMap<number, Seen>; readonly missed: ReadonlyMap<number, Miss> },
+): Promise<readonly FaultEffects[]> {
+  const { weights, byzantine, builders = [] } = scenario;
+  const nodes = factsOf(testnet.files.directory, { validators: weights.length, builders: builders.length }).map((facts) => dirname(facts));
+  const inNodes = (ids: readonly number[]): number =>
+    ids.flatMap((id) => nodes.map((node) => readEffectCount(node, id))).reduce((sum, count) => sum + count, 0);
+
+  async function countFault({ index, count, unit }: PlannedFault): Promise<EffectCount> {
+    const own = seen.get(index);
+    if (own === undefined) return { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] };
+    const { outages, storeChanges, failure } = own;
+    const evidence = { inValidators: inNodes(own.ids), outages, storeChanges, connections: testnet.countConnections };
+    const counted = await count(evidence);
+    return { ...counted, unit, reason: failure?.split("\n")[0] ?? counted.reason };
+  }
+
+  const idsOf = (role: Scenario["byzantine"][number]): readonly number[] =>
+    testnet.inForce.flatMap(({ id, action }) =>
+      action.type === "byzantine" && action.validator === role.validator && action.strategy === role.strategy ? [id] : [],
+    );
+  // PF2: a fault that an early heal kept from beginning is not missing.
+  const excused = scenario.faults.map((fault, index) =>
+    missed.get(index) === "cancelled" ? { ...fault, isOptional: true as const } : fault,
+  );
+  return effectsOf(
+    { ...scenario, faults: excused },
+    {
+      faults: await Promise.all(faults.map(countFault)),
+      byzantine: byzantine.map((role) => ({ count: inNodes(idsOf(role)) })),
+      builders: nodes.slice(weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
+    },
+  );
+}
+
+const MISS_REASONS: Readonly<Record<Miss, string>> = { ...NO_EFFECT, cancelled: "the faults were ended before it began" };
+
+async function responds(rpc: string | undefined): Promise<boolean> {
+  if (rpc === undefined) return false;
+  const client = createRpcClient();
+  const isAnswered = await client.get(rpc, "/health", PROBE_MS_MAX).then(
+    () => true,
+    () => false,
+  );
+  client.close();
+  return isAnswered;
+}
+
+/** The hash of the newest segment, which is the one that damage changes. Empty without a journal. */
+function digestOfJournal(store: string): string {
+  const segment = existsSync(store) ? segmentsAmong(readdirSync(store), "journal").at(-1) : undefined;
+  if (segment === undefined) return "";
+  return createHash("sha256")
+    .update(readFileSync(join(store, segmentName("journal", segment))))
+    .digest("hex");
+}
