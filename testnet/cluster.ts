@@ -217,6 +217,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       bls,
       sealing,
     });
+    options.hosts?.moveIn([...files.validators, ...files.builders].map(({ configPath }) => configPath));
     return startOn(files);
   }
 
@@ -295,6 +296,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       await supervisor.stopAll(STOP_DEADLINE_MS);
       // A start may still be writing files. Its caller handles its failure.
       await Promise.allSettled([starting]);
+      options.hosts?.moveOut();
     },
     killAllNow: () => supervisor.killAllNow(),
   };

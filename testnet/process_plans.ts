@@ -6,6 +6,7 @@ import { applicationArguments } from "../node/modules/application_option.ts";
 import type { RunDirectory } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import { variablesOf } from "./environments.ts";
+import type { Hosts } from "./kernel/hosts.ts";
 import { launcherOf } from "./launcher_program.ts";
 import type { GivenChain } from "./network_files.ts";
 import type { ProcessPlan } from "./processes.ts";
@@ -29,6 +30,8 @@ export interface Layout {
   readonly checkoutOf?: ((index: number) => string | undefined) | undefined;
   /** Validators whose store is on a small disk of its own, which disappears when their process exits. */
   readonly smallDisks?: readonly number[];
+  /** KN1: gives each node a network namespace and a disk of its own. */
+  readonly hosts?: Hosts | undefined;
   /** Replaces the default chain. */
   readonly chain?: GivenChain | undefined;
   /** More arguments of every node's launcher. */
@@ -62,6 +65,7 @@ export function planOf(layout: Layout, index: number, own: string): ProcessPlan 
       const checkout = layout.checkoutOf?.(index);
       const plain = commandLineOf(runtime, launcherOf(checkout), args, checkout);
       const line = { ...plain, env: { ...plain.env, ...variables } };
+      if (layout.hosts !== undefined) return layout.hosts.commandLineOf(index, line);
       return layout.smallDisks?.includes(index) === true ? onSmallDisk(line, join(own, "data")) : line;
     },
   };

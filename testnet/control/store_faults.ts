@@ -1,7 +1,7 @@
 /** Backs up, wipes or restores the store of a validator that is not writing to it. Keys and configuration are left alone. */
 
 import { existsSync } from "node:fs";
-import { cp, rm } from "node:fs/promises";
+import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 
@@ -20,13 +20,13 @@ export function storeFaultsOf(network: string, validator: number): StoreFaults {
   const copy = join(network, `v${validator}`, "copy");
 
   async function replace({ from, to }: { readonly from: string; readonly to: string }): Promise<void> {
-    await rm(to, { recursive: true, force: true });
+    await empty(to);
     await cp(from, to, { recursive: true });
   }
 
   return {
     backUp: () => replace({ from: store, to: copy }),
-    wipe: () => rm(store, { recursive: true, force: true }),
+    wipe: () => empty(store),
     async rollBack() {
       if (!existsSync(copy)) {
         throw new CommandFailure("usage", `there is no copy of this store: "backup ${validator}" makes one, before the validator goes on`);
@@ -34,4 +34,10 @@ export function storeFaultsOf(network: string, validator: number): StoreFaults {
       await replace({ from: copy, to: store });
     },
   };
+}
+
+/** The directory itself stays, since it may be a mount point. */
+async function empty(directory: string): Promise<void> {
+  for (const name of existsSync(directory) ? await readdir(directory) : [])
+    await rm(join(directory, name), { recursive: true, force: true });
 }

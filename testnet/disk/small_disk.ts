@@ -1,10 +1,11 @@
 /** A small private disk for one directory of one process: an in-memory file system that only this process sees. It disappears however the
  *  process ends, so it is only for validators that are not restarted. */
 
-import { spawnSync } from "node:child_process";
-import { closeSync, existsSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync, spawnSync } from "node:child_process";
+import { closeSync, existsSync, openSync, rmSync, statfsSync, statSync, writeSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { CommandLine } from "../../node/command/runtimes.ts";
+import { isInNodeNamespace } from "../kernel/addresses.ts";
 
 const MIB = 1_024 * 1_024;
 const SMALL_MIB = 64;
@@ -25,15 +26,23 @@ export function allowsSmallDisks(directory: string): boolean {
 
 export function isSmallDisk(directory: string): boolean {
   if (!existsSync(directory)) return false;
+  // KN1: `chaos --kernel` has mounted a larger one.
+  if (statSync(directory).dev !== statSync(dirname(directory)).dev && isInNodeNamespace()) return true;
   const { blocks, bsize } = statfsSync(directory);
   return blocks * bsize <= SMALL_MIB * MIB;
 }
 
 const BALLAST = "ballast";
+/** Leaves room for what the node writes while `fallocate` starts. */
+const WRITTEN_MIB = 8;
 
 /** Leaves no byte free. */
 export function fillDisk(directory: string): void {
-  const file = openSync(join(directory, BALLAST), "w", 0o600);
+  const { bavail, bsize } = statfsSync(directory);
+  // Reserves most of a larger disk without writing it.
+  if (bavail * bsize > SMALL_MIB * MIB)
+    execFileSync("fallocate", ["-l", String(bavail * bsize - WRITTEN_MIB * MIB), join(directory, BALLAST)]);
+  const file = openSync(join(directory, BALLAST), "a", 0o600);
   try {
     for (const bytes of [MIB, 4_096, 1]) writeUntilFull(file, new Uint8Array(bytes));
   } finally {

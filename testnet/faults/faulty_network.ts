@@ -2,7 +2,8 @@
  *  applied to a message once, by its receiver, and to a request and its response by the requester. The connections stay open: nothing
  *  arrives over a cut link, and no node is notified.
  *
- *  TN8: the port is only for a cluster on one machine. With any other configuration the node does not start. */
+ *  TN8: the port is only for a cluster on one machine. With any other configuration the node does not start, unless its namespace
+ *  is one of `chaos --kernel`. KN4: there the port leaves the loss of packets to the kernel. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
@@ -11,6 +12,8 @@ import type { NetworkOptions } from "../../p2p/options.ts";
 import type { WireMessage } from "../../simulator/trace/events.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
+import { isInNodeNamespace } from "../kernel/addresses.ts";
+import { isPacketLoss } from "../kernel/packet_loss.ts";
 import type { Roster } from "../trace/roster.ts";
 import { type FaultFeed, ofLinks } from "./in_force.ts";
 import { createFaultPort, type FaultPort } from "./port.ts";
@@ -21,7 +24,8 @@ export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
  *  faults name its nodes, whether or not they are validators now. */
 export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster): OpenNetwork {
   return async (options) => {
-    if (!options.isLocalCluster) {
+    const isUnderKernel = isInNodeNamespace();
+    if (!options.isLocalCluster && !isUnderKernel) {
       throw new CommandFailure(
         "usage",
         "this configuration has addresses beyond this machine: only a testnet on one machine may run with faults; start it with npm run validator",
@@ -61,7 +65,7 @@ export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster):
     const isWorking = (other: number): boolean =>
       roster === undefined || (port.isOpen({ from: other, to: self }) && port.isOpen({ from: self, to: other }));
     feed.follow((faults) => {
-      port.set(ofLinks(faults));
+      port.set(ofLinks(faults).filter(({ action }) => !(isUnderKernel && isPacketLoss(action))));
       if (network !== undefined) for (const other of roster?.keys.keys() ?? []) if (!isWorking(other)) notifyLink(other, "down");
     });
     network = await open({ ...options, isCutOff, handlers: faultyHandlers(handlers, from) });

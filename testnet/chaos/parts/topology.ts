@@ -13,14 +13,14 @@ export const topologyPart: ScenarioPart = {
     const distances = relayedOf(scenario);
     return distances === undefined ? {} : { distances };
   },
-  setup: (scenario) => (relayedOf(scenario) === undefined ? commandsOf(scenario.topology, scenario.weights.length) : []),
+  setup: (scenario) => (relayedOf(scenario) === undefined ? topologyCommandsOf(scenario.topology, scenario.weights.length) : []),
 };
 
 /** Members dial the addresses that the chain records, which do not lead through the relay. */
 const relayedOf = ({ topology, members }: Scenario): RegionsTopology | undefined =>
   topology.type === "regions" && members === undefined ? topology : undefined;
 
-function commandsOf(topology: Topology, count: number): readonly FaultCommand[] {
+export function topologyCommandsOf(topology: Topology, count: number): readonly FaultCommand[] {
   const all = Array.from({ length: count }, (_, index) => index);
   const link = (from: readonly number[], to: readonly number[], extraDelayMs: readonly [number, number]): LinkFault => {
     return { type: "link", from, to, kinds: [], loss: 0, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs };
