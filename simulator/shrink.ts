@@ -11,6 +11,7 @@ import { speedMistakes } from "./scenario/check.ts";
 import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
 import { withStandardFinality } from "./scenario/finality.ts";
 import type { ClusterPlan, Fault, Scenario } from "./scenario/manifest.ts";
+import { minimizeList } from "./shrink_list.ts";
 import { withoutValidator } from "./shrink_validators.ts";
 
 export interface Shrunk {
@@ -91,27 +92,9 @@ function createSearch(options: ShrinkOptions): Search {
     return candidate !== current && isFailing(candidate) ? candidate : current;
   }
 
-  /** ddmin: halves first, then ever smaller parts, until no single action can go. */
   function minimize(scenario: Scenario): Scenario {
-    let kept = actionsOf(scenario);
-    if (kept.length > 0 && isFailing(withActions(scenario, []))) return withActions(scenario, []);
-    let parts = 2;
-    while (kept.length > 1 && !options.isTimeOver()) {
-      const size = Math.ceil(kept.length / parts);
-      let isSmaller = false;
-      for (let start = 0; start < kept.length; start += size) {
-        const rest = [...kept.slice(0, start), ...kept.slice(start + size)];
-        if (!isFailing(withActions(scenario, rest))) continue;
-        kept = rest;
-        parts = Math.max(2, parts - 1);
-        isSmaller = true;
-        break;
-      }
-      if (isSmaller) continue;
-      if (size === 1) break;
-      parts = Math.min(kept.length, parts * 2);
-    }
-    return withActions(scenario, kept);
+    const fails = (actions: readonly Action[]): boolean => isFailing(withActions(scenario, actions));
+    return withActions(scenario, minimizeList(actionsOf(scenario), fails, options.isTimeOver));
   }
 
   function dropValidators(scenario: Scenario): Scenario {

@@ -6,6 +6,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { Counterexample } from "../modules/counterexample.ts";
 import type { TraceEvent, TraceEventType, WireMessage } from "../trace/events.ts";
 
 export const INVARIANTS = [
@@ -55,6 +56,8 @@ export interface Violation {
   readonly isConflict?: true;
   /** One or two plain sentences with heights, views and hashes. */
   readonly detail: string;
+  /** DB1: the operations of an application that led to it. */
+  readonly counterexample?: Counterexample;
 }
 
 /** What checkers may know of the cluster. */

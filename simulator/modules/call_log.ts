@@ -14,6 +14,8 @@ export interface RecordedCall<Context> {
   /** Calls of the context's functions, in order. */
   readonly steps: readonly { readonly request: string; readonly outcome: Outcome }[];
   readonly outcome: Outcome;
+  /** The outcome in words. */
+  readonly ending: string;
 }
 
 /** What the handler did at one point of the recorded call, and what it did there in the replay. */
@@ -29,15 +31,16 @@ export function recordCall<Context>(handler: BoundHandler<Context>, context: Con
     steps.push({ request, outcome });
     return deliver(outcome);
   });
-  return { context, steps, outcome: outcomeOf(() => handler(watched)) };
+  const outcome = outcomeOf(() => handler(watched));
+  return { context, steps, outcome, ending: describeOutcome(outcome) };
 }
 
 /** Touches no state: the context's functions give the recorded responses. Undefined if the handler acts as it did. */
-export function replayCall<Context>(handler: BoundHandler<Context>, call: RecordedCall<Context>): Divergence | undefined {
+export function replayCall<Context>(handler: BoundHandler<Context>, call: Omit<RecordedCall<Context>, "outcome">): Divergence | undefined {
   let position = 0;
   let divergence: Divergence | undefined;
   const compare = (replayed: string): void => {
-    const recorded = call.steps[position]?.request ?? describeOutcome(call.outcome);
+    const recorded = call.steps[position]?.request ?? call.ending;
     if (recorded !== replayed) divergence ??= { recorded, replayed };
   };
   const stub = intercept(call.context, "", (request) => {

@@ -11,6 +11,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
+import { findCounterexampleError } from "./counterexample.ts";
 import { createValueSampler } from "./random_values.ts";
 
 /** The part of a loaded module that the kernel's model and workload use. */
@@ -111,7 +112,13 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
     const error = choice.parameters && api.parameters.schema.explain(choice.parameters);
     if (error !== undefined) return `modules: the parameters of ${what}: ${error}`;
   }
-  return undefined;
+  const counterexample = scenario.modules?.counterexample;
+  if (counterexample === undefined) return undefined;
+  const application = findChosen(modules, counterexample);
+  if (application?.handlers === undefined)
+    return `modules.counterexample: there is no such version of an application "${counterexample.name}"; name its file with --application`;
+  const error = findCounterexampleError(counterexample, application.state.api);
+  return error && `modules.${error}`;
 }
 
 /** The entries of a step's plan. The first step with a module that needs a legacy one also upgrades that, if it is old. */

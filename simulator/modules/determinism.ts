@@ -4,17 +4,22 @@
 import { type ApplicationHandlers, applicationState, type HookContext } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Values } from "../../types/modules/declaration.ts";
-import { type BoundHandler, deliver, describeValue, type RecordedCall, recordCall, replayCall } from "./call_log.ts";
+import { type BoundHandler, type Divergence, deliver, type RecordedCall, recordCall, replayCall } from "./call_log.ts";
+import { describeOperation } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
 import type { HostRead } from "./host_reads.ts";
 
-interface Replay {
-  readonly handler: string;
+/** One call of an operation's handler, or of a hook. */
+export interface HandlerCall {
+  readonly module: string;
+  readonly name: string;
+  /** Undefined for a hook. */
   readonly input: Values | undefined;
   readonly call: RecordedCall<HookContext>;
-  readonly original: BoundHandler<HookContext>;
-  readonly copy: BoundHandler<HookContext>;
 }
+
+type Called = Omit<HandlerCall, "call">;
+type Replay = HandlerCall & NonNullable<DeclaredModule["handlers"]>;
 
 const HOOKS = ["activate", "beginBlock", "endBlock"] as const;
 const QUOTE_LENGTH_MAX = 300;
@@ -22,63 +27,79 @@ const QUOTE_LENGTH_MAX = 300;
 export class DeterminismCheck {
   /** The first finding, as a message. */
   finding: string | undefined;
-  /** Undefined: each call is replayed at once. */
-  #deferred: Replay[] | undefined;
+  replays = 0;
+  /** The calls of `activate`, and those during `withLateReplays`. */
+  readonly calls: Replay[] = [];
+  /** False: each call is replayed at once. */
+  #isDeferring = false;
+  #running: (Called & { readonly call: { readonly context: HookContext } }) | undefined;
 
   /** What the auditor runs for this module. */
   stateOf({ state, model, handlers }: DeclaredModule): ModuleState {
     if (handlers === undefined) return model ?? state;
-    const { original, copy } = handlers;
+    const { original } = handlers;
     const { api } = state;
-    const execute = Object.keys(api.operations).map((name) => {
-      const bind = (all: ApplicationHandlers, input: Values) => (context: HookContext) =>
-        all.execute[name]?.(structuredClone(input), context as never);
-      const watched = (input: Values, context: HookContext) =>
-        this.#watch({ handler: `${api.name}.${name}`, input, original: bind(original, input), copy: bind(copy, input) }, context);
-      return [name, watched];
-    });
-    const hooks = HOOKS.filter((name) => original[name] !== undefined).map((name) => {
-      const bind = (all: ApplicationHandlers) => (context: HookContext) => void all[name]?.(context as never);
-      const watched = (context: HookContext) =>
-        this.#watch({ handler: `${api.name}.${name}`, input: undefined, original: bind(original), copy: bind(copy) }, context);
-      return [name, watched];
-    });
+    const watch = (name: string, input: Values | undefined, context: HookContext) =>
+      this.#watch({ module: api.name, name, input, ...handlers }, context);
+    const execute = Object.keys(api.operations).map((name) => [name, (input: Values, context: HookContext) => watch(name, input, context)]);
+    const hooks = HOOKS.filter((name) => original[name] !== undefined).map((name) => [
+      name,
+      (context: HookContext) => watch(name, undefined, context),
+    ]);
     return applicationState(api, { ...original, ...Object.fromEntries(hooks), execute: Object.fromEntries(execute) });
   }
 
   /** Runs `act`, and only then replays its calls: backwards on the copy, and forwards on the original. A variable that is set once, or that only
    *  another operation reads, then has another value than in the recorded call. */
   withLateReplays(act: () => void): void {
-    const deferred: Replay[] = [];
-    this.#deferred = deferred;
+    const from = this.calls.length;
+    this.#isDeferring = true;
     act();
-    this.#deferred = undefined;
+    this.#isDeferring = false;
+    const deferred = this.calls.slice(from);
     for (const replay of deferred.toReversed()) this.#replay(replay, replay.copy);
     for (const replay of deferred) this.#replay(replay, replay.original);
   }
 
   noteHostRead(handler: string, { kind, call, site }: HostRead): void {
     const [what, why, instead] = kind === "clock" ? CLOCK : RANDOM;
-    this.finding ??= `${handler} ${what}: it calls ${call} ${site}. ${why} ${instead}`;
+    const called = this.#running === undefined ? "" : describeCall(this.#running);
+    this.finding ??= `${handler} ${what}: it calls ${call} ${site}. ${why} ${instead}${called}`;
   }
 
   #watch(given: Omit<Replay, "call">, context: HookContext): unknown {
-    const replay = { ...given, call: recordCall(given.original, context) };
-    if (this.#deferred === undefined) this.#replay(replay, replay.copy);
-    else this.#deferred.push(replay);
+    this.#running = { ...given, call: { context } };
+    const replay = { ...given, call: recordCall(bindHandler(given.original, given), context) };
+    if (!this.#isDeferring) this.#replay(replay, replay.copy);
+    if (this.#isDeferring || (given.name === "activate" && given.input === undefined)) this.calls.push(replay);
+    this.#running = undefined;
     return deliver(replay.call.outcome);
   }
 
-  #replay({ handler, input, call }: Replay, on: BoundHandler<HookContext>): void {
-    const divergence = this.finding === undefined ? replayCall(on, call) : undefined;
+  #replay(replay: Replay, on: ApplicationHandlers): void {
+    this.replays++;
+    const divergence = this.finding === undefined ? replayCall(bindHandler(on, replay), replay.call) : undefined;
     if (divergence === undefined) return;
-    const called = input === undefined ? "" : ` with ${quote(describeValue(input))}`;
     this.finding ??=
-      `${handler} depends on something outside its tables, such as a variable at the top of its file. It ran twice${called}, with the same ` +
-      `sender, block and table contents. First it ${quote(divergence.recorded)}, and then it ${quote(divergence.replayed)}. A variable is not ` +
-      "rolled back, is lost at a restart and is in no snapshot, so validators would disagree. Keep the value in a table; a table with an empty " +
-      "key holds a single value.";
+      `${replay.module}.${replay.name} depends on something outside its tables, such as a variable at the top of its file. ` +
+      `${describeDivergence(divergence)} A variable is not rolled back, is lost at a restart and is in no snapshot, so validators would ` +
+      `disagree. Keep the value in a table; a table with an empty key holds a single value.${describeCall(replay)}`;
   }
+}
+
+export function bindHandler(handlers: ApplicationHandlers, { name, input }: Omit<Called, "module">): BoundHandler<HookContext> {
+  if (input === undefined) return (context) => void handlers[name as (typeof HOOKS)[number]]?.(context as never);
+  return (context) => handlers.execute[name]?.(structuredClone(input), context as never);
+}
+
+export const describeDivergence = ({ recorded, replayed }: Divergence): string =>
+  `It ran twice with the same input, block and table contents. First it ${quote(recorded)}, and then it ${quote(replayed)}.`;
+
+/** DB1: the height, sender and input, on a new line. */
+export function describeCall({ module, name, input, call }: Called & { readonly call: { readonly context: HookContext } }): string {
+  const { height, sender = "" } = call.context as HookContext & { readonly sender?: string };
+  if (input === undefined) return `\n  The hook ran at height ${height}.`;
+  return `\n  The operation: at height ${height}, ${describeOperation({ sender, name: `${module}.${name}`, input })}`;
 }
 
 const CLOCK = [

@@ -18,6 +18,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
+import type { Counterexample } from "./counterexample.ts";
 import { type DeclaredHooks, type DeclaredModule, versionsOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
@@ -28,6 +29,7 @@ import { ModelModule, type ModuleHost } from "./model_module.ts";
 import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
 import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
 import { wordsOfBytes } from "./model_table_access.ts";
+import { OperationLog } from "./operation_log.ts";
 import { PredictedTransfers } from "./predicted_transfers.ts";
 
 export interface KernelModelOptions {
@@ -51,12 +53,20 @@ export interface RunContext {
   readonly isAlone: boolean;
 }
 
+/** What is wrong with a module's own code (DM4, DM5, MK51). */
+export interface ModuleFinding {
+  readonly invariant: "determinism" | "application";
+  readonly detail: string;
+  readonly counterexample?: Counterexample;
+}
+
 const TAG = asciiBytes("sealstone module tree 0000000001");
 const ZERO = new Uint8Array(32);
 const modulesType = new VectorCompositeType(leaf, 256);
 
 export class KernelModel {
   readonly determinism: DeterminismCheck = new DeterminismCheck();
+  readonly log: OperationLog;
   readonly transfers: PredictedTransfers;
   readonly deposits: ModelDeposits;
   readonly #options: KernelModelOptions;
@@ -70,12 +80,14 @@ export class KernelModel {
   /** In list order. */
   #active: readonly ModelModule[] = [];
   #pricedFromHeight: number | undefined;
+  #finding: ModuleFinding | undefined;
 
   constructor(options: KernelModelOptions) {
     const { ledger } = options;
     this.#options = options;
     this.#known = versionsOf(options.modules);
     this.#block = { height: 0, timeMs: ledger.genesis.timeMs };
+    this.log = new OperationLog(ledger);
     this.transfers = new PredictedTransfers(ledger.onUndo);
     this.#calls = new ModelCalls(options.attempt, {
       onThrow: (handler, error) => ledger.run?.tally?.addThrow(handler, error),
@@ -92,11 +104,14 @@ export class KernelModel {
     this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519, deposits: this.deposits };
   }
 
-  /** What is wrong with a module's own code (DM4, DM5, MK51). */
-  get finding(): { readonly invariant: "determinism" | "application"; readonly detail: string } | undefined {
+  /** DB1: ask after each block, since a finding names the operations up to the block in which it is first asked for. */
+  get finding(): ModuleFinding | undefined {
     const [impure, broken] = [this.determinism.finding, this.#audit.finding];
-    if (impure !== undefined) return { invariant: "determinism", detail: impure };
-    return broken === undefined ? undefined : { invariant: "application", detail: broken };
+    const invariant = impure === undefined ? "application" : "determinism";
+    if ((impure ?? broken) === undefined || this.#finding?.invariant === invariant) return this.#finding;
+    const counterexample = this.log.counterexample();
+    this.#finding = { invariant, detail: impure ?? `${broken}${this.log.describeBlock()}`, ...(counterexample && { counterexample }) };
+    return this.#finding;
   }
 
   get hasPlan(): boolean {
@@ -151,6 +166,7 @@ export class KernelModel {
   enterBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
     Object.assign(this.#block, { height, timeMs });
     this.#calls.hookWork.clear();
+    this.log.beginBlock(timeMs);
     const pending = this.#upgrades?.pending;
     if (pending?.height === height) this.#apply(pending);
   }
@@ -182,7 +198,8 @@ export class KernelModel {
     if (module === undefined) return this.#count(INVALID, MODULE_CODES.moduleInactive);
     const layout = Object.values(module.api.operations)[long.operation];
     if (layout === undefined) return this.#count(INVALID, MODULE_CODES.unknownOperation);
-    if (decodePayload(layout, long.payload) === undefined) return this.#count(INVALID, MODULE_CODES.malformedArguments);
+    const input = decodePayload(layout, long.payload);
+    if (input === undefined) return this.#count(INVALID, MODULE_CODES.malformedArguments);
     const name = `${module.api.name}.${layout.name}`;
     const words = wordsOfBytes(long.payload);
     const veto = this.#admit({ kind: HEAD, module: long.module, operation: long.operation, words, at: 0 }, context.sender);
@@ -193,6 +210,7 @@ export class KernelModel {
       return result as number;
     });
     this.transfers.closeOperation(run[0] as Operation);
+    this.log.add({ api: module.api, layout, sender: context.sender, input, isOk: code === OP.ok });
     return this.#count(name, code, module.codes);
   }
 
@@ -296,6 +314,7 @@ export class KernelModel {
       // FF15, RV4: a repeated entry keeps its height.
       const same = isFastFinality(planned) || revisionOfEntry(planned) === previous?.api.version ? previous : undefined;
       const state = this.determinism.stateOf(known);
+      if (known.handlers !== undefined) this.log.follow(state.api);
       next.push(new ModelModule(this.#host, { state, planned, parameters, height: same?.height ?? height, previous }));
     }
     for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);

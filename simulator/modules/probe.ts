@@ -1,85 +1,114 @@
 /** Before a run with an application, its handlers get many more operations than the cluster will order, on the ledger model alone. So a handler that
- *  is not deterministic, or breaks an invariant, is exposed by the first seed, whatever its faults and load are (DM4, DM5, MK51). */
+ *  is not deterministic, or breaks an invariant, is exposed by the first seed, whatever its faults and load are (DM4, DM5, MK51).
+ *  DB3 Their calls are then replayed in a fresh process. */
 
-import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import type { Genesis } from "../../types/genesis.ts";
-import { type ChainId, Height } from "../../types/ids.ts";
 import type { Violation } from "../checks/checker.ts";
+import { replayInFreshProcess } from "../replay/fresh_replay.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
-import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
-import { LedgerModel } from "../workload/ledger_model.ts";
-import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf } from "./declared.ts";
-import { createOperationDrawer } from "./random_operations.ts";
+import { type Check, checkOf } from "../verdict/verdict.ts";
+import type { LedgerModel } from "../workload/ledger_model.ts";
+import type { Counterexample } from "./counterexample.ts";
+import { choicesOf, type DeclaredHooks, type DeclaredModule, findChosen } from "./declared.ts";
+import type { ModuleFinding } from "./model_kernel.ts";
+import { type ProbedApplication, runDrawnChain, runListedChain } from "./probe_chain.ts";
 
-const CHAIN_ID = "c".repeat(64) as ChainId;
-const ISSUER = "e".repeat(64);
-const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32)) as Genesis["balances"][number]["account"][];
-const START_MS = 1_700_000_000_000;
-/** Each chain starts empty, so that operations also meet tables in which little is taken. */
-const CHAINS = 4;
-const BLOCKS = 50;
-const OPERATIONS_PER_BLOCK = 8;
-/** Mostly short, and sometimes long enough for any deadline that was drawn. */
-const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
-
-/** Undefined if every application of the scenario acts deterministically and keeps its invariants. */
-export function probeApplications(scenario: Scenario, modules: readonly DeclaredHooks[]): Violation | undefined {
-  for (const choice of choicesOf(scenario.modules)) {
-    const chosen = findChosen(modules, choice);
-    if (chosen?.handlers === undefined) continue;
-    const plan = { name: "probe", sequence: 0, height: 0, modules: plannedModulesOf([choice], { scenario }, modules) };
-    for (let chain = 0; chain < CHAINS; chain++) {
-      const model = new LedgerModel({
-        genesis: { ...genesisOf(scenario), plan },
-        chainId: CHAIN_ID,
-        limits: LEDGER_LIMITS,
-        modules: [chosen],
-      });
-      const stream = createStream(scenario.seed, `probe/${chain}`);
-      const drawer = createOperationDrawer({ stream, accounts: SENDERS, now: () => model });
-      const count = Object.keys(chosen.state.api.operations).length === 0 ? 0 : OPERATIONS_PER_BLOCK;
-      const nonces = new Map(SENDERS.map((sender) => [sender, 0]));
-      const samplePayload = () => {
-        const sender = stream.pick(SENDERS);
-        const nonce = nonces.get(sender) as number;
-        nonces.set(sender, nonce + 1);
-        return {
-          chainId: CHAIN_ID,
-          sender,
-          nonce,
-          expiryHeight: Height.of(BLOCKS),
-          feeMax: FUNDS,
-          operations: drawer.operation(chosen.state.api, sender),
-        };
-      };
-      const { determinism } = model.kernel;
-      determinism.withLateReplays(() => {
-        for (let height = 1; height <= BLOCKS && model.kernel.finding === undefined; height++) {
-          model.execute({
-            height,
-            timeMs: model.timeMs + stream.pick(BLOCK_GAPS_MS),
-            payloads: Array.from({ length: count }, samplePayload),
-          });
-        }
-      });
-      const { finding } = model.kernel;
-      if (finding !== undefined) return { ...finding, kind: "safety", atUs: 0, validators: [] };
-    }
-  }
-  return undefined;
+export interface ProbeResult {
+  /** Undefined if every application of the scenario acts deterministically and keeps its invariants. */
+  readonly violation: Violation | undefined;
+  /** `determinism`, and `application` if it declares invariants or liabilities. None without an application. */
+  readonly checks: readonly Check[];
 }
 
-function genesisOf({ protocol }: Scenario): Genesis {
-  const assets = [FEE_ASSET, SECOND_ASSET];
+/** What some chains of one version of an application have shown. */
+export interface Examination {
+  readonly finding: ModuleFinding | undefined;
+  readonly calls: number;
+  /** Undefined if the application declares nothing to check after a block. */
+  readonly blocks: number | undefined;
+  /** Why the fresh process could not replay the calls. */
+  readonly incomplete?: string | undefined;
+}
+
+/** Each chain starts empty, so that operations also meet tables in which little is taken. */
+const CHAINS = 4;
+
+/** By an application's handlers, its replay of drawn chains that found nothing. One is enough for a command. */
+const replayed = new WeakMap<object, Pick<Examination, "incomplete">>();
+
+export const probeApplications = (scenario: Scenario, modules: readonly DeclaredHooks[]): Violation | undefined =>
+  runProbe(scenario, modules).violation;
+
+export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[]): ProbeResult {
+  const examinations: Examination[] = [];
+  for (const examination of examine(scenario, modules)) {
+    examinations.push(examination);
+    if (examination.finding !== undefined) break;
+  }
+  const finding = examinations.at(-1)?.finding;
+  const violation: Violation | undefined = finding && { ...finding, kind: "safety", atUs: 0, validators: [] };
+  return { violation, checks: examinations.length === 0 ? [] : checksOf(examinations, violation) };
+}
+
+/** Runs a counterexample, and replays its calls in a fresh process. */
+export function examineCounterexample(probed: ProbedApplication, counterexample: Counterexample): Examination {
+  return withFreshReplay(probed.application, [runListedChain(probed, counterexample)]);
+}
+
+function* examine({ modules: plan, protocol, seed }: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
+  const counterexample = plan?.counterexample;
+  // It comes first, so that it meets the application's variables as they are at a start.
+  if (counterexample !== undefined)
+    yield examineCounterexample({ application: findChosen(modules, counterexample) as DeclaredModule, protocol }, counterexample);
+  for (const choice of choicesOf(plan)) {
+    const application = findChosen(modules, choice);
+    if (application?.handlers === undefined) continue;
+    const chains: LedgerModel[] = [];
+    while (chains.length < CHAINS && chains.at(-1)?.kernel.finding === undefined)
+      chains.push(runDrawnChain({ application, protocol }, createStream(seed, `probe/${chains.length}`)));
+    const known = replayed.get(application.handlers);
+    const examination = known === undefined ? withFreshReplay(application, chains) : { ...examinationOf(application, chains), ...known };
+    if (examination.finding === undefined) replayed.set(application.handlers, { incomplete: examination.incomplete });
+    yield examination;
+  }
+}
+
+function examinationOf({ handlers }: DeclaredModule, chains: readonly LedgerModel[]): Examination {
+  const { invariants = {}, liabilities } = handlers?.original ?? {};
+  const isChecked = liabilities !== undefined || Object.keys(invariants).length > 0;
   return {
-    name: "probe",
-    application: "ledger",
-    timeMs: START_MS,
-    epoch: 0,
-    parameters: chainParametersOf({ protocol }),
-    validators: [],
-    assets: assets.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
-    balances: assets.flatMap((asset) => SENDERS.map((account) => ({ account, asset, amount: FUNDS }))),
-  } as unknown as Genesis;
+    finding: chains.at(-1)?.kernel.finding,
+    calls: chains.reduce((sum, { kernel }) => sum + kernel.determinism.calls.length, 0),
+    blocks: isChecked ? chains.reduce((sum, { height }) => sum + height, 0) : undefined,
+  };
+}
+
+/** A handler that is not deterministic outweighs a broken invariant, which it may have caused. */
+function withFreshReplay(application: DeclaredModule, chains: readonly LedgerModel[]): Examination {
+  const examination = examinationOf(application, chains);
+  if (examination.finding?.invariant === "determinism") return examination;
+  const calls = chains.flatMap(({ kernel }) => kernel.determinism.calls);
+  const replay = replayInFreshProcess({ file: application.file as string, version: application.state.api.version, calls });
+  if (replay.type === "same") return examination;
+  if (replay.type === "failed") return { ...examination, incomplete: `the replay in a fresh process failed: ${replay.reason}` };
+  const counterexample = chains
+    .find(({ kernel }) => kernel.determinism.calls.some((call) => call === replay.call))
+    ?.kernel.log.counterexample();
+  return { ...examination, finding: { invariant: "determinism", detail: replay.detail, ...(counterexample && { counterexample }) } };
+}
+
+function checksOf(examinations: readonly Examination[], violation: Violation | undefined): readonly Check[] {
+  const violationOf = (name: string) => (violation?.invariant === name ? violation : undefined);
+  const determinism = checkOf({
+    name: "determinism",
+    count: examinations.reduce((sum, { calls }) => sum + calls, 0),
+    unit: "handler calls",
+    violation: violationOf("determinism"),
+    incomplete: examinations.find(({ incomplete }) => incomplete !== undefined)?.incomplete,
+    isRequired: true,
+  });
+  const blocks = examinations.flatMap((examination) => examination.blocks ?? []);
+  if (blocks.length === 0 && violationOf("application") === undefined) return [determinism];
+  const count = blocks.reduce((sum, each) => sum + each, 0);
+  return [determinism, checkOf({ name: "application", count, unit: "blocks", violation: violationOf("application") })];
 }

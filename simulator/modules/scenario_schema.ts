@@ -4,6 +4,7 @@ import * as z from "zod";
 import { flag, integer, listOf, oneOf, renamed, strict, text, validatorIndex } from "../scenario/fields.ts";
 import { type ModulesPlan, PLAN_DEFECTS } from "../scenario/manifest.ts";
 import { duration } from "../scenario/quantities.ts";
+import { COUNTEREXAMPLE_LIMITS } from "./counterexample.ts";
 
 const PHASE_MS_MAX = 3_600_000;
 const LIST_MAX = 32;
@@ -33,6 +34,21 @@ const upgrade = renamed(
   { at: "atMs" },
 ).transform(({ at, ...step }) => ({ atMs: at, ...step }));
 
+const ACCOUNT_ERROR = "must be 64 hex digits";
+const account = z.string({ error: ACCOUNT_ERROR }).regex(/^[0-9a-f]{64}$/, { error: ACCOUNT_ERROR });
+const operation = strict({ sender: account, operation: text(64), input: z.record(z.string(), z.json()).default({}) });
+const block = strict({
+  timeMs: integer(0, Number.MAX_SAFE_INTEGER),
+  operations: listOf(operation, { what: "operations", max: COUNTEREXAMPLE_LIMITS.operations }).default([]),
+});
+const counterexample = strict({
+  ...named,
+  accounts: listOf(account, { what: "accounts", max: COUNTEREXAMPLE_LIMITS.operations })
+    .default([])
+    .describe("They are funded at genesis, and so is every sender."),
+  blocks: listOf(block, { what: "blocks", max: COUNTEREXAMPLE_LIMITS.blocks }).describe("From height 1 on."),
+});
+
 export const modulesSchema: z.ZodType<ModulesPlan> = strict({
   perSecond: integer(0, 100_000).default(20),
   genesis: choices.default([]).describe("The modules that are active from genesis. Parameters that are left out are drawn from the seed."),
@@ -48,6 +64,9 @@ export const modulesSchema: z.ZodType<ModulesPlan> = strict({
     })
     .exactOptional()
     .describe("With the module margin: the price in each second of trading. Only the ratios matter, and the last price stays."),
+  counterexample: counterexample
+    .exactOptional()
+    .describe("Operations of an application, as --shrink writes them. They run on a chain of their own, before the cluster starts."),
   isCombined: flag
     .exactOptional()
     .describe("For many modules at once: their clients share the chain and send rare operations too, and restored ledgers follow it."),

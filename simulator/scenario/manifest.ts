@@ -2,6 +2,7 @@
  *  are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
 
 import type { MembersParameters } from "../../types/members/members.ts";
+import type { Counterexample } from "../modules/counterexample.ts";
 import type { ByzantineRole, Fault } from "./fault_plan.ts";
 import type { SignersPlan } from "./signer_plan.ts";
 import type { Topology } from "./topology.ts";
@@ -153,6 +154,8 @@ export interface ModulesPlan {
   readonly prices?: readonly number[];
   /** CM1: the modules' clients share the chain, scripts send their rare operations, and restored twins follow it. */
   readonly isCombined?: boolean;
+  /** DB1: it runs before the cluster starts. */
+  readonly counterexample?: Counterexample;
 }
 
 export interface ModuleChoice {

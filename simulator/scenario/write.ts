@@ -148,7 +148,9 @@ function layOut(contents: Node | null): void {
     if (!isPair(pair) || !isCollection(pair.value)) continue;
     const section = pair.value;
     const isList = isSeq(section) && section.items.some((item) => isMap(item));
-    if (!isList) section.flow = true;
+    // A counterexample has a line for each block.
+    if (isMap(section) && (section.has("counterexample") || String(pair.key) === "counterexample")) layOut(section);
+    else if (!isList) section.flow = true;
     else if (String(pair.key) === "clusters") for (const item of section.items) layOut(item as Node);
     else for (const item of section.items) if (isCollection(item)) item.flow = true;
   }

@@ -281,7 +281,7 @@ class Audit {
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
     const found = this.#predictor.model?.kernel.finding;
-    if (found !== undefined) this.#report(found.invariant, { kind: "safety", atUs: by.atUs, validators: [], detail: found.detail });
+    if (found !== undefined) this.#report(found.invariant, { ...found, kind: "safety", atUs: by.atUs, validators: [] });
     if (expected.error !== undefined)
       this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
     this.#sinceRoot += transactions.length;

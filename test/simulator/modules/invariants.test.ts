@@ -29,7 +29,10 @@ t.test("MK51: an invariant that only the cluster's blocks break is found by the 
   const top = "const isProbe = ({ value: { owner } }) => owner.slice(0, 8) === owner.slice(8, 16);";
   const more = "invariants: { knowsOwners: ({ tables }) => tables.entries.list({ limit: 5 }).entries.every(isProbe) || 'a stranger' }";
   const { violation, finalHeight } = await runWith(writeApplication(t, { top, more }));
-  t.match(violation, { invariant: "application", detail: /notes\.knowsOwners does not hold: a stranger$/ });
+  t.match(violation, {
+    invariant: "application",
+    detail: /notes\.knowsOwners does not hold: a stranger\n.+ that block:\n +\w{8}… sends notes\.claim /,
+  });
   t.ok(finalHeight > 0, "the cluster ran");
 });
 
