@@ -1,10 +1,11 @@
 /** Files written for the releases, with their keys: each is accepted and means the same, defaults included. */
 
-import { readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { MODULES } from "../../modules/index.ts";
 import { listLibrary } from "../support/simulator.ts";
-import { unpack } from "./archive.ts";
+import { readRecord, unpack } from "./archive.ts";
 import { differences, missingNames, readListing } from "./comparison.ts";
 import { KINDS, type Kind, listKeys, readExamples } from "./configuration_surface.ts";
 import { MODULAR_RELEASES, RELEASES, temporaryDirectory } from "./releases.ts";
@@ -32,3 +33,27 @@ for (const release of MODULAR_RELEASES) {
     t.strictSame(missingNames(readListing(`keys_${release}.txt`), listKeys()), []);
   });
 }
+
+/** Each line has a module's name, a template that names it without a version, and the chain id that `genesis` gave it. */
+const PINS = readdirSync(import.meta.dirname)
+  .filter((name) => /^templates_\w+\.jsonl$/.test(name))
+  .flatMap((name) => readRecord(name).toString().trim().split("\n"))
+  .map((line) => JSON.parse(line));
+
+t.test("UP17: a template with a module and no version keeps its chain id", async (t) => {
+  const directory = temporaryDirectory(t);
+  // For its validators' keys.
+  unpack("configuration_7a88b491.tar.br", directory);
+  const folder = join(directory, "templates");
+  rmSync(folder, { recursive: true });
+  mkdirSync(folder);
+  for (const [index, { template }] of PINS.entries()) writeFileSync(join(folder, `${index}.json`), JSON.stringify(template));
+  const made = await readExamples(directory, "templates");
+  for (const [index, { module, chainId }] of PINS.entries())
+    t.equal(made[`${index}.json`].chainId ?? made[`${index}.json`], chainId, module);
+});
+
+t.test("UP17: every module has a template with a pinned chain id", async (t) => {
+  const unpinned = MODULES.map(({ api }) => api.name).filter((name) => !PINS.some(({ module }) => module === name));
+  t.strictSame(unpinned, [], "a new module needs a line in templates_next.jsonl; see RECORDS.md");
+});

@@ -88,14 +88,19 @@ t.test("release 192e7369: its RPC", async (t) => {
   await compareDescriptions(t, { release: "192e7369", directory, validator, builder });
 });
 
-t.test("release 2da39836: its RPC", async (t) => {
-  const directory = temporaryDirectory(t);
-  for (const name of ["network_2da39836.tar.br", "routes_2da39836.tar.br"]) unpack(name, directory);
-  const validator = await startAlone(t, join(directory, "v0", "config.json"), 73);
-  t.strictSame(
-    await changedResponses(validator, readJson(directory, "answers.json")),
-    [],
-    "a validator on its store gives every recorded answer",
-  );
-  await compareDescriptions(t, { release: "2da39836", directory, validator, builder: validator });
-});
+for (const { release, height } of [
+  { release: "2da39836", height: 73 },
+  { release: "7a88b491", height: 83 },
+]) {
+  t.test(`release ${release}: its RPC`, async (t) => {
+    const directory = temporaryDirectory(t);
+    for (const name of [`network_${release}.tar.br`, `routes_${release}.tar.br`]) unpack(name, directory);
+    const validator = await startAlone(t, join(directory, "v0", "config.json"), height);
+    t.strictSame(
+      await changedResponses(validator, readJson(directory, "answers.json")),
+      [],
+      "a validator on its store gives every recorded answer",
+    );
+    await compareDescriptions(t, { release, directory, validator, builder: validator });
+  });
+}
