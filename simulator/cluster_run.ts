@@ -18,11 +18,13 @@ import type { Tally } from "./modules/tally.ts";
 import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { nodesOfValidator } from "./scenario/signer_plan.ts";
-import { beginSignerFaults } from "./signers/faults.ts";
+import { beginSignerFaults, type SignerFaults } from "./signers/faults.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
 import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "./trace/events.ts";
 import { createTraceHash } from "./trace/hash.ts";
 import { createStream } from "./trace/streams.ts";
+import { effectsOf } from "./verdict/effects.ts";
+import type { FaultEffects } from "./verdict/verdict.ts";
 import { createAuditor } from "./workload/auditor.ts";
 import { followsKeygen } from "./workload/auditor_options.ts";
 import { changeOf } from "./workload/key_change.ts";
@@ -56,6 +58,8 @@ export interface ClusterResult {
   /** Highest final height of an honest validator. */
   readonly finalHeight: number;
   readonly coverage: ReadonlyMap<CoveragePoint, number>;
+  /** EF1: the effects of each written fault and strategy. */
+  readonly faults: readonly FaultEffects[];
 }
 
 /** The scenario's expectation cannot be checked; the message says why. */
@@ -85,7 +89,7 @@ export class ClusterRun {
   /** The trace event that the checkers are processing; undefined at the end of the run. */
   #event: TraceEvent | undefined;
   #core: readonly number[] = [];
-  #endSignerFaults = (): void => undefined;
+  #signerFaults: SignerFaults | undefined;
 
   constructor(fixture: Fixture, options: ClusterRunOptions) {
     const { scenario } = fixture;
@@ -164,7 +168,7 @@ export class ClusterRun {
     if (this.#scenario.expect === "pass") this.#core = this.#chooseCore();
     this.#enter("faults", this.#core);
     this.#faults.begin();
-    this.#endSignerFaults = beginSignerFaults(this.#cluster);
+    this.#signerFaults = beginSignerFaults(this.#cluster);
     this.#submitDue();
     this.#searchDue();
   }
@@ -172,10 +176,12 @@ export class ClusterRun {
   /** Undefined unless the cluster must make progress under faults. */
   healCore(): Goal | undefined {
     if (this.#scenario.expect !== "pass") return undefined;
+    // SC18: a fault may have taken the leader of its time forever.
+    if (this.#faults.taken.size > 0) this.#core = this.#chooseCore();
     const core = this.#core;
     const target = Math.max(...this.#heights) + this.#scenario.phases.coreHeights;
     this.#enter("core", core);
-    this.#endSignerFaults();
+    this.#signerFaults?.end();
     this.#faults.healCore(core.flatMap((validator) => nodesOfValidator(this.#scenario, validator)));
     return {
       forMs: this.#coreMsMax(),
@@ -188,7 +194,8 @@ export class ClusterRun {
     this.#enter("heal", []);
     this.#faults.healAll();
     const target = Math.max(...this.#heights) + 1;
-    const following = [...this.#fixture.checked.honest];
+    const { taken } = this.#faults;
+    const following = [...this.#fixture.checked.honest].filter((validator) => !taken.has(validator));
     const what = `After all faults were healed, not all honest validators came level above height ${target - 1} with every client answered`;
     return {
       forMs: this.#scenario.phases.settleMsMax,
@@ -196,7 +203,9 @@ export class ClusterRun {
         const running = following.filter((validator) => this.#cluster.nodes[validator]?.state === "up");
         const heights = running.map((validator) => this.#heights[validator] as number);
         const isLevel = heights.every((height) => height >= target && height === heights[0]);
-        const isFollowed = this.#heights.slice(this.#scenario.weights.length).every((height) => height >= target);
+        const isFollowed = this.#heights.every(
+          (height, node) => node < this.#scenario.weights.length || taken.has(node) || height >= target,
+        );
         const isServed = this.#workload.isSettled && this.#workload.outstanding.length === 0;
         return isLevel && isFollowed && isServed && running.every((validator) => this.#hasKey(validator));
       },
@@ -216,6 +225,13 @@ export class ClusterRun {
       facts: this.#trace.count,
       finalHeight: Math.max(...this.#heights.slice(0, this.#scenario.weights.length)),
       coverage: this.#coverage.counts(),
+      faults: effectsOf(this.#fixture.written, {
+        faults: this.#faults.effects(),
+        origins: this.#fixture.unfolded.origins,
+        byzantine: this.#cluster.counts.byzantine.map((count) => ({ count })),
+        signerFaults: this.#signerFaults?.effects() ?? [],
+        builders: this.#desks.map(({ dishonestBids }) => ({ count: dishonestBids })),
+      }),
     };
   }
 
@@ -280,7 +296,7 @@ export class ClusterRun {
   /** Picks honest validators that no fault removes permanently, in random order: either all of them, or enough for a quorum of any set. */
   #chooseCore(): readonly number[] {
     const { weights, seed, members } = this.#scenario;
-    const lasting = lastingHonest(this.#scenario);
+    const lasting = lastingHonest(this.#scenario).filter((validator) => !this.#faults.taken.has(validator));
     const stream = createStream(seed, "core");
     const candidates = stream.shuffled([...this.#fixture.checked.honest].filter((validator) => lasting.includes(validator)));
     const isAll = stream.chance(0.5);

@@ -4,21 +4,26 @@
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { type RunOptions, runScenario } from "./run.ts";
 import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";
-import type { TraceEvent } from "./trace/events.ts";
+import { unfoldFaults } from "./scenario/unfold.ts";
+import type { TraceEvent, TraceEventOf } from "./trace/events.ts";
 
 /** Limit on the messages recorded per run. Above it, link faults stay probabilistic. */
 const MESSAGES_MAX = 20_000;
 
-/** Returns the scenario with its probabilities replaced by their outcomes. */
-export function realise(scenario: Scenario, options: Pick<RunOptions, "modules" | "signatures">): Scenario {
+/** Returns the scenario with its probabilities, roles and repeats replaced by their outcomes. */
+export function realise(given: Scenario, options: Pick<RunOptions, "modules" | "signatures">): Scenario {
+  const { scenario } = unfoldFaults(given);
   const record = createRecord();
-  runScenario(scenario, { ...options, observers: [record.observe], onActs: record.onActs });
+  runScenario(given, { ...options, observers: [record.observe], onActs: record.onActs });
   const isShaped = scenario.faults.some(({ action }) => action.type === "link" || action.type === "bandwidth");
   const isRealised = isShaped && record.messages.length <= MESSAGES_MAX;
-  const faults = scenario.faults.flatMap((fault, index): Fault[] => {
+  const faults = scenario.faults.flatMap((planned, index): Fault[] => {
+    const struck = record.struck.get(index);
+    const { targets, ...rest } = planned;
+    const fault = targets === undefined || struck === undefined ? planned : { ...rest, action: struck.fault.action };
     const { type } = fault.action;
     if ((type === "link" || type === "bandwidth") && isRealised) return [];
-    const atUs = record.struckAtUs.get(index);
+    const atUs = struck?.atUs;
     // A crash during a write keeps its trigger, because no timestamp identifies that point.
     return [
       fault.when.on === "time" || fault.when.on === "save" || atUs === undefined
@@ -37,14 +42,14 @@ interface Recording {
   readonly observe: (event: TraceEvent) => void;
   readonly onActs: (act: ByzantineAct) => void;
   readonly messages: readonly Fault[];
-  readonly struckAtUs: ReadonlyMap<number, number>;
+  readonly struck: ReadonlyMap<number, TraceEventOf<"fault">>;
   /** Views by validator and strategy. */
   readonly acts: ReadonlyMap<string, ReadonlySet<number>>;
 }
 
 function createRecord(): Recording {
   const messages: Fault[] = [];
-  const struckAtUs = new Map<number, number>();
+  const struck = new Map<number, TraceEventOf<"fault">>();
   const acts = new Map<string, Set<number>>();
 
   function onSent(event: Extract<TraceEvent, { type: "sent" }>): void {
@@ -56,12 +61,12 @@ function createRecord(): Recording {
 
   return {
     messages,
-    struckAtUs,
+    struck,
     acts,
     observe(event) {
       if (event.type === "sent") return onSent(event);
       if (event.type === "fault") {
-        if (event.edge === "begin") struckAtUs.set(event.index, event.atUs);
+        if (event.edge === "begin") struck.set(event.index, event);
       }
     },
     onActs({ validator, strategy, view }) {

@@ -116,7 +116,7 @@ function measure(scenario: Scenario, options: RunOptions): Measured {
 
 /** The result of a run that failed before its cluster produced any trace event. */
 export function failureWithoutRun(violation: Violation): RunResult {
-  const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
+  const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), faults: [], traceHash: "0".repeat(32) };
   return { verdict: "violation", violation, violations: [violation], violatingEvent: undefined, ...nothing };
 }
 
@@ -214,4 +214,5 @@ const joinResults = (left: ClusterResult, right: ClusterResult): ClusterResult =
   facts: left.facts + right.facts,
   finalHeight: left.finalHeight,
   coverage: mergeCoverage(left.coverage, right.coverage),
+  faults: [...left.faults, ...right.faults],
 });

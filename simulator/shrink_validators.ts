@@ -3,10 +3,11 @@
 import type { Fault, FaultAction, Scenario, Trigger } from "./scenario/manifest.ts";
 
 /** Drops the removed validator's faults and roles. Returns undefined for the only validator, and for a scenario whose membership changes,
- *  missing module versions, signers or `expectStateSync` name validators. */
+ *  missing module versions, signers or `expectStateSync` name validators, or whose faults name roles. */
 export function withoutValidator(scenario: Scenario, gone: number): Scenario | undefined {
   if (scenario.weights.length === 1 || scenario.members !== undefined || scenario.modules?.lacking[0] !== undefined) return undefined;
   if (scenario.expectStateSync !== undefined || scenario.signers !== undefined) return undefined;
+  if (scenario.faults.some(({ targets }) => targets !== undefined)) return undefined;
   const isKept = (_: unknown, index: number): boolean => index !== gone;
   const { topology } = scenario;
   return {

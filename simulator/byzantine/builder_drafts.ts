@@ -15,6 +15,8 @@ export interface Act {
   readonly delayMs: number;
   /** For the report. */
   readonly what: string;
+  /** EF3: the strategy had nothing to act on, although the draft is not the honest one. */
+  readonly isHarmless?: boolean;
 }
 
 export interface Cheating {
@@ -84,7 +86,9 @@ function unheldTails(honest: Draft, { stream }: Cheating): readonly Act[] {
   const [first] = honest.tail;
   const invented = first === undefined ? undefined : { ...first, hash: unheld };
   const tail = invented === undefined ? [] : [...honest.tail, invented];
-  return [now("bid with a tail that nobody holds", { ...honest, tail, value: honest.value + 1n })];
+  return [
+    { ...now("bid with a tail that nobody holds", { ...honest, tail, value: honest.value + 1n }), isHarmless: invented === undefined },
+  ];
 }
 
 function wrongTails(honest: Draft, { stream }: Cheating): readonly Act[] {

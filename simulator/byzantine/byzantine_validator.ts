@@ -7,6 +7,7 @@ import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
+import { countingEffects } from "./counting.ts";
 import { STRATEGY_FACTORIES } from "./registry.ts";
 import type { ByzantineContext, ByzantineSealing, KeygenCheat, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
 
@@ -43,6 +44,8 @@ export interface ByzantineParts {
   readonly onAct: (strategy: string, view: number, what: string) => void;
   /** Called when a strategy first decides to act in a view. */
   readonly onActs: (strategy: string, view: number) => void;
+  /** EF3: called with one of `roles` when its strategy has had so many more effects, in the unit of `unitOfStrategy`. */
+  readonly onEffects?: (role: ByzantineRole, count: number) => void;
 }
 
 interface Role {
@@ -52,9 +55,10 @@ interface Role {
 
 export function createByzantineValidator(parts: ByzantineParts): ByzantineMachine {
   let isFast = false;
-  const roles = parts.roles.map(
-    (role): Role => ({ strategy: STRATEGY_FACTORIES[role.strategy](role), context: contextOf(parts, role, () => isFast) }),
-  );
+  const roles = parts.roles.map((role): Role => {
+    const plain = { strategy: STRATEGY_FACTORIES[role.strategy](role), context: contextOf(parts, role, () => isFast) };
+    return { ...plain, strategy: countingEffects(plain, (count) => parts.onEffects?.(role, count)) };
+  });
 
   /** Passes items through one hook of every strategy that has it. */
   function through<Item>(first: Item, hook: (role: Role, item: Item) => readonly Item[] | undefined): readonly Item[] {

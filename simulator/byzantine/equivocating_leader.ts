@@ -22,6 +22,7 @@ export function createEquivocatingLeader(): Strategy {
   const mirror = createMirror(acts);
   const plans = createFifoMap<number, Plan>(VIEWS_MAX);
   return {
+    countsProposals: true,
     beforeVote: acts.passVote,
     beforeProposal(proposal, context) {
       const { view } = proposal.header;

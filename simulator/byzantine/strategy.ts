@@ -71,6 +71,8 @@ export type UnsignedProposal = Omit<Proposal, "signature">;
 
 /** Hooks that are left out let everything pass unchanged. */
 export interface Strategy {
+  /** EF3: its effects are its additional proposals alone. Whatever else it does only supports them. */
+  readonly countsProposals?: true;
   /** Before signing: the vote payloads to sign and broadcast instead; the first that equals the honest one is fed back to the machine. */
   beforeVote?(payload: VotePayload, context: ByzantineContext): readonly VotePayload[];
   /** Before signing: the proposals to sign instead. The first is the one that the machine made, unless withheld. */

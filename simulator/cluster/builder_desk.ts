@@ -24,6 +24,8 @@ export interface BuilderDesk {
   submit(group: SearcherGroup): void;
   /** Follows its own node's restarts and finalized blocks. */
   observe(event: TraceEvent): void;
+  /** EF3: the bids that it has sent and an honest builder would not have, or not so late. */
+  readonly dishonestBids: number;
 }
 
 const GROUPS_MAX = 256;
@@ -49,6 +51,7 @@ export function createBuilderDesk(parts: {
     .filter((each) => each !== account);
   let groups: SearcherGroup[] = [];
   let sequence = 0;
+  let dishonestBids = 0;
 
   const isByzantine = plan.strategy !== "plain" && plan.strategy !== "aggressive";
   let shipped: ShippedBuilder | undefined;
@@ -78,7 +81,11 @@ export function createBuilderDesk(parts: {
       isActing && strategy !== "plain" && strategy !== "aggressive"
         ? byzantineDrafts(strategy, honest, { stream, bond: BigInt(bond), others, nextSequence })
         : [{ draft: honest, delayMs: 0, what: "" }];
-    for (const act of acts) later(act.delayMs, () => push(act, isActing));
+    for (const act of acts)
+      later(act.delayMs, () => {
+        push(act, isActing);
+        if (act.isHarmless !== true && (act.draft !== honest || act.delayMs > 0)) dishonestBids++;
+      });
   }
 
   function push({ draft, what }: Act, isActing: boolean): void {
@@ -175,6 +182,9 @@ export function createBuilderDesk(parts: {
 
   return {
     onBuildable,
+    get dishonestBids() {
+      return dishonestBids;
+    },
     submit(group) {
       const cluster = parts.cluster();
       if (nodeOf()?.state !== "up") return;

@@ -28,6 +28,8 @@ export interface ByzantineNodes {
   /** Returns undefined for an honest node. */
   machineOf(node: number, honest: HonestPart): ByzantineMachine | undefined;
   noteEpoch(event: TraceEventOf<"epochBegan">): void;
+  /** EF3: by the index of the role in the scenario. */
+  readonly effects: readonly number[];
 }
 
 /** A Byzantine validator's current epoch. */
@@ -51,6 +53,7 @@ export function createByzantineNodes(parts: {
   const positions = new Map<number, EpochPosition>();
   const byzantineNodes = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
   const shared = new Map<string, unknown>();
+  const effects = scenario.byzantine.map(() => 0);
 
   function machineOf(node: number, { status, secretShare }: HonestPart): ByzantineMachine | undefined {
     const roles = scenario.byzantine.filter(({ validator }) => validator === node);
@@ -89,6 +92,10 @@ export function createByzantineNodes(parts: {
       send(to, message, delayMs) {
         if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000);
       },
+      onEffects(role, count) {
+        const index = scenario.byzantine.indexOf(role);
+        effects[index] = (effects[index] as number) + count;
+      },
       onActs: (strategy, view) => onActs({ validator: node, strategy, view }),
       onAct: (strategy, view, what) =>
         host.emit({ type: "byzantineAct", atUs: host.scheduler.nowUs, validator: node, strategy, view, what }),
@@ -102,6 +109,7 @@ export function createByzantineNodes(parts: {
 
   return {
     machineOf,
+    effects,
     noteEpoch({ validator, domain, seats }) {
       positions.set(validator, { domain, count: seats.length, order: [...new Set([...seats, ...everybody])] });
     },

@@ -57,6 +57,8 @@ export interface SimulatedCluster {
   resetLinks(from: readonly number[], to: readonly number[]): void;
   /** Updates the links after a fault changed; the ends of each new link greet each other. */
   refreshLinks(): void;
+  /** EF2: the open connections that were reset so far, and the effects of each Byzantine role of the scenario. */
+  readonly counts: { readonly resets: number; readonly byzantine: readonly number[] };
 }
 
 export interface ClusterOptions {
@@ -108,7 +110,8 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     const link = from * nodeCount + to;
     const nth = nextSequence(link, kind, view);
     const { nowUs: atUs } = scheduler;
-    const delays = handshakes.isUnderWay(from, to) ? [] : network.delays({ from, to, kind, view, nth, bytes: sizeOf(original) }, atUs);
+    const dispatch = { from, to, kind, view, nth, bytes: sizeOf(original), isUnheard: !isRunning(to) };
+    const delays = handshakes.isUnderWay(from, to) ? [] : network.delays(dispatch, atUs);
     const delaysUs = extraDelayUs === 0 ? delays : delays.map((delay) => delay + extraDelayUs);
     const message = fixture.tier === "bls" ? throughCodec(original) : original;
     if (network.wasShaped && !handshakes.isUnderWay(from, to))
@@ -141,6 +144,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
   const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
+  const counts = { resets: 0, byzantine: byzantineNodes.effects };
   const { nodes, configs } = createNodes(host, byzantineNodes, options);
 
   const isRunning = (index: number): boolean => nodes[index]?.state === "up" || nodes[index]?.state === "paused";
@@ -165,6 +169,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     // This takes no handshake, since a standby has its connections before it takes over.
     for (const left of from) {
       for (const right of to) {
+        if (isLinked(left, right)) counts.resets++;
         for (const link of [left * nodeCount + right, right * nodeCount + left]) {
           epochs[link] = (epochs[link] as number) + 1;
           isUp[link] = 0;
@@ -220,6 +225,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       renewLinks(from, to);
     },
     refreshLinks,
+    counts,
   };
   return cluster;
 }

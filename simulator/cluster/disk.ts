@@ -42,6 +42,8 @@ export interface SimulatedDisk {
   rollBack(options: { readonly saves: number; readonly hidesCounter: boolean }): void;
   open(): DiskOpening;
   readonly saves: number;
+  /** EF2: how often `rollBack` has removed writes. */
+  readonly rollbacks: number;
 }
 
 const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
@@ -56,6 +58,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let taken: readonly ReplicaSnapshot[] = [];
   let damaged: "bitFlip" | "truncate" | undefined;
   let isRolledBack = false;
+  let rollbacks = 0;
   let prunedBelow = 1;
   /** V10: opening a store syncs the saves that its journal holds. */
   let openedSaves = 0;
@@ -112,6 +115,9 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     },
     get saves() {
       return log.length;
+    },
+    get rollbacks() {
+      return rollbacks;
     },
     begin(durable) {
       assert(writing === undefined, "writes go one after the other");
@@ -175,6 +181,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     },
     rollBack({ saves, hidesCounter }) {
       if (log.length === 0) return;
+      rollbacks++;
       isRolledBack = !hidesCounter;
       log = log.slice(0, Math.max(0, log.length - saves));
       rebuild();

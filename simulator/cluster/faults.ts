@@ -3,14 +3,17 @@
  *  outdated store stays down. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
-import type { Application } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { TimestampMs } from "../../types/ids.ts";
 import { bareFaultOf } from "../scenario/entries.ts";
+import { createLeaderTracker } from "../scenario/leader_tracker.ts";
+import { takenForeverBy } from "../scenario/losses.ts";
 import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";
 import type { TraceEvent } from "../trace/events.ts";
+import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { SimulatedCluster } from "./cluster.ts";
+import { type Meter, meterOf } from "./fault_meters.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
 export interface FaultController {
@@ -20,7 +23,12 @@ export interface FaultController {
   onSave(validator: number, durable: Durable, edge: "before" | "after"): void;
   /** Stops injecting faults, ends those that affect only these validators, and starts them. */
   healCore(core: readonly number[]): void;
+  /** Ends all faults but those that last forever (SC18). */
   healAll(): void;
+  /** The nodes that faults with `for: forever` have taken so far. */
+  readonly taken: ReadonlySet<number>;
+  /** EF2: by the index in the unfolded scenario. */
+  effects(): readonly EffectCount[];
 }
 
 interface Watched {
@@ -40,6 +48,11 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   const active = new Map<number, Fault>();
   let core: ReadonlySet<number> = new Set();
   let isOver = false;
+  const meters = new Map<number, Meter>();
+  const taken = new Set<number>();
+  const leaders = scenario.faults.some(({ targets }) => targets !== undefined) ? createLeaderTracker(scenario) : undefined;
+  /** Faults of the leader that are due before the first view. */
+  const leaderless: Omit<Watched, "seen">[] = [];
 
   const validatorAt = (index: number): SimulatedValidator => {
     const validator = cluster.nodes[index];
@@ -47,20 +60,29 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     return validator;
   };
 
-  function fire({ index, fault }: { readonly index: number; readonly fault: Fault }): void {
+  function fire(due: Omit<Watched, "seen">): void {
     if (isOver) return;
-    const { forMs } = fault;
+    const { index } = due;
+    const leader = leaders?.leader;
+    if (due.fault.targets !== undefined && leader === undefined) return void leaderless.push(due);
+    const fault = bareFaultOf(due.fault.targets === undefined ? due.fault : cluster.fixture.unfolded.aim(index, leader as number));
+    const { action, forMs, isPermanent } = fault;
     cluster.emit({ type: "fault", atUs: scheduler.nowUs, index, fault, edge: "begin" });
     active.set(index, fault);
-    apply(index, fault.action);
-    const lastsMs = forMs ?? momentMs(fault.action);
+    for (const node of takenForeverBy(fault, scenario)) taken.add(node);
+    const meter = meterOf(cluster, index, action);
+    meters.set(index, meter);
+    apply(index, action);
+    meter.reach("applied");
+    const lastsMs = isPermanent ? undefined : (forMs ?? momentMs(action));
     if (lastsMs !== undefined) scheduler.after(lastsMs * 1_000, () => finish(index));
   }
 
   function finish(index: number): void {
     const fault = active.get(index);
-    if (fault === undefined) return;
+    if (fault === undefined || fault.isPermanent) return;
     active.delete(index);
+    meters.get(index)?.reach("lifted");
     lift(index, fault.action);
     cluster.emit({ type: "fault", atUs: scheduler.nowUs, index, fault, edge: "end" });
   }
@@ -108,7 +130,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
         cluster.stopValidator(action.validator, { why: "crash", unsynced: "lost" });
         return validatorAt(action.validator).disk.rollBack({ saves: action.saves, hidesCounter: action.hidesCounter === true });
       case "wrongResult":
-        return executeWrongly(validatorAt(action.validator).application, action.height);
+        return executeWrongly(validatorAt(action.validator), action.height);
       case "clockSkew":
         return validatorAt(action.validator).clock.skew(action.offsetMs);
       case "clockDrift":
@@ -184,7 +206,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   return {
     begin() {
       const late = new Set<number>();
-      for (const [index, fault] of scenario.faults.map(bareFaultOf).entries()) {
+      for (const [index, fault] of scenario.faults.entries()) {
         if (fault.action.type === "lateStart") {
           late.add(fault.action.validator);
           fire({ index, fault });
@@ -195,6 +217,8 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       for (const { index } of cluster.nodes) if (!late.has(index)) cluster.startValidator(index);
     },
     observe(event) {
+      leaders?.observe(event);
+      if (leaders?.leader !== undefined) for (const due of leaderless.splice(0)) scheduler.after(0, () => fire(due));
       if (watched.length > 0) watch((when) => isReachedBy(when, event));
     },
     onSave(validator, durable, edge) {
@@ -212,17 +236,27 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     healAll() {
       isOver = true;
       for (const index of [...active.keys()]) finish(index);
-      for (const { index } of cluster.nodes) cluster.startValidator(index);
+      for (const { index } of cluster.nodes) startUnlessDown(index);
       cluster.refreshLinks();
     },
+    taken,
+    effects: () =>
+      scenario.faults.map(
+        ({ when }, index) => meters.get(index)?.read() ?? { count: 0, reason: when.on === "time" ? NO_EFFECT.late : NO_EFFECT.unreached },
+      ),
   };
 }
 
 /** Changes the running application, so the next start is corrected. */
-function executeWrongly(application: Application | undefined, height: number): void {
+function executeWrongly(validator: SimulatedValidator, height: number): void {
+  const { application } = validator;
   if (application === undefined) return;
   const execute = application.execute.bind(application);
-  application.execute = (block) => execute(block.height === height ? { ...block, timeMs: TimestampMs.plus(block.timeMs, 1) } : block);
+  application.execute = (block) => {
+    if (block.height !== height) return execute(block);
+    validator.wrongBlocks++;
+    return execute({ ...block, timeMs: TimestampMs.plus(block.timeMs, 1) });
+  };
 }
 
 /** The default duration of faults from which the validator recovers by itself. */

@@ -70,6 +70,7 @@ export async function createFileDisk(options: {
     pruneAllBut: unknown("pruned at once"),
     damage: unknown("damaged"),
     rollBack: unknown("rolled back"),
+    rollbacks: 0,
     replaceOperations: unknown("corrected at once"),
     get store() {
       return store;

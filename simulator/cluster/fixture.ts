@@ -32,6 +32,7 @@ import { type DeclaredHooks, statesOf, usesSealingKey } from "../modules/declare
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
 import { firstRevisionOf } from "../scenario/revision.ts";
 import { hasSigner } from "../scenario/signer_plan.ts";
+import { type Unfolded, unfoldFaults } from "../scenario/unfold.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
@@ -55,7 +56,10 @@ export type SignatureTier = "fast" | "bls";
 type FixtureModule = DeclaredHooks & GenesisHooks & { readonly name: string };
 
 export interface Fixture {
+  /** With its faults unfolded. */
   readonly scenario: Scenario;
+  readonly written: Scenario;
+  readonly unfolded: Unfolded;
   readonly modules: readonly FixtureModule[];
   readonly tier: SignatureTier;
   readonly bls: BlsBackend;
@@ -103,7 +107,9 @@ export interface FixtureOptions {
   readonly change?: ((genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis) | undefined;
 }
 
-export function createFixture(scenario: Scenario, options: FixtureOptions): Fixture {
+export function createFixture(written: Scenario, options: FixtureOptions): Fixture {
+  const unfolded = unfoldFaults(written);
+  const { scenario } = unfolded;
   const { modules, tier, switches, change = (same) => same } = options;
   // Y1: as a node does at its start.
   useNativeBytes();
@@ -143,6 +149,8 @@ export function createFixture(scenario: Scenario, options: FixtureOptions): Fixt
     hasSigner(scenario, node) ? undefined : (message: Uint8Array) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
   return {
     scenario,
+    written,
+    unfolded,
     modules,
     tier,
     bls,

@@ -11,6 +11,8 @@ export interface LocalClock {
   /** Offsets the wall clock from the true time. */
   skew(offsetMs: number): void;
   drift(partsPerMillion: number): void;
+  /** EF2: how often the clock was read while it had an offset, and while it ran at another rate. */
+  readonly changedReadings: { readonly clockSkew: number; readonly clockDrift: number };
 }
 
 export function createLocalClock(nowUs: () => number): LocalClock {
@@ -20,8 +22,15 @@ export function createLocalClock(nowUs: () => number): LocalClock {
   let chunkUs = 0;
   let chunkLocalMs = 0;
   const monotonicMs = (): number => chunkLocalMs + ((nowUs() - chunkUs) * rate) / 1_000;
+  const changedReadings = { clockSkew: 0, clockDrift: 0 };
+  function wallMs(): number {
+    if (offsetMs !== 0) changedReadings.clockSkew++;
+    if (rate !== 1) changedReadings.clockDrift++;
+    return GENESIS_TIME_MS + monotonicMs() + offsetMs;
+  }
   return {
-    now: createClock({ wallMs: () => GENESIS_TIME_MS + monotonicMs() + offsetMs, monotonicMs }),
+    now: createClock({ wallMs, monotonicMs }),
+    changedReadings,
     durationUs: (localMs) => (localMs * 1_000) / rate,
     skew(offset) {
       offsetMs = offset;

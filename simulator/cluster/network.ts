@@ -7,6 +7,7 @@ import type { Writable } from "../../types/writable.ts";
 import type { FaultAction, MessageKind, Topology } from "../scenario/manifest.ts";
 import { isAmongKinds } from "../scenario/message_kinds.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
+import { NetworkEffects } from "./network_effects.ts";
 
 export type NetworkAction = Extract<FaultAction, { type: "partition" | "cut" | "link" | "bandwidth" | "stall" | "message" }>;
 
@@ -17,6 +18,8 @@ export interface Dispatch {
   readonly view: number;
   readonly nth: number;
   readonly bytes: number;
+  /** The receiver is not running, so no fault can make a difference to this message. */
+  readonly isUnheard?: boolean;
 }
 
 export interface SimulatedNetwork {
@@ -30,6 +33,8 @@ export interface SimulatedNetwork {
   connectUs(from: number, to: number): number;
   begin(index: number, action: NetworkAction): void;
   end(index: number): void;
+  /** EF2: the messages that this fault has dropped, held, delayed or duplicated so far. */
+  effectsOf(index: number): number;
   /** From now on faults spare the links among these validators. */
   spare(validators: readonly number[]): void;
   /** Returns true if the link is stalled. `act` is then passed to the `onRelease` listener when the stall ends. */
@@ -62,7 +67,8 @@ export function createSimulatedNetwork(options: {
   const blocked = new Uint16Array(count * count);
   const stalled = new Uint16Array(count * count);
   const spared = new Uint8Array(count * count);
-  const named = new Map<string, readonly number[]>();
+  const named = new Map<string, { readonly index: number; readonly delaysMs: readonly number[] }>();
+  const effects = new NetworkEffects(count);
   const held = new Map<number, (() => void)[]>();
   const listeners: ((act: () => void) => void)[] = [];
 
@@ -80,32 +86,39 @@ export function createSimulatedNetwork(options: {
     const base = sampleBase(link, from, to);
     if (named.size > 0) {
       const fixed = named.get(nameOf(dispatch));
-      if (fixed !== undefined) return fixed.map((ms) => Math.round(ms * 1_000));
+      if (fixed !== undefined) {
+        effects.add(fixed.index);
+        return fixed.delaysMs.map((ms) => Math.round(ms * 1_000));
+      }
     }
     if (spared[link] === 1) return [base];
-    if ((blocked[link] as number) > 0) return [];
+    const isHeard = dispatch.isUnheard !== true;
+    if ((blocked[link] as number) > 0) {
+      if (isHeard) effects.addOnLink("dropped", link);
+      return [];
+    }
     let copies: number[] = [base];
     for (const fault of shaping) {
       const before = copies;
       copies = applyFault(fault, { dispatch, link, copies, nowUs, seed });
-      network.wasShaped ||= copies !== before;
+      if (copies === before) continue;
+      network.wasShaped = true;
+      if (isHeard && (copies.length !== before.length || copies[0] !== before[0])) effects.add(fault.index);
     }
     return copies;
   }
 
-  function change(action: NetworkAction, by: 1 | -1): void {
-    if (action.type === "partition") {
-      const reaches = reachability(action.groups, count);
-      for (let link = 0; link < count * count; link++) if (reaches[link] === 0) blocked[link] = (blocked[link] as number) + by;
-    }
-    if (action.type === "cut" || action.type === "stall") {
-      const counts = action.type === "cut" ? blocked : stalled;
-      for (const from of action.from)
-        for (const to of action.to) if (from !== to) counts[from * count + to] = (counts[from * count + to] as number) + by;
+  function change(index: number, action: NetworkAction, by: 1 | -1): void {
+    if (action.type === "partition" || action.type === "cut" || action.type === "stall") {
+      const counts = action.type === "stall" ? stalled : blocked;
+      const links = linksOf(action, count);
+      for (const link of links) counts[link] = (counts[link] as number) + by;
+      if (by === 1) effects.watch(index, action.type === "stall" ? "held" : "dropped", links);
+      else effects.settle(index);
     }
     if (action.type === "message") {
       const key = nameOf(action.message);
-      if (by === 1) named.set(key, action.delaysMs);
+      if (by === 1) named.set(key, { index, delaysMs: action.delaysMs });
       else named.delete(key);
     }
   }
@@ -130,7 +143,7 @@ export function createSimulatedNetwork(options: {
     begin(index, action) {
       actions.set(index, action);
       if (action.type === "link" || action.type === "bandwidth") shaping.push({ index, action, streams: new Map(), freeAtUs: new Map() });
-      change(action, 1);
+      change(index, action, 1);
     },
     end(index) {
       const action = actions.get(index);
@@ -138,9 +151,10 @@ export function createSimulatedNetwork(options: {
       actions.delete(index);
       const position = shaping.findIndex((fault) => fault.index === index);
       if (position >= 0) shaping.splice(position, 1);
-      change(action, -1);
+      change(index, action, -1);
       releaseOpen();
     },
+    effectsOf: (index) => effects.of(index),
     spare(validators) {
       for (const from of validators) for (const to of validators) spared[from * count + to] = 1;
       releaseOpen();
@@ -148,6 +162,7 @@ export function createSimulatedNetwork(options: {
     hold(from, to, act) {
       const link = from * count + to;
       if ((stalled[link] as number) === 0 || spared[link] === 1) return false;
+      effects.addOnLink("held", link);
       const acts = held.get(link) ?? [];
       held.set(link, acts);
       if (acts.length < HELD_MAX) acts.push(act);
@@ -213,6 +228,13 @@ function between(topology: Extract<Topology, { type: "regions" }>, from: number,
 }
 
 const inUs = ([min, max]: readonly [number, number]): readonly [number, number] => [Math.round(min * 1_000), Math.round(max * 1_000)];
+
+function linksOf(action: Extract<NetworkAction, { type: "partition" | "cut" | "stall" }>, count: number): readonly number[] {
+  if (action.type !== "partition")
+    return action.from.flatMap((from) => action.to.filter((to) => to !== from).map((to) => from * count + to));
+  const reaches = reachability(action.groups, count);
+  return [...reaches.keys()].filter((link) => reaches[link] === 0);
+}
 
 /** By link: 1 if the sender reaches the receiver under a partition into these groups. */
 function reachability(groups: readonly (readonly number[])[], count: number): Uint8Array {

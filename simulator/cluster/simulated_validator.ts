@@ -11,6 +11,7 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../trace/events.ts";
 import type { SimulatedDisk } from "./disk.ts";
+import type { DiskChange, DiskConditions } from "./disk_conditions.ts";
 import type { Host } from "./host.ts";
 import type { LocalClock } from "./local_clock.ts";
 
@@ -42,13 +43,16 @@ export interface SimulatedValidator {
   /** May be replaced while the validator is down. */
   disk: SimulatedDisk;
   readonly clock: LocalClock;
+  /** EF2: the blocks that the fault `wrongResult` has made it execute wrongly. */
+  wrongBlocks: number;
   start(): void;
   stop(options: { readonly why: "crash" | "upgrade" | "diskFull" | "wipe" | "end"; readonly unsynced: "kept" | "lost" | "torn" }): void;
   pause(): void;
   resume(): void;
   /** Replaces the store by an empty one; the next start is an observer's. */
   wipe(): void;
-  setDisk(change: { readonly isFull?: boolean; readonly syncMs?: readonly [number, number] }): void;
+  setDisk(change: DiskChange): void;
+  readonly diskConditions: DiskConditions;
   receive(message: WireMessage, from: number): void;
   /** Queues an input for the replica. */
   input(input: ReplicaInput): void;

@@ -16,10 +16,10 @@ import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import { validatorOfNode } from "../scenario/signer_plan.ts";
 import type { WireMessage } from "../trace/events.ts";
-import { createStream } from "../trace/streams.ts";
 import { acceptMessage } from "./accept_message.ts";
 import { assemble, emptyDisk } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
+import { createDiskConditions, type DiskChange, type DiskConditions } from "./disk_conditions.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
@@ -41,17 +41,18 @@ class Validator implements SimulatedValidator {
   readonly clock: LocalClock;
   state: ValidatorState = "down";
   life = 0;
+  wrongBlocks = 0;
   isSigning: boolean;
   replica: Replica | undefined;
   application: Application | undefined;
   keygen: Keygen | undefined;
   answer: SimulatedValidator["answer"];
   disk: SimulatedDisk;
+  readonly diskConditions: DiskConditions;
   readonly #options: ValidatorOptions;
   readonly #host: Host;
   readonly #byzantine: ByzantineMachine | undefined;
   readonly #requests: Requests;
-  readonly #diskStream;
   #queue: InputQueue;
   #timers = createTimerTickets();
   #latest = createLatestMessages();
@@ -62,9 +63,7 @@ class Validator implements SimulatedValidator {
   #status: Replica["status"] | undefined;
   /** What became due while the process was frozen. */
   #onResume: (() => void)[] = [];
-  #isDiskFull = false;
   readonly #reportKey = createKeyUpdates();
-  #syncMs: readonly [number, number];
 
   constructor(options: ValidatorOptions) {
     const { host } = options;
@@ -75,8 +74,7 @@ class Validator implements SimulatedValidator {
     this.clock = createLocalClock(() => host.scheduler.nowUs);
     this.#queue = createWatchedQueue(options);
     this.disk = emptyDisk(host.fixture, options.index);
-    this.#diskStream = createStream(host.fixture.scenario.seed, `disk/${options.index}`);
-    this.#syncMs = host.fixture.scenario.protocol.syncMs;
+    this.diskConditions = createDiskConditions(host.fixture.scenario, options.index);
     this.#byzantine = options.byzantineValidator({ status: () => this.machineStatus, secretShare: () => this.keygen?.secretShare });
     this.#requests = createRequests({
       self: options.index,
@@ -161,9 +159,8 @@ class Validator implements SimulatedValidator {
     this.isSigning = false;
   }
 
-  setDisk({ isFull, syncMs }: Parameters<SimulatedValidator["setDisk"]>[0]): void {
-    if (isFull !== undefined) this.#isDiskFull = isFull;
-    if (syncMs !== undefined) this.#syncMs = syncMs;
+  setDisk(change: DiskChange): void {
+    this.diskConditions.set(change);
   }
 
   receive(message: WireMessage, from: number): void {
@@ -315,8 +312,7 @@ class Validator implements SimulatedValidator {
     if (this.life !== life || this.replica === undefined) return;
     const written = this.#byzantine === undefined ? durable : this.#byzantine.persisted(durable);
     if (written !== undefined) this.disk.begin(written);
-    const [min, max] = this.#syncMs;
-    scheduler.after(Math.round((min + this.#diskStream.real() * (max - min)) * 1_000), () => {
+    scheduler.after(this.diskConditions.nextWriteUs(), () => {
       if (this.life !== life || this.replica === undefined) return;
       this.#whenRunning(() => this.#saved(written, durable, effects));
     });
@@ -324,7 +320,7 @@ class Validator implements SimulatedValidator {
 
   #saved(written: Durable | undefined, durable: Durable, effects: readonly ReplicaEffect[]): void {
     const { life } = this;
-    if (this.#isDiskFull) return this.stop({ why: "diskFull", unsynced: "lost" });
+    if (this.diskConditions.refusesWrite()) return this.stop({ why: "diskFull", unsynced: "lost" });
     returnLentBytes(durable, this.#running());
     if (written !== undefined) {
       const isSaved = this.#guard(() => {

@@ -85,7 +85,7 @@ export class DirectRun {
   /** The state root stands for the trace. */
   finish(): ClusterResult {
     const { root, height } = this.#predictor.ledger;
-    return { traceHash: root.slice(0, 32), facts: this.#events, finalHeight: height, coverage: new Map() };
+    return { traceHash: root.slice(0, 32), facts: this.#events, finalHeight: height, coverage: new Map(), faults: [] };
   }
 
   get #nowUs(): number {

@@ -2,17 +2,21 @@
 
 import { unreachable } from "../../types/assert.ts";
 import type { Fault, FaultAction, Trigger } from "../scenario/manifest.ts";
+import { type NamedAction, namedActionOf } from "../scenario/targets.ts";
 import { writtenNameOf } from "../scenario/write_fault.ts";
-import { compactIndices, joined, nameOf, namesOf } from "./words.ts";
+import { compactIndices, counted, joined, nameOf, namesOf } from "./words.ts";
 
 /** "V2 is paused for 700 ms (from 1000 ms on)". */
-export function describeFault({ when, action, forMs }: Fault): string {
-  const length = forMs === undefined ? "" : ` for ${forMs} ms`;
-  return `${describeAction(action)}${length} (${describeTrigger(when)})`;
+export function describeFault(fault: Fault): string {
+  const { when, forMs, repeat, isPermanent } = fault;
+  const length = isPermanent ? " forever" : forMs === undefined ? "" : ` for ${forMs} ms`;
+  const repeats =
+    repeat === undefined ? "" : `, ${repeat.times === undefined ? "" : `${counted(repeat.times, "time")}, `}every ${repeat.everyMs} ms`;
+  return `${describeAction(namedActionOf(fault))}${length} (${describeTrigger(when)}${repeats})`;
 }
 
 /** Describes the action without its timing. */
-export function describeAction(action: FaultAction): string {
+export function describeAction(action: NamedAction): string {
   switch (action.type) {
     case "partition":
       return `the network is split into ${action.groups.map((group) => `{${namesOf(group)}}`).join(" and ")}`;
@@ -158,7 +162,7 @@ const UNSYNCED = {
   torn: ", and its last write is torn",
 } as const;
 
-function linkHarm({ loss, duplicate, reorder, reorderMs, extraDelayMs }: Extract<FaultAction, { type: "link" }>): string {
+function linkHarm({ loss, duplicate, reorder, reorderMs, extraDelayMs }: Extract<NamedAction, { type: "link" }>): string {
   const percent = (share: number): string => `${Math.round(share * 1_000) / 10} %`;
   const harms: string[] = [];
   if (loss > 0) harms.push(`${percent(loss)} are lost`);

@@ -1,11 +1,15 @@
 /** Text helpers shared by the whole report. */
 
+import type { Target } from "../scenario/manifest.ts";
+
 /** Characters of a hash that people are shown. */
 const HASH_SHOWN = 12;
 
-export const nameOf = (validator: number): string => `V${validator}`;
+const ROLE_NAMES = { leader: "the leader", random: "a random validator", minority: "a random minority", others: "the others" } as const;
 
-export const namesOf = (validators: readonly number[]): string => joined(validators.map(nameOf));
+export const nameOf = (validator: Target): string => (typeof validator === "number" ? `V${validator}` : ROLE_NAMES[validator]);
+
+export const namesOf = (validators: readonly Target[]): string => joined(validators.map(nameOf));
 
 export const shortHash = (hash: string): string => hash.slice(0, HASH_SHOWN);
 

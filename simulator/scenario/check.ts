@@ -1,8 +1,10 @@
 /** Cross-field validation of a scenario: named validators exist, lists are consistent, times lie within their phase, and the expectation
  *  is achievable (SC2). schema.ts has checked each value by itself. */
 
+import { faultCountMistakes, timingMistakes } from "./check_timing.ts";
 import { matrixMistakes } from "./latency.ts";
-import type { Fault, FaultAction, FaultType, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
+import { LOST_FOR_GOOD, lastingAtWorst, nodeCountOf } from "./losses.ts";
+import type { Fault, FaultAction, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
 
 /** `path`: where in the file, as `faults[2].when.atMs`. */
 export interface Mistake {
@@ -10,8 +12,7 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** Faults after which the validator never signs again. */
-const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
+export { lastingHonest, nodeCountOf } from "./losses.ts";
 
 /** A shorter measurement of speed says little. */
 const MEASURED_MS_MIN = 2_000;
@@ -30,27 +31,12 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
     ...moduleMistakes(scenario),
     ...signerMistakes(scenario),
     ...scenario.faults.flatMap((fault, index) => faultMistakes(fault, `faults[${index}]`, scenario)),
+    ...faultCountMistakes(scenario),
     ...byzantineMistakes(scenario),
     ...expectationMistakes(scenario),
     ...speedMistakes(scenario),
   ];
 }
-
-/** Validators that are not Byzantine, not lost permanently to a fault, and lack no module. */
-export function lastingHonest({
-  weights,
-  faults,
-  byzantine,
-  modules,
-}: Pick<Scenario, "weights" | "faults" | "byzantine" | "modules">): readonly number[] {
-  const gone = new Set([...byzantine, ...(modules?.lacking ?? [])].map(({ validator }) => validator));
-  for (const { action } of faults) if (LOST_FOR_GOOD.includes(action.type) && "validator" in action) gone.add(action.validator);
-  return weights.map((_, index) => index).filter((index) => !gone.has(index));
-}
-
-/** The number of nodes: validators, builders, and the second nodes of validators with a signer. */
-export const nodeCountOf = ({ weights, builders, signers }: Pick<Scenario, "weights" | "builders" | "signers">): number =>
-  weights.length + (builders?.length ?? 0) + (signers?.validators.length ?? 0);
 
 function topologyMistakes(topology: Topology, count: number): Mistake[] {
   if (topology.type === "uniform") return [];
@@ -188,10 +174,12 @@ export function sparedByEverySet({ seats, changes }: MembersPlan): number {
   return Math.floor((Math.max(4, seats - going) - 1) / 3);
 }
 
-function faultMistakes({ when, action, forMs }: Fault, path: string, scenario: Scenario): Mistake[] {
+function faultMistakes(fault: Fault, path: string, scenario: Scenario): Mistake[] {
+  const { when, action, forMs } = fault;
   const mistakes = [
     ...triggerMistakes(when, `${path}.when`, scenario),
-    ...actionMistakes(action, `${path}.action`, nodesOf(action, scenario)),
+    ...actionMistakes(fault, `${path}.action`, nodesOf(action, scenario)),
+    ...timingMistakes(fault, path, scenario),
   ];
   if (action.type === "lateStart" && !(when.on === "time" && when.atMs === 0)) {
     mistakes.push({ path: `${path}.when`, message: "lateStart begins with the run: must be at time 0" });
@@ -220,7 +208,7 @@ function triggerMistakes(when: Trigger, path: string, { weights, phases }: Scena
   return mistakes;
 }
 
-function actionMistakes(action: FaultAction, path: string, count: number): Mistake[] {
+function actionMistakes({ action, targets }: Fault, path: string, count: number): Mistake[] {
   if ("validator" in action) return indexMistakes([action.validator], `${path}.validator`, count);
   if (action.type === "partition") {
     return action.groups.flatMap((group, index) => listMistakes(group, `${path}.groups[${index}]`, count));
@@ -232,7 +220,7 @@ function actionMistakes(action: FaultAction, path: string, count: number): Mista
     return mistakes;
   }
   const mistakes = [...listMistakes(action.from, `${path}.from`, count), ...listMistakes(action.to, `${path}.to`, count)];
-  if (action.from.length === 1 && action.to.length === 1 && action.from[0] === action.to[0]) {
+  if (targets === undefined && action.from.length === 1 && action.to.length === 1 && action.from[0] === action.to[0]) {
     mistakes.push({ path: `${path}.to`, message: "must name somebody besides `from`: nobody sends to itself" });
   }
   return mistakes;
@@ -269,7 +257,7 @@ function expectationMistakes(scenario: Scenario): Mistake[] {
   const { weights, byzantine, expect } = scenario;
   const total = sumOf(weights);
   if (scenario.members !== undefined) {
-    const [gone, spared] = [weights.length - lastingHonest(scenario).length, sparedByEverySet(scenario.members)];
+    const [gone, spared] = [weights.length - lastingAtWorst(scenario).length, sparedByEverySet(scenario.members)];
     const message = `${gone} validators are Byzantine or lost for good, and the smallest set can do without ${spared}`;
     return gone > spared ? [{ path: "expect", message }] : [];
   }
@@ -281,7 +269,7 @@ function expectationMistakes(scenario: Scenario): Mistake[] {
       { path: "expect", message: `break needs Byzantine validators with at least a third of the weight: they have ${weight} of ${total}` },
     ];
   }
-  const weight = sumOf(lastingHonest(scenario).map((validator) => weights[validator] ?? 0));
+  const weight = sumOf(lastingAtWorst(scenario).map((validator) => weights[validator] ?? 0));
   if (3 * weight > 2 * total) return [];
   const who = "honest validators that no fault takes for good";
   return [{ path: "expect", message: `${expect} needs more than two thirds of the weight in ${who}: they have ${weight} of ${total}` }];

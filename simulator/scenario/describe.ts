@@ -7,16 +7,17 @@ import type {
   BuilderPlan,
   ByzantineRole,
   Fault,
-  FaultAction,
   MembersPlan,
   ModuleChoice,
   ModulesPlan,
   Scenario,
   SealingPlan,
+  Target,
   Topology,
   Trigger,
 } from "./manifest.ts";
 import type { SignersPlan } from "./signer_plan.ts";
+import { type NamedAction, namedActionOf } from "./targets.ts";
 
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
@@ -81,8 +82,11 @@ export function describeScenario(scenario: Scenario): string {
 }
 
 /** One fault, as `crash(2,lost)@save(2,vote,after,#3)+500ms`. */
-export function faultText({ when, action, forMs }: Fault): string {
-  return `${actionText(action)}@${triggerText(when)}${forMs === undefined ? "" : `+${forMs}ms`}`;
+export function faultText(fault: Fault): string {
+  const { when, forMs, repeat, isPermanent } = fault;
+  const length = isPermanent ? "+forever" : forMs === undefined ? "" : `+${forMs}ms`;
+  const repeats = repeat === undefined ? "" : `/${repeat.everyMs}ms${repeat.times === undefined ? "" : `x${repeat.times}`}`;
+  return `${actionText(namedActionOf(fault))}@${triggerText(when)}${length}${repeats}`;
 }
 
 function sealingText({ mix, ...rest }: SealingPlan): string {
@@ -137,7 +141,7 @@ function triggerText(when: Trigger): string {
   }
 }
 
-function actionText(action: FaultAction): string {
+function actionText(action: NamedAction): string {
   switch (action.type) {
     case "partition":
       return `partition(${action.groups.map((group) => group.join(",")).join("|")})`;
@@ -184,7 +188,7 @@ function actionText(action: FaultAction): string {
   }
 }
 
-const linkText = ({ from, to }: { readonly from: readonly number[]; readonly to: readonly number[] }): string =>
+const linkText = ({ from, to }: { readonly from: readonly Target[]; readonly to: readonly Target[] }): string =>
   `${from.join(",")}>${to.join(",")}`;
 
 const byText = (validator: number | undefined): string => (validator === undefined ? "" : `,${validator}`);

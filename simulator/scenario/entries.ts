@@ -4,6 +4,7 @@
 import { actionsOf, rolesOf } from "./fault_actions.ts";
 import type { ReadByzantine, TimedFault } from "./fault_schema.ts";
 import type { ByzantineRole, Fault } from "./manifest.ts";
+import { namedActionOf, splitTargets } from "./targets.ts";
 
 interface Frame {
   readonly validators: number;
@@ -42,21 +43,27 @@ export function byzantineEntriesOf(roles: readonly ByzantineRole[]): readonly nu
 }
 
 /** The fault as the trace has it. How the file listed it must not change the trace hash (SC8). */
-export const bareFaultOf = ({ when, action, forMs }: Fault): Fault => ({ when, action, ...(forMs === undefined ? {} : { forMs }) });
+export const bareFaultOf = ({ when, action, forMs, isPermanent }: Fault): Fault => ({
+  when,
+  action,
+  ...(forMs !== undefined && { forMs }),
+  ...(isPermanent && { isPermanent }),
+});
 
 function faultsOfEntry(entry: TimedFault, { validators, faultsMs }: Frame): readonly Fault[] {
   // `stop` and `restart` are the same action, which ends by itself unless it has a duration.
-  const { when, fault, forMs = fault.type === "stop" ? faultsMs : undefined, optional } = entry;
+  const { when, fault, forMs = fault.type === "stop" ? faultsMs : undefined, repeat, optional } = entry;
   return actionsOf(fault, validators).map((action, at) => ({
     when,
-    action,
-    ...(forMs === undefined ? {} : { forMs }),
+    ...splitTargets(action),
+    ...(forMs === "forever" ? { isPermanent: true } : forMs !== undefined && { forMs }),
+    ...(repeat && { repeat }),
     ...(optional === true && { isOptional: true }),
     ...(at > 0 && { isReverse: true }),
   }));
 }
 
 function reversed(fault: Fault): Fault {
-  const { action } = fault;
-  return "from" in action ? { ...fault, action: { ...action, from: action.to, to: action.from } } : fault;
+  const named = namedActionOf(fault);
+  return "from" in named ? { ...fault, ...splitTargets({ ...named, from: named.to, to: named.from }) } : fault;
 }

@@ -23,11 +23,30 @@ export type Trigger =
       readonly nth: number;
     };
 
+/** SC16. `others`: the validators that the fault does not name in any other way. */
+export type Role = "leader" | "random" | "minority" | "others";
+export type Target = number | Role;
+
+/** The fields of an action that name a role, as the file has them. */
+export interface Targets {
+  readonly validator?: Role;
+  readonly from?: readonly Target[];
+  readonly to?: readonly Target[];
+  readonly groups?: readonly (readonly Target[])[];
+}
+
+/** A driver passes faults through `unfoldFaults`, which resolves `targets` and `repeat`. */
 export interface Fault {
   readonly when: Trigger;
   readonly action: FaultAction;
   /** The fault's duration. If omitted, it lasts until the heal phase (for its validator or link), or ends at once if it is instantaneous. */
   readonly forMs?: number;
+  /** SC16: these replace the action's fields of the same names, in which validator 0 stands in for each role. */
+  readonly targets?: Targets;
+  /** SC17: without `times`, as often as it can begin within the fault phase. */
+  readonly repeat?: { readonly everyMs: number; readonly times?: number };
+  /** SC18: it is never healed. It has no `forMs`. */
+  readonly isPermanent?: true;
   /** SC15: the run is conclusive even if the fault has no effect. */
   readonly isOptional?: true;
   /** The second direction of an earlier fault with `bothWays` (entries.ts). */

@@ -2,6 +2,7 @@
  *  its result has the present names, with times in milliseconds. */
 
 import * as z from "zod";
+import { REPEATS_MAX } from "./check_timing.ts";
 import {
   either,
   flag,
@@ -32,7 +33,7 @@ const FORMER_FAULT_NAMES = { kill: "crash", restart: "upgrade" } as const;
 const count = integer(1, 1_000_000);
 const viewOrHeight = integer(0, Number.MAX_SAFE_INTEGER);
 const kind = oneOf(MESSAGE_KINDS).meta({ id: "messageKind" });
-const one = { validator: validatorIndex };
+const byIndex = { validator: validatorIndex };
 const nth = count.default(1).describe("Which occurrence counts, from 1.");
 const somewhere = { validator: validatorIndex.exactOptional().describe("Wait for this validator. Default: the first to get there.") };
 
@@ -41,8 +42,8 @@ const triggerSchema = variants("on", [
   strict({ on: tag("height"), height: viewOrHeight, ...somewhere }).describe("When this height is final."),
   strict({ on: tag("view"), view: viewOrHeight, ...somewhere }).describe("When this view begins."),
   strict({ on: tag("closing"), nth }).describe("When a block is proposed that would close an epoch."),
-  strict({ on: tag("leader"), ...one, nth }).describe("When a view begins that this validator leads."),
-  strict({ on: tag("save"), ...one, content: oneOf(SAVE_CONTENTS), edge: oneOf(["before", "after"]), nth }).describe(
+  strict({ on: tag("leader"), ...byIndex, nth }).describe("When a view begins that this validator leads."),
+  strict({ on: tag("save"), ...byIndex, content: oneOf(SAVE_CONTENTS), edge: oneOf(["before", "after"]), nth }).describe(
     "Just before or after this validator writes such content to disk.",
   ),
 ]).meta({ id: "trigger" });
@@ -53,15 +54,43 @@ const validators = either([everybody, some], (value) => (typeof value === "numbe
   id: "validators",
   description: "A validator's index, a list of indices, or all.",
 });
-const links = { from: validators, to: validators, bothWays: flag.default(false).describe("Also affects the opposite direction.") };
+const bothWays = flag.default(false).describe("Also affects the opposite direction.");
 const kinds = oneOrMore(kind, { what: `kinds of messages (${MESSAGE_KINDS.join(", ")})`, max: MESSAGE_KINDS.length });
-const messages = { ...links, kinds: kinds.default([]).describe("Affects only these kinds of messages. Default: all.") };
 const chance = { chance: probability.describe("The probability for each message: 0.3 or 30%.") };
 const delay = duration(DELAY_MS_MAX).meta({ id: "delay" });
 const delays = durationRange(DELAY_MS_MAX).meta({ id: "delayRange" });
 
 const group = listOf(validatorIndex, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
-const groups = listOf(group, { what: "groups of validators", max: 64 });
+const GROUPS = { what: "groups of validators", max: 64 };
+
+/** How a fault names validators on a running testnet. */
+const INDICES = { validator: validatorIndex, validators, groups: listOf(group, GROUPS) };
+
+const role = oneOf(["leader", "random", "minority", "others"]).meta({ id: "role" });
+const target = either([validatorIndex, role], (value) => (typeof value === "string" ? role : validatorIndex)).meta({
+  id: "target",
+  description: "A validator's index, or a role: leader, random, minority, others.",
+});
+const targets = oneOrMore(target, { what: "validators", min: 1, max: VALIDATOR_INDEX_MAX + 1 });
+const isRole = (value: unknown): boolean => role.safeParse(value).success;
+const anybody = z.literal("all", {
+  error: "must be a validator, a list of validators, or all; or a role: leader, random, minority, others",
+});
+const roleGroup = role.transform((name) => [name]);
+const targetGroup = listOf(target, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
+
+/** SC16: how a scenario names them. The roles are hidden from the types until `splitTargets` takes them out (entries.ts). */
+const ROLES = {
+  validator: target,
+  validators: either([anybody, targets], (value) =>
+    typeof value === "number" || Array.isArray(value) || isRole(value) ? targets : anybody,
+  ).meta({ id: "targets", description: "A validator's index, a role, a list of both, or all." }),
+  groups: listOf(
+    either([roleGroup, targetGroup], (value) => (typeof value === "string" ? roleGroup : targetGroup)),
+    GROUPS,
+  ),
+} as unknown as typeof INDICES;
+
 const unsynced = oneOf(["kept", "lost", "torn"])
   .default("lost")
   .describe("What happens to writes that were not synced. On real processes lost is the same as kept: the operating system has them.");
@@ -90,7 +119,11 @@ const scripted = {
 type Shape = Readonly<Record<string, z.ZodType>>;
 
 /** All faults, each with the fields of `extra` behind its own. */
-function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Record<string, string>> = {}) {
+function faultsWith<Extra extends Shape>(naming: typeof INDICES, extra: Extra, formerExtra: Readonly<Record<string, string>> = {}) {
+  const { groups } = naming;
+  const one = { validator: naming.validator };
+  const links = { from: naming.validators, to: naming.validators, bothWays };
+  const messages = { ...links, kinds: kinds.default([]).describe("Affects only these kinds of messages. Default: all.") };
   function fault<const Name extends string, Fields extends Shape>(name: Name, about: string, fields: Fields, formerly = {}) {
     const formerNames = Object.entries(FORMER_FAULT_NAMES).flatMap(([present, former]) => (present === name ? [former] : []));
     const shape = { type: tag(name, formerNames).describe(about), ...fields, ...extra };
@@ -133,32 +166,39 @@ function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Rec
 }
 
 /** A fault without its timing. Building all variants takes a noticeable time, so commands that read no fault skip it. */
-export const faultSchema = z.lazy(() => faultsWith({}));
+export const faultSchema = z.lazy(() => faultsWith(INDICES, {}));
 export type ReadFault = z.output<typeof faultSchema>;
 
 const time = duration(TIME_MS_MAX).meta({ id: "time" });
+const forever = z.literal("forever");
 const timing = {
   at: time.optional().describe("When the fault begins. Default: at the start."),
   when: triggerSchema.optional().describe('The event that begins the fault, instead of "at".'),
-  for: time.optional().describe("How long the fault lasts. Default: until the fault phase ends."),
+  for: either([forever, time], (value) => (value === "forever" ? forever : time))
+    .optional()
+    .describe("How long the fault lasts, or forever. Default: until the fault phase ends."),
+  every: wholeDuration(1, TIME_MS_MAX).optional().describe('Repeats the fault at this interval, from "at" on.'),
+  times: integer(1, REPEATS_MAX).optional().describe("How often it begins. Default: as often as the fault phase allows."),
   optional: optionalFlag,
 };
 
 const flatSchema = z.lazy(() =>
-  faultsWith(timing, { at: "atMs", for: "forMs" })
+  faultsWith(ROLES, timing, { at: "atMs", for: "forMs" })
     .refine(({ at, when }) => at === undefined || when === undefined, { error: 'give either "at" or "when", not both', path: ["at"] })
-    .meta({ not: { required: ["at", "when"] } })
-    .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, optional, ...fault }) => ({
+    .refine(({ every, times }) => every !== undefined || times === undefined, { error: 'needs "every"', path: ["times"] })
+    .meta({ not: { required: ["at", "when"] }, dependencies: { times: ["every"] } })
+    .transform(({ at = 0, when = { on: "time", atMs: at }, for: forMs, every, times, optional, ...fault }) => ({
       when,
       fault: fault as ReadFault,
       forMs,
+      repeat: every === undefined ? undefined : { everyMs: every, ...(times !== undefined && { times }) },
       optional,
     })),
 );
 
-const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: timing.for, optional: optionalFlag }, { for: "forMs" })
+const nestedSchema = renamed({ when: triggerSchema, action: faultSchema, for: time.optional(), optional: optionalFlag }, { for: "forMs" })
   .meta({ description: "The former layout of a fault.", doNotSuggest: true })
-  .transform(({ when, action, for: forMs, optional }) => ({ when, fault: action, forMs, optional }));
+  .transform(({ when, action, for: forMs, optional }) => ({ when, fault: action, forMs, repeat: undefined, optional }));
 
 /** Whether an entry of `faults` has the former layout, `{ when, action, forMs }`. */
 export const isNested = (entry: unknown): boolean => typeof entry === "object" && entry !== null && "action" in entry;

@@ -9,6 +9,7 @@ import { LATEST_REVISION } from "../../types/revisions.ts";
 import { modulesSchema } from "../modules/scenario_schema.ts";
 import { bridgeSchema } from "./bridge_schema.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
+import { FAULTS_MAX } from "./check_timing.ts";
 import { CLUSTERS_MAX, clusterMistakes, clustersOf } from "./clusters.ts";
 import {
   DEFAULT_BUILDER,
@@ -58,9 +59,10 @@ import {
 import { duration, durationRange, probability, wholeDuration } from "./quantities.ts";
 import { signersSchema } from "./signer_schema.ts";
 
+export { FAULTS_MAX };
+
 export const VALIDATORS_MAX = 64;
 export const WEIGHT_MAX = 1_000_000;
-export const FAULTS_MAX = 10_000;
 export const BUILDERS_MAX = 8;
 const BOND_MAX = 10 ** 9;
 const SEED_MAX = 2 ** 32 - 1;

@@ -1,19 +1,27 @@
 /** A fault in the form that a scenario file has, without its defaults: the inverse of fault_schema.ts and fault_actions.ts. */
 
 import { formatDuration, parseDuration } from "../../node/command/duration.ts";
-import type { Fault, FaultAction } from "./manifest.ts";
+import type { Fault, FaultAction, Target } from "./manifest.ts";
 import { probability } from "./quantities.ts";
+import { type NamedAction, namedActionOf } from "./targets.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
-type LinkAction = Extract<FaultAction, { readonly type: "link" }>;
+type LinkAction = Extract<NamedAction, { readonly type: "link" }>;
 
 /** Fields that have their default are undefined. `validators` is the number that "all" stands for. */
-export function writeFault({ when, action, forMs, isOptional }: Fault, validators: number): Plain {
+export function writeFault(fault: Fault, validators: number): Plain {
+  const { when, forMs, repeat, isPermanent, isOptional } = fault;
   const start =
     when.on === "time"
       ? { at: unless(when.atMs, 0, writeDuration) }
       : { when: { ...when, nth: "nth" in when ? unless(when.nth, 1) : undefined } };
-  return { ...writeAction(action, validators), ...start, for: unless(forMs, undefined, writeDuration), optional: isOptional };
+  return {
+    ...writeAction(namedActionOf(fault), validators),
+    ...start,
+    for: isPermanent ? "forever" : unless(forMs, undefined, writeDuration),
+    ...(repeat && { every: writeDuration(repeat.everyMs), times: repeat.times }),
+    optional: isOptional,
+  };
 }
 
 /** Text with a unit, unless that would round the value. */
@@ -25,7 +33,7 @@ function writeDuration(ms: number): string | number {
 /** "kill", "delay": the name of the fault that this action performs. */
 export const writtenNameOf = (action: FaultAction): string => String(writeAction(action, 0).type);
 
-function writeAction(action: FaultAction, validators: number): Plain {
+function writeAction(action: NamedAction, validators: number): Plain {
   if ("from" in action) {
     const ends = { from: writeEnd(action.from, validators), to: writeEnd(action.to, validators) };
     if (action.type !== "link") return { ...action, ...ends };
@@ -71,7 +79,7 @@ function writeLink({ loss, duplicate, reorder, reorderMs, extraDelayMs }: LinkAc
   };
 }
 
-function writeEnd(list: readonly number[], validators: number): unknown {
+function writeEnd(list: readonly Target[], validators: number): unknown {
   if (list.length === 1) return list[0];
   return list.length === validators && list.every((validator, index) => validator === index) ? "all" : list;
 }

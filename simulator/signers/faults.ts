@@ -3,16 +3,26 @@
 
 import { assert, unreachable } from "../../types/assert.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
+import { createMeter, type Meter, meterOf } from "../cluster/fault_meters.ts";
 import type { FaultAction } from "../scenario/manifest.ts";
 import type { SignerFault } from "../scenario/signer_plan.ts";
+import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { Pair, PairNode } from "./pairs.ts";
 
 const CLOCK_OFFSET_MS = -60_000;
 
-/** Returns the function that ends all faults, and prevents those still to come. */
-export function beginSignerFaults(cluster: SimulatedCluster): () => void {
+export interface SignerFaults {
+  /** Ends all faults, and prevents those still to come. */
+  end(): void;
+  /** EF2: by the index in `signers.faults`. */
+  effects(): readonly EffectCount[];
+}
+
+export function beginSignerFaults(cluster: SimulatedCluster): SignerFaults {
   const { scheduler, fixture } = cluster;
   const endings = new Set<() => void>();
+  const faults = fixture.scenario.signers?.faults ?? [];
+  const meters = new Map<number, Meter>();
   let isOver = false;
 
   function strike(fault: SignerFault, index: number): void {
@@ -21,25 +31,75 @@ export function beginSignerFaults(cluster: SimulatedCluster): () => void {
     const active = pair.nodes.find(({ isActive }) => isActive) ?? (pair.nodes[0] as PairNode);
     const what = { type: "fault", fault: fault.type } as const;
     cluster.emit({ type: "signer", atUs: scheduler.nowUs, validator: fault.validator, node: active.node, what });
-    const end = apply(cluster, fault, { pair, active, id: fixture.scenario.faults.length + index });
+    const struck = { pair, active, id: fixture.scenario.faults.length + index };
+    const meter = signerMeterOf(cluster, fault, struck);
+    meters.set(index, meter);
+    const lift = apply(cluster, fault, struck);
+    meter.reach("applied");
+    const end = (): void => {
+      meter.reach("lifted");
+      lift();
+    };
     endings.add(end);
     if (fault.forMs !== undefined) scheduler.after(fault.forMs * 1_000, () => endings.delete(end) && end());
   }
 
-  for (const [index, fault] of (fixture.scenario.signers?.faults ?? []).entries())
-    scheduler.after(fault.atMs * 1_000, () => isOver || strike(fault, index));
-  return () => {
-    isOver = true;
-    for (const end of endings) end();
-    endings.clear();
+  for (const [index, fault] of faults.entries()) scheduler.after(fault.atMs * 1_000, () => isOver || strike(fault, index));
+  return {
+    end() {
+      isOver = true;
+      for (const end of endings) end();
+      endings.clear();
+    },
+    effects: () => faults.map((_, index) => meters.get(index)?.read() ?? { count: 0, reason: NO_EFFECT.late }),
   };
+}
+
+interface Struck {
+  readonly pair: Pair;
+  readonly active: PairNode;
+  /** The fault's id in the network. */
+  readonly id: number;
+}
+
+function signerMeterOf(cluster: SimulatedCluster, { type }: SignerFault, { pair, active, id }: Struck): Meter {
+  const validator = active.node;
+  const { counts } = pair.signer;
+  switch (type) {
+    case "kill":
+      return meterOf(cluster, id, { type: "crash", validator, unsynced: "lost" });
+    case "freeze":
+      return meterOf(cluster, id, { type: "pause", validator });
+    case "hungDisk":
+      return meterOf(cluster, id, { type: "slowDisk", validator, syncMs: [0, 0] });
+    case "wrongClock":
+      return meterOf(cluster, id, { type: "clockSkew", validator, offsetMs: CLOCK_OFFSET_MS });
+    case "isolate":
+    case "partition":
+      return meterOf(cluster, id, { type: "partition", groups: [] });
+    case "stuckWorkers":
+      return createMeter(() => pair.dropped.messages, "lifted", NO_EFFECT.unmatched);
+    case "splitBrain":
+      return createMeter(() => pair.dropped.reports, "lifted", "no report was due meanwhile");
+    case "killSigner":
+    case "signerPowerCut":
+      return createMeter(() => counts.deaths, "lifted", "the signer wrote no safety record meanwhile");
+    case "conflicts":
+      return createMeter(() => counts.conflicts, "lifted", "the signer signed nothing meanwhile");
+    case "hostile":
+      return createMeter(() => counts.invented, "applied", "no running node held the lease and had voted");
+    case "handover":
+      return createMeter(() => counts.handovers, "lifted", "the signer could not be reached");
+    default:
+      return unreachable(type);
+  }
 }
 
 /** Returns what ends the fault. */
 function apply(
   cluster: SimulatedCluster,
   { type, atMs, forMs = Number.POSITIVE_INFINITY }: SignerFault,
-  { pair: { signer }, active, id }: { readonly pair: Pair; readonly active: PairNode; readonly id: number },
+  { pair: { signer }, active, id }: Struck,
 ): () => void {
   const { node } = active;
   const process = cluster.nodes[node];

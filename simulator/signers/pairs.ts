@@ -55,6 +55,8 @@ export interface Pair {
   readonly nodes: readonly PairNode[];
   /** A node has dropped its links while it was cut off, so its peers still hold them. */
   hasStaleLinks: boolean;
+  /** EF2: the messages that stuck workers have dropped, and the reports that a deaf node has not sent. */
+  readonly dropped: { messages: number; reports: number };
 }
 
 export interface PairsParts {
@@ -80,7 +82,13 @@ export class Pairs {
     for (const validator of scenario.signers?.validators ?? []) {
       const numbers = nodesOfValidator(scenario, validator);
       const nodes = numbers.map((node) => ({ node, ...STOPPED, standbySinceUs: 0, heardUs: 0, changes: 0 }));
-      const pair = { validator, signer: new SimulatedSigner(parts.host, { validator, nodes: numbers }), nodes, hasStaleLinks: false };
+      const pair = {
+        validator,
+        signer: new SimulatedSigner(parts.host, { validator, nodes: numbers }),
+        nodes,
+        hasStaleLinks: false,
+        dropped: { messages: 0, reports: 0 },
+      };
       this.#pairs.set(validator, pair);
       for (const own of nodes) this.#byNode.set(own.node, { pair, own });
     }
@@ -102,6 +110,7 @@ export class Pairs {
     if (sender?.own.isDialing === true) return [];
     if (receiver?.own.stuckWorkers !== undefined && needsWorkers(message)) {
       receiver.own.stuckWorkers.sinceUs ??= this.#parts.host.scheduler.nowUs + this.#roundTripUs / 2;
+      receiver.pair.dropped.messages++;
       return [];
     }
     if (PUBLIC.includes(message.type)) return receiver?.own.isDialing === true ? [] : [to];
@@ -130,6 +139,7 @@ export class Pairs {
       signer: pair.signer,
       nowMs,
       isDeaf: () => own.isDeaf,
+      onReportDropped: () => pair.dropped.reports++,
       report: () =>
         reportOf({
           status: replica.status,

@@ -24,6 +24,7 @@ export interface ClientOptions extends RemoteParts {
   readonly report: () => NodeReport;
   /** The fault `splitBrain`: the node sends no reports, and keeps a lease that has ended. */
   readonly isDeaf: () => boolean;
+  readonly onReportDropped: () => void;
 }
 
 export class SimulatedClient {
@@ -44,7 +45,10 @@ export class SimulatedClient {
   watch(): void {
     const { after, nowMs, isDeaf } = this.#options;
     after(WATCH_MS, () => this.watch());
-    if (isDeaf()) return;
+    if (isDeaf()) {
+      if (nowMs() >= this.#dueMs) this.#options.onReportDropped();
+      return;
+    }
     if (this.#link !== undefined && nowMs() - this.#confirmedMs > PATIENCE_MS) this.close();
     if (nowMs() < this.#dueMs) return;
     this.#dueMs = nowMs() + SIGNER_REPORT_MS;

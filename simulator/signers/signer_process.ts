@@ -45,6 +45,8 @@ export class SimulatedSigner {
   /** It dies in its next write of a safety record, before or after the sync. */
   diesAt: "before" | "after" | undefined;
   isHolderHostile = false;
+  /** EF2: what faults have done to it. */
+  readonly counts = { deaths: 0, conflicts: 0, invented: 0, handovers: 0 };
   readonly #host: Host;
   readonly #validator: number;
   readonly #nodes: readonly number[];
@@ -109,7 +111,9 @@ export class SimulatedSigner {
     if (connection === undefined) return;
     const { fixture } = this.#host;
     const how = { hasFastVotes: canSkipFastVoteOf(fixture, this.#validator), seed: fixture.scenario.seed };
-    for (const message of this.#hostile.invent(lease, how)) this.#receive(connection, message);
+    const invented = this.#hostile.invent(lease, how);
+    this.counts.invented += invented.length;
+    for (const message of invented) this.#receive(connection, message);
   }
 
   #carry(connection: Connection, to: "signer" | "node", deliver: () => void): void {
@@ -122,6 +126,7 @@ export class SimulatedSigner {
 
   #receive(connection: Connection, message: ToSigner): void {
     if (!this.#connections.has(connection.id)) return;
+    if (message.type === "handover") this.counts.handovers++;
     if (message.type === "show") this.#hostile.noteProof(message.proof);
     if (message.type === "sign" && isBallotRequest(message.request))
       connection.ballots.set(message.id, { lease: message.lease, request: message.request });
@@ -171,6 +176,7 @@ export class SimulatedSigner {
   }
 
   #die(): void {
+    this.counts.deaths++;
     this.#machine = undefined;
     this.#next = { changes: [], effects: [] };
     this.#emit(this.#validator, { type: "died" });
@@ -197,7 +203,9 @@ export class SimulatedSigner {
     if (!result.ok || isHostile) return;
     this.#hostile.noteSigned(asked.request);
     if (!this.isHolderHostile) return;
-    for (const message of this.#hostile.attack(asked.lease)) this.#carry(connection, "signer", () => this.#receive(connection, message));
+    const conflicts = this.#hostile.attack(asked.lease);
+    this.counts.conflicts += conflicts.length;
+    for (const message of conflicts) this.#carry(connection, "signer", () => this.#receive(connection, message));
   }
 
   /** A write that follows in the same sync may close the view for good, and drop its record. */

@@ -21,6 +21,8 @@ export interface EffectCount {
 /** Each list has the indices of the manifest's list of that name. A missing item counts 0. */
 export interface EffectCounts {
   readonly faults: readonly (EffectCount | undefined)[];
+  /** `origins` of `unfoldFaults`, if `faults` has the indices of the unfolded scenario. All occurrences of a fault count together. */
+  readonly origins?: readonly number[];
   readonly byzantine: readonly (EffectCount | undefined)[];
   readonly signerFaults?: readonly (EffectCount | undefined)[];
   readonly builders?: readonly (EffectCount | undefined)[];
@@ -31,6 +33,8 @@ export const NO_EFFECT = {
   unreached: "its trigger was not reached within the fault phase",
   late: "it would have begun after the fault phase",
   down: "its validator was not running",
+  unwritten: "its validator wrote nothing meanwhile",
+  unlinked: "none of its connections was open",
   unmatched: "no message matched it",
   idle: "it had nothing to act on",
 } as const;
@@ -72,6 +76,9 @@ const LINK_UNITS: Readonly<Record<string, string>> = {
 const STRATEGY_UNIT = "messages forged, altered or withheld";
 const STRATEGY_UNITS: Readonly<Partial<Record<StrategyName, string>>> = {
   equivocatingLeader: "conflicting proposals sent",
+  amnesia: "writes forgotten or votes signed again",
+  bidCensoring: "bids ignored",
+  keygenCheating: "steps of the DKG falsified or skipped",
 };
 
 const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
@@ -87,7 +94,7 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
   signerPowerCut: "power cuts",
   conflicts: "conflicting requests sent",
   handover: "handovers requested",
-  hostile: "lease holders turned hostile",
+  hostile: "invented requests sent",
 };
 
 const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
@@ -101,7 +108,7 @@ export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly Fa
   const { byzantine, signers, builders = [], weights, cluster } = scenario;
   const entries = byzantineEntriesOf(byzantine);
   const rows: readonly Row[] = [
-    ...faultRowsOf(scenario.faults, counts.faults),
+    ...faultRowsOf(scenario.faults, counts),
     ...byzantine.map(({ validator, strategy, isOptional }, index) => ({
       path: `byzantine[${entries[index]}]`,
       fault: `${nameOf(validator)} plays ${strategy}`,
@@ -130,13 +137,13 @@ interface Row extends Pick<FaultEffects, "path" | "fault" | "unit"> {
   readonly counted: readonly (EffectCount | undefined)[];
 }
 
-function faultRowsOf(faults: readonly Fault[], counts: EffectCounts["faults"]): readonly Row[] {
+function faultRowsOf(faults: readonly Fault[], { faults: counts, origins = [...faults.keys()] }: EffectCounts): readonly Row[] {
   const entries = faultEntriesOf(faults);
-  return [...Map.groupBy(faults.keys(), (index) => entries[index] as number)].map(([entry, indices]) => {
+  return [...Map.groupBy(origins.keys(), (index) => entries[origins[index] as number] as number)].map(([entry, indices]) => {
     const fault = faults[entry] as Fault;
     return {
       path: `faults[${entry}]`,
-      fault: `${describeFault(fault)}${indices.length > 1 ? ", both ways" : ""}`,
+      fault: `${describeFault(fault)}${indices.some((index) => origins[index] !== entry) ? ", both ways" : ""}`,
       unit: unitOfFault(fault.action),
       isOptional: fault.isOptional,
       counted: indices.map((index) => counts[index]),

@@ -105,6 +105,8 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
+  if (fault.targets !== undefined || fault.repeat !== undefined || fault.isPermanent === true)
+    return `${slot}: roles, "every" and "forever" exist only in the simulator`;
   if (needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
   const kind = kindOf(action.type);
   if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;

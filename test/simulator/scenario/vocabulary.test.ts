@@ -153,7 +153,7 @@ t.test("scenario files: a mistake is named by its place in the file, with what m
     ["{ type: clock_scew, validator: 1 }", /did you mean "clockSkew"\?/],
     [
       "{ type: kill, validater: 1 }",
-      /unknown "validater" \(did you mean "validator"\?\); allowed here: type, validator, unsynced, at, when, for, optional.*$/m,
+      /unknown "validater" \(did you mean "validator"\?\); allowed here: type, validator, unsynced, at, when, for, every, times, optional$/m,
     ],
     ["{ type: kill, validator: 1, for: 2x }", /^faults\[0\]\.for: must be a duration from 0ms to 1h/],
     ["{ type: kill, validator: 1, at: 7s }", /^faults\[0\]\.at: must lie within the fault phase/],
@@ -164,7 +164,7 @@ t.test("scenario files: a mistake is named by its place in the file, with what m
       "{ type: cut, from: 0, to: 5, bothWays: true }, { type: kill, validator: 6 }",
       /^faults\[0\]\.to\[0\]: .*\nfaults\[1\]\.validator: .*$/,
     ],
-    ["{ type: cut, from: 0, to: everybody }", /^faults\[0\]\.to: must be a validator, a list of validators, or all$/],
+    ["{ type: cut, from: 0, to: everybody }", /^faults\[0\]\.to: must be a validator, a list of validators, or all; or a role: leader/],
     ["{ type: reset, from: 0, to: 1, for: 1s }", /^faults\[0\]\.for: a reset is over at once/],
     ["{ type: byzantine, validator: 1, strategy: amnesia }", /list it under "byzantine"/],
   ] as const;

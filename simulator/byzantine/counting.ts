@@ -1,0 +1,75 @@
+/** EF3 Counts the effects of any strategy, by comparing what each of its hooks returns with what the honest replica gave it. The strategy
+ *  takes no part in this, so one that has nothing to act on counts 0. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
+import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
+
+type Count = (effects: number) => void;
+
+/** Returns the strategy with the same behaviour. From now on, each `send` of the context counts too. */
+export function countingEffects(
+  { strategy, context }: { readonly strategy: Strategy; readonly context: ByzantineContext },
+  onEffects: Count,
+): Strategy {
+  const { beforeVote, beforeProposal, onSend, onReceive, onPersist, onKeygen } = strategy;
+  const countAlways: Count = (effects) => effects > 0 && onEffects(effects);
+  const proposals = beforeProposal && counted(beforeProposal, (results, honest) => countAlways(departures(results, honest)));
+  if (strategy.countsProposals === true) return { ...strategy, ...(proposals && { beforeProposal: proposals }) };
+  const { send } = context;
+  context.send = (to, message, delayMs) => {
+    onEffects(1);
+    send(to, message, delayMs);
+  };
+  return {
+    ...strategy,
+    ...(proposals && { beforeProposal: proposals }),
+    ...(beforeVote && { beforeVote: counted(beforeVote, (results, honest) => countAlways(departures(results, honest))) }),
+    ...(onSend && {
+      onSend: counted(onSend, (results, message) =>
+        countAlways(
+          departures(
+            results.map((each) => (each.delayMs === 0 ? each.message : undefined)),
+            message,
+          ),
+        ),
+      ),
+    }),
+    // A strategy also edits incoming messages to keep its replica running, which nobody else can notice.
+    ...(onReceive && { onReceive: counted(onReceive, (results) => countAlways(results.length === 0 ? 1 : 0)) }),
+    ...(onPersist && { onPersist: counted(onPersist, (result, durable) => countAlways(departures([result], durable))) }),
+    ...(onKeygen && { onKeygen: (suite, own) => countingCheat(onKeygen(suite, own), suite, onEffects) }),
+  };
+}
+
+const counted =
+  <Given, Rest extends unknown[], Result>(hook: (given: Given, ...rest: Rest) => Result, note: (result: Result, given: Given) => void) =>
+  (given: Given, ...rest: Rest): Result => {
+    const result = hook(given, ...rest);
+    note(result, given);
+    return result;
+  };
+
+/** The results beside the honest one, or 1 if there is none at all. */
+function departures<Item>(results: readonly Item[], honest: Item): number {
+  if (results.length === 0) return 1;
+  const hasHonest = results.includes(honest) || results.some((result) => isDeepStrictEqual(result, honest));
+  return results.length - (hasHonest ? 1 : 0);
+}
+
+/** Counts each deal and each response that replaced code has made, and each phase of silence. */
+function countingCheat({ suite, isSilent }: KeygenCheat, honest: SealingBackend, count: Count): KeygenCheat {
+  const silences = new Set<string>();
+  return {
+    suite: {
+      ...suite,
+      ...(suite.deal !== honest.deal && { deal: counted(suite.deal, () => count(1)) }),
+      ...(suite.receiveShare !== honest.receiveShare && { receiveShare: counted(suite.receiveShare, () => count(1)) }),
+    },
+    isSilent: counted(isSilent, (isSo, phase) => {
+      if (!isSo || silences.has(phase)) return;
+      silences.add(phase);
+      count(1);
+    }),
+  };
+}
