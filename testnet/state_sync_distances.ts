@@ -1,5 +1,6 @@
 /** Gives a real node the distances of a scenario. With its own, it would need over 16,000 blocks to fall behind far enough for state sync. */
 
+import { basename, dirname } from "node:path";
 import { HEIGHT_DISTANCES } from "../node/limits.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import { blocksKeptOf } from "../simulator/scenario/pruning.ts";
@@ -15,6 +16,8 @@ export interface StateSyncDistances {
   readonly prunes?: boolean | undefined;
   /** In place of FAR_BLOCKS_MS, for a test that must see a snapshot loaded. */
   readonly farBlocksMs?: number | undefined;
+  /** PF5: these validators must load a snapshot, and may wait this long for it if that is longer. */
+  readonly expected?: { readonly validators: readonly number[]; readonly farBlocksMs: number } | undefined;
 }
 
 /** Pruning removes whole segments, so each holds only a few blocks. */
@@ -30,9 +33,13 @@ export function withDistances(parts: Partial<ReplaceableParts>, given: StateSync
   const storeLimits = { limits: { commonHeightsApart, ...pruning } };
   // A snapshot is taken at a common height only if that is a multiple of this.
   const snapshotBlocks = commonHeightsApart % HEIGHT_DISTANCES.snapshotBlocks === 0 ? HEIGHT_DISTANCES.snapshotBlocks : commonHeightsApart;
+  let { farBlocksMs = FAR_BLOCKS_MS } = given;
   return {
-    ...withSlowBlocks(parts, { joiningLead, farBlocksMs: given.farBlocksMs ?? FAR_BLOCKS_MS }),
+    ...withSlowBlocks(parts, { joiningLead, farBlocksMs: () => farBlocksMs }),
     async openStore(options) {
+      const { expected } = given;
+      if (expected?.validators.some((validator) => basename(dirname(options.directory)) === `v${validator}`) === true)
+        farBlocksMs = Math.max(farBlocksMs, expected.farBlocksMs);
       const store = await openStore({ ...options, ...storeLimits });
       return kept === undefined ? store : withInstead(store, { prune: () => pruneAll(store) });
     },
@@ -51,7 +58,7 @@ async function pruneAll(store: Store): Promise<Height | undefined> {
  *  snapshot: a fast chain gains another lead meanwhile. */
 function withSlowBlocks(
   parts: Partial<ReplaceableParts>,
-  { joiningLead, farBlocksMs }: Readonly<Record<"joiningLead" | "farBlocksMs", number>>,
+  { joiningLead, farBlocksMs }: { readonly joiningLead: number; readonly farBlocksMs: () => number },
 ): Partial<ReplaceableParts> {
   let starts = 0;
   let highest = 0;
@@ -74,7 +81,7 @@ function withSlowBlocks(
     wrapPerform(given) {
       const perform = parts.wrapPerform?.(given) ?? given;
       return (effect) => {
-        const isHeld = starts === 1 && farSinceMs !== undefined && performance.now() - farSinceMs < farBlocksMs;
+        const isHeld = starts === 1 && farSinceMs !== undefined && performance.now() - farSinceMs < farBlocksMs();
         const isCatchUp = effect.type === "request" && (effect.request.type === "headers" || effect.request.type === "blocks");
         return isHeld && isCatchUp ? { type: "requestFailed", requestId: effect.requestId } : perform(effect);
       };

@@ -23,3 +23,15 @@ t.test("E33: withDistances: with prunes, one call prunes all that may go, whatev
   const store = await withDistances({ openStore }, { commonHeightsApart: 32, prunes: true }).openStore({});
   t.same([await store.prune(1e9), await store.prune(1e9)], [9, undefined]);
 });
+
+t.test("PF5: withDistances: blocks are held back longer only for a validator that must load a snapshot", async (t) => {
+  const given = { joiningLead: 64, farBlocksMs: 0, expected: { validators: [2], farBlocksMs: 600_000 } };
+  for (const validator of [1, 2]) {
+    const parts = withDistances({ openStore: async () => ({}) }, given);
+    await parts.openStore({ directory: `network/v${validator}/data` });
+    const { replica } = parts.wrapMachine({ replica: { status: { executedHeight: 0 }, step: () => undefined } });
+    replica.step({ type: "peerStatus", status: { finalHeight: 64 } });
+    const refused = parts.wrapPerform(() => undefined)({ type: "request", requestId: 1, request: { type: "blocks" } });
+    t.equal(refused !== undefined, validator === 2);
+  }
+});

@@ -26,6 +26,9 @@ export const protocolPart: ScenarioPart = {
     const only = [...changed, ...optional].filter((name) => protocol[name] !== undefined && protocol[name] !== ofRealNodes[name]);
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
-  chaos: ({ protocol: { commonHeightsApart, joiningLead, prunes } }) =>
-    (commonHeightsApart ?? joiningLead) === undefined ? {} : { stateSync: { commonHeightsApart, joiningLead, ...(prunes && { prunes }) } },
+  chaos({ protocol: { commonHeightsApart, joiningLead, prunes }, expectStateSync: validators, phases }) {
+    if ((commonHeightsApart ?? joiningLead) === undefined) return {};
+    const expected = validators && { expected: { validators, farBlocksMs: phases.settleMsMax / 2 } };
+    return { stateSync: { commonHeightsApart, joiningLead, ...(prunes && { prunes }), ...expected } };
+  },
 };

@@ -1,0 +1,46 @@
+/** Deadlines that follow progress. Time is a number that the test sets. */
+
+import t, { type Test } from "tap";
+import { createProgressDeadline } from "../../../testnet/chaos/progress_deadline.ts";
+import { settle } from "../../../testnet/chaos/settling.ts";
+import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
+
+t.test("PF6: createProgressDeadline: only a new high extends it, and only up to the limit", async (t) => {
+  let nowMs = 0;
+  const deadline = createProgressDeadline(100, () => nowMs);
+  const steps = [10, 10, 11, 9, 11, 12, 13].map((measure, step) => {
+    nowMs = 40 * step;
+    deadline.observe(measure);
+    return deadline.untilMs;
+  });
+  t.same(steps, [100, 100, 180, 180, 180, 300, 300]);
+});
+
+/** Each look takes 400 ms of a `settleMsMax` of 1 s, and the chain gains a block. Resolves with the time at which the wait ended. */
+async function settledAtMs(t: Test, heightAt: (look: number) => number, exempt: readonly number[] = []): Promise<number> {
+  let looks = -1;
+  const restore = t.capture(performance, "now", () => 400 * Math.max(0, looks)).restore;
+  async function look() {
+    looks++;
+    return { finalHeight: 50 + looks, validators: [{ validator: 0, state: "up", finalHeight: heightAt(looks) }] };
+  }
+  await settle({ settleMsMax: 1_000, chaos: { exempt } }, { isSettled: () => true, look, signal: new AbortController().signal });
+  restore();
+  return 400 * looks;
+}
+
+t.test("PF6: settle: waits for a validator that catches up, and not for one that is stuck or exempt", async (t) => {
+  t.equal(await settledAtMs(t, (look) => 10 * look), 2_000);
+  t.equal(await settledAtMs(t, () => 10), 1_200);
+  t.equal(await settledAtMs(t, () => 10, [0]), 400);
+});
+
+t.test("PF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {
+  const check = createGoOnCheck(1_000);
+  const observe = (nowMs: number, finalHeight: number, behind: number): number => {
+    const heights = [finalHeight, finalHeight, behind, null];
+    check.observe({ states: ["up", "up", "up", "killed"], weights: [1, 1, 1, 1], faults: [], finalHeight, heights }, nowMs);
+    return check.findings.length;
+  };
+  t.same([observe(0, 8, 1), observe(1, 9, 1), observe(900, 9, 2), observe(1_800, 9, 2), observe(2_000, 9, 2)], [0, 0, 0, 0, 1]);
+});
