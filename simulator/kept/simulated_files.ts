@@ -1,0 +1,45 @@
+/** DB8 The files of a simulated run: its scenario, and the end of its trace in words. */
+
+import type { Violation } from "../checks/checker.ts";
+import { describeTraceEvent } from "../report/describe_event.ts";
+import type { RunOptions } from "../run.ts";
+import { mapClusters } from "../scenario/clusters.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import { writeScenario } from "../scenario/write.ts";
+import { runOrCrash } from "../sweep.ts";
+import type { TraceEvent } from "../trace/events.ts";
+import type { RunFiles } from "./kept_runs.ts";
+
+export const SCENARIO_FILE = "scenario.yaml";
+
+const EVENTS_MAX = 50_000;
+const LINE_LENGTH_MAX = 500;
+
+/** Repeats the run, so that one that passes records nothing. A run that failed before its cluster started has no trace. */
+export function simulatedFilesOf(scenario: Scenario, options: RunOptions): RunFiles {
+  const last: { readonly cluster: number; readonly event: TraceEvent }[] = [];
+  let count = 0;
+  const observersOf = (cluster: number) => [
+    (event: TraceEvent): void => {
+      last[count++ % EVENTS_MAX] = { cluster, event };
+    },
+  ];
+  runOrCrash(scenario, { ...options, tally: undefined, observersOf });
+  const lines = [...last.slice(count % EVENTS_MAX), ...last.slice(0, count % EVENTS_MAX)].map(({ cluster, event }) => {
+    const where = scenario.clusters === undefined ? "" : `C${cluster} `;
+    return `${(event.atUs / 1_000).toFixed(3).padStart(11)} ms  ${where}${describeTraceEvent(event).slice(0, LINE_LENGTH_MAX)}\n`;
+  });
+  return {
+    texts: { [SCENARIO_FILE]: writeScenario(scenario), ...(count > 0 && { "trace.txt": lines.join("") }) },
+    leftOut: count > EVENTS_MAX ? [`the first ${count - EVENTS_MAX} of ${count} trace events`] : [],
+  };
+}
+
+/** The scenario, beginning with the operations that led to a violation. The simulator would order other ones than real validators did. */
+export function withCounterexample(scenario: Scenario, { counterexample }: Pick<Violation, "counterexample">): Scenario {
+  if (counterexample === undefined) return scenario;
+  const runsIt = ({ name }: { readonly name: string }): boolean => name === counterexample.name;
+  return mapClusters(scenario, (plan) =>
+    plan.modules?.genesis.some(runsIt) === true ? { ...plan, modules: { ...plan.modules, counterexample } } : plan,
+  );
+}
