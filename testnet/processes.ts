@@ -10,7 +10,7 @@ import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
 import type { CommandLine, RuntimeName } from "../node/command/runtimes.ts";
-import { readableLine } from "./control/log_lines.ts";
+import { readableLine, readableWithStack } from "./control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
 
 /** What a validator says on standard output once it serves. A signer's line has none of these fields. */
@@ -242,7 +242,7 @@ function signalTo(entry: Running, signal: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "S
 /** One sentence and the last log lines. */
 export function describeExit(exit: ProcessExit): string {
   const how = exit.signal === null ? `with exit code ${exit.exitCode}` : `by ${exit.signal}`;
-  const tail = exit.logTail.length === 0 ? "It logged nothing." : `Its last log lines:\n${exit.logTail.map(readableLine).join("\n")}`;
+  const tail = exit.logTail.length === 0 ? "It logged nothing." : `Its last log lines:\n${exit.logTail.map(readableWithStack).join("\n")}`;
   return `${exit.name} (process ${exit.pid ?? "none"}) ended ${how}. ${tail}`;
 }
 

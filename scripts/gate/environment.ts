@@ -8,12 +8,15 @@ import process from "node:process";
 import { CACHE } from "../../node/command/paths.ts";
 import { PEERS_VARIABLE } from "../../node/command/peers.ts";
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
+import { KEPT_VARIABLE } from "../../simulator/kept/option.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
   TAP_TIMEOUT: "420",
   NO_COLOR: "1",
   // Hides what `sealstone install` has put into the checkout.
   [PEERS_VARIABLE]: join(CACHE, "no-peers"),
+  // Many tests fail a run on purpose.
+  [KEPT_VARIABLE]: "off",
   DENO_NO_UPDATE_CHECK: "1",
   NODE_COMPILE_CACHE: COMPILE_CACHE,
 };

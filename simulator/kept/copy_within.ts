@@ -1,6 +1,17 @@
 /** DB6 Copies the directories of ended nodes up to a number of bytes, the most useful files first. It never changes them. */
 
-import { chmodSync, closeSync, copyFileSync, type Dirent, lstatSync, mkdirSync, openSync, readdirSync, readSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  copyFileSync,
+  type Dirent,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { systemCodeOf } from "../../node/command/failure.ts";
 
@@ -49,12 +60,14 @@ export function bytesBelow(path: string): number {
   return entriesOf(path).reduce((sum, entry) => sum + (entry.isDirectory() ? bytesBelow : sizeOf)(join(path, entry.name)), 0);
 }
 
-export const describeBytes = (bytes: number): string => (bytes < MIB ? `${Math.ceil(bytes / 1_024)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`);
+export const describeBytes = (bytes: number): string =>
+  bytes < MIB ? `${Math.ceil(bytes / 1_024)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
 
 function itemsOf(source: Source): readonly Item[] {
   return entriesOf(source.path).flatMap((entry): readonly Item[] => {
     const own = { path: join(source.path, entry.name), name: join(source.name, entry.name) };
-    if (entry.isDirectory()) return entry.name === "data" ? [{ ...own, kind: "store", bytes: bytesBelow(own.path), changedMs: 0 }] : itemsOf(own);
+    if (entry.isDirectory())
+      return entry.name === "data" ? [{ ...own, kind: "store", bytes: bytesBelow(own.path), changedMs: 0 }] : itemsOf(own);
     const { size: bytes, mtimeMs: changedMs } = lstatSync(own.path);
     const kind = basename(source.path) === "facts" ? "trace" : /(^|\.)log$/.test(entry.name) ? "log" : "other";
     return [{ ...own, kind, bytes, changedMs }];

@@ -18,6 +18,8 @@ export type KeeperOptions = Omit<LiveOptions, "directory" | "control" | "onProce
   /** Called when a validator reaches the trigger of this fault. Returns once the fault has been started, or false if the chaos run has
    *  not begun. */
   readonly onReached?: (fault: number) => boolean;
+  /** DB5: called when all processes have ended. It may move the directory of the network, which is removed next. */
+  readonly onEnded?: ((network: string, cluster: number) => void) | undefined;
   /** What `status` shows beside the state of the validators. Undefined until the testnet has started. */
   readonly access?: () => TestnetAccess | undefined;
 };
@@ -116,6 +118,7 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
       dashboard?.close();
       await testnet.stop();
       process.off("exit", killAllNow);
+      options.onEnded?.(testnetDirectory.network, group?.index ?? 0);
       removeDirectory(testnetDirectory);
       gone.resolve();
       // Lets the response to `down` go out.

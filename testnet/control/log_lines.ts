@@ -19,6 +19,13 @@ export function readableLine(line: string): string {
   return [clock, (LEVELS.get(level) ?? String(level)).padEnd(5), msg ?? "", ...details].join(" ").trimEnd();
 }
 
+/** DB9: as `readableLine`, and below a fatal line the frames of its error. */
+export function readableWithStack(line: string): string {
+  const { level, err } = parse(line) ?? {};
+  const stack = LEVELS.get(level) === "fatal" ? String(Object(err).stack ?? "") : "";
+  return [readableLine(line), ...stack.split("\n").filter((frame) => /^\s+at |^caused by: /.test(frame))].join("\n");
+}
+
 /** Shows only an error's message. The log file has the stack. */
 function textOf(value: unknown): string {
   if (typeof value === "string") return value;

@@ -1,7 +1,7 @@
-/** The files of a validator's trace events, named `<life>.<number>` and bounded in size and number. A reader removes what it has read
- *  during the run. If nobody does, the validator stops recording at the limit. */
+/** The files of a validator's trace events, named `<life>.<number>` and bounded in size and number. A reader retires what it has read
+ *  during the run. If nobody does, the validator stops recording at the limit. DB8 The newest retired files stay, for a run that fails. */
 
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, writeFileSync, writeSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, renameSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 
 export interface TraceFile {
@@ -21,12 +21,34 @@ export const TRACE_FILES_LIMITS: TraceFilesLimits = { fileBytesMax: 8 * 1024 * 1
 /** A file with this name marks that the validator has stopped recording. */
 const FULL = "full";
 
-/** In the order in which they were written. */
-export function listTraceFiles(directory: string): readonly TraceFile[] {
+/** A file with this name marks that the earliest trace events are removed. */
+const CUT = "cut";
+const RETIRED_ENDING = ".read";
+const RETIRED_BYTES_MAX = 24 * 1024 * 1024;
+
+/** Those that are not retired, in the order in which they were written. */
+export const listTraceFiles = (directory: string): readonly TraceFile[] => listFiles(directory, "");
+
+/** The file no longer counts for the writer's limit. */
+export function retireTraceFile(directory: string, { name }: TraceFile): void {
+  renameSync(join(directory, name), join(directory, `${name}${RETIRED_ENDING}`));
+  let bytes = 0;
+  for (const retired of listFiles(directory, RETIRED_ENDING).toReversed()) {
+    const path = join(directory, retired.name);
+    bytes += statSync(path).size;
+    if (bytes <= RETIRED_BYTES_MAX) continue;
+    rmSync(path);
+    writeFileSync(join(directory, CUT), "");
+  }
+}
+
+export const lacksBeginning = (directory: string): boolean => existsSync(join(directory, CUT));
+
+function listFiles(directory: string, ending: string): readonly TraceFile[] {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   const files = names.flatMap((name): readonly TraceFile[] => {
-    const [, life, number] = /^(\d+)\.(\d+)$/.exec(name) ?? [];
-    return life === undefined || number === undefined ? [] : [{ name, life: Number(life), number: Number(number) }];
+    const [, life, number, rest] = /^(\d+)\.(\d+)(.*)$/.exec(name) ?? [];
+    return rest !== ending ? [] : [{ name, life: Number(life), number: Number(number) }];
   });
   return files.sort((left, right) => left.life - right.life || left.number - right.number);
 }

@@ -1,9 +1,9 @@
 /** Reads the trace events of all validators in time order, also while they are still being written. */
 
-import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { TraceEvent, TraceEventType } from "../../simulator/trace/events.ts";
-import { hasStoppedRecording, listTraceFiles, type TraceFile } from "./trace_files.ts";
+import { hasStoppedRecording, listTraceFiles, retireTraceFile, type TraceFile } from "./trace_files.ts";
 import { eventFromText } from "./trace_text.ts";
 
 export interface TraceReader {
@@ -23,7 +23,7 @@ const FILES_WAITING_MAX = 4;
 export interface TraceReaderOptions {
   /** Defaults to all types. */
   readonly types?: readonly TraceEventType[];
-  /** Removes each file once it is read and a newer one exists. Only one reader does that, and all others must read before it. */
+  /** Retires each file once it is read and a newer one exists. Only one reader does that, and all others must read before it. */
   readonly removesFiles: boolean;
 }
 
@@ -93,7 +93,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
       }
       if (next === undefined) return false;
       // A newer file existed before this read, so this one is complete.
-      if (file !== undefined && removesFiles) rmSync(join(directory, file.name));
+      if (file !== undefined && removesFiles) retireTraceFile(directory, file);
       file = next;
       offset = 0;
     }

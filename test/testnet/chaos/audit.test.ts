@@ -1,9 +1,10 @@
 /** The verdict on what validators record in their files. */
 
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import t from "tap";
 import { createSealedTruths } from "../../../simulator/workload/sealed_truths.ts";
 import { createAudit } from "../../../testnet/chaos/audit.ts";
+import { listTraceFiles } from "../../../testnet/trace/trace_files.ts";
 import { eventToText } from "../../../testnet/trace/trace_text.ts";
 import { createFixture, findScenario, modules } from "../../support/simulator.ts";
 
@@ -17,7 +18,7 @@ t.test("createAudit: much has piled up, it is checked during the run, a slice at
   for (let number = 1; number <= 6; number++) writeFileSync(`${directory}/1.${number}`, line.repeat(20_000));
   const audit = await createAudit({ modules, genesis, scenario, directories: [directory], truths: createSealedTruths() });
   let slices = 0;
-  for (; readdirSync(directory).length > 1; slices++) audit.catchUp();
+  for (; listTraceFiles(directory).length > 1; slices++) audit.catchUp();
   t.ok(slices > 1, "faults are due in between");
   t.match(audit.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: { length: 0 } });
 });

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { createTraceWriter } from "../../../testnet/trace/trace_files.ts";
+import { createTraceWriter, lacksBeginning, listTraceFiles } from "../../../testnet/trace/trace_files.ts";
 import { createTraceReader } from "../../../testnet/trace/trace_reader.ts";
 import { eventToText } from "../../../testnet/trace/trace_text.ts";
 
@@ -19,7 +19,7 @@ function directoriesFor(t: Test): readonly string[] {
 }
 
 t.test(
-  "createTraceReader: the trace events of all validators by time, up to the time that is asked for; what is read is removed",
+  "createTraceReader: the trace events of all validators by time, up to the time that is asked for; what is read is retired",
   async (t) => {
     const directories = directoriesFor(t);
     const writers = directories.map((directory) => createTraceWriter(directory, { fileBytesMax: 200, filesMax: 100 }));
@@ -36,12 +36,24 @@ t.test(
       Array.from({ length: 25 }, (_, index) => index + 16),
     );
     t.same(
-      directories.map((directory) => readdirSync(directory).length),
+      directories.map((directory) => listTraceFiles(directory).length),
       [1, 1],
     );
     t.equal(reader.isWhole, true);
   },
 );
+
+t.test("DB8: the last 24 MiB of what is read stay, and the directory shows that earlier files are gone", async (t) => {
+  const [directory = ""] = directoriesFor(t);
+  const writer = createTraceWriter(directory, { fileBytesMax: 1, filesMax: 10 });
+  const reader = createTraceReader([directory], { removesFiles: true, types: ["stopped"] });
+  const writeAndRead = (files: number): readonly unknown[] => {
+    for (let file = 0; file < files; file++) writer.write("x".repeat(10 * 1024 * 1024));
+    return [[...reader.read(EVER)].length, lacksBeginning(directory), ...readdirSync(directory).sort()];
+  };
+  t.same(writeAndRead(2), [0, false, "1.1.read", "1.2.read", "1.3"]);
+  t.same(writeAndRead(1), [0, true, "1.2.read", "1.3.read", "1.4", "cut"]);
+});
 
 t.test("createTraceReader: a killed validator has stopped when it starts again, and half a line of it is none", async (t) => {
   const directories = directoriesFor(t);
