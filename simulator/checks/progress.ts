@@ -1,6 +1,7 @@
 /** Liveness: once a core with a quorum is healed, it finalizes the scenario's number of heights within a bound of views. Once all faults
  *  are healed, the chain continues within that bound, and every running honest validator catches up by the end. */
 
+import { takenForeverBy } from "../scenario/losses.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -24,10 +25,11 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
   const views = weights.map(() => 0);
   const isUp = weights.map(() => false);
   const isSigning = weights.map(() => true);
+  const taken = new Set<number>();
   let goal: Goal | undefined;
 
   const heightsOf = (members: readonly number[]): number[] => members.map((validator) => heights[validator] as number);
-  const running = (): number[] => [...honest].filter((validator) => isUp[validator]);
+  const running = (): number[] => [...honest].filter((validator) => isUp[validator] && !taken.has(validator));
 
   function setGoal(phase: "core" | "heal", members: readonly number[]): void {
     const gain = phase === "core" ? phases.coreHeights : 1;
@@ -80,11 +82,14 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
 
   return {
     invariant: "progress",
-    interests: ["phase", "enteredView", "saved", "started", "stopped", "halted"],
+    interests: ["phase", "enteredView", "saved", "started", "stopped", "halted", "fault"],
     observe(event) {
       switch (event.type) {
         case "phase":
           return onPhase(event);
+        case "fault":
+          for (const validator of takenForeverBy(event.fault, cluster)) taken.add(validator);
+          return undefined;
         case "enteredView":
           if (!honest.has(event.validator)) return undefined;
           views[event.validator] = Math.max(views[event.validator] as number, event.view);

@@ -2,7 +2,7 @@
  *  a developer could have. PB4 Where the product guards a rule twice, `also` removes the second guard, so that the rule is really
  *  missing. */
 
-/** The parts of the engine and the ledger that a mutant can break. A test checks that each has planted bugs. */
+/** The parts of the engine, the ledger and the simulator that a mutant can break. A test checks that each has planted bugs. */
 export const MUTANT_CLASSES = [
   "safetyRules",
   "persistence",
@@ -24,6 +24,7 @@ export const MUTANT_CLASSES = [
   "epochs",
   "fastBlocks",
   "signers",
+  "injection",
 ] as const;
 
 /** The ten failures at the end of consensus/SPEC.md. */

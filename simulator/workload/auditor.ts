@@ -171,8 +171,7 @@ class Audit {
       case "refusedStart":
         return this.#answers.noteDown(event.validator);
       case "fault":
-        if (event.fault.action.type === "pause" && event.edge === "begin") this.#answers.notePaused(event.fault.action.validator);
-        return;
+        return event.edge === "begin" ? this.#answers.noteFault(event.fault, this.#cluster) : undefined;
       case "phase":
         return event.phase === "heal" ? this.#answers.noteHealed() : undefined;
       default:

@@ -8,6 +8,8 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import { sinceStart } from "../checks/violations.ts";
+import { takenForeverBy } from "../scenario/losses.ts";
+import type { Fault } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
 import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";
 import type { ModuleTransaction } from "./module_model.ts";
@@ -55,8 +57,8 @@ export interface Answers {
   noteFinal(hash: TransactionHash): void;
   noteUp(validator: number): void;
   noteDown(validator: number): void;
-  /** A paused validator is up but does not answer. */
-  notePaused(validator: number): void;
+  /** A paused validator is up but does not answer, and one that a fault has taken forever owes no answer (SC18). */
+  noteFault(fault: Fault, cluster: { readonly weights: readonly number[] }): void;
   noteHealed(): void;
 }
 
@@ -84,6 +86,7 @@ export function createResponses(options: {
   /** By validator: the submissions that it has not answered, with their times. */
   const owed = new Map<number, Map<string, number>>();
   const paused = new Set<number>();
+  const taken = new Set<number>();
   /** By validator: the id of its live sealing key, and also of the previous key if answers are late. */
   const keyIds = new Map<number, readonly string[]>();
 
@@ -141,7 +144,7 @@ export function createResponses(options: {
         if (known === undefined) submitted.set(entry.hash, entry);
       }
       const { validator, client, atUs } = event;
-      if (!isHonest(validator) || paused.has(validator)) return;
+      if (!isHonest(validator) || paused.has(validator) || taken.has(validator)) return;
       const waiting = owed.get(validator);
       const name = `${client}/${event.hash ?? "malformed"}`;
       if (waiting !== undefined && !waiting.has(name)) waiting.set(name, atUs);
@@ -194,9 +197,10 @@ export function createResponses(options: {
     noteDown(validator) {
       owed.delete(validator);
     },
-    notePaused(validator) {
-      paused.add(validator);
-      owed.get(validator)?.clear();
+    noteFault(fault, cluster) {
+      if (fault.action.type === "pause") paused.add(fault.action.validator);
+      for (const validator of takenForeverBy(fault, cluster)) taken.add(validator);
+      for (const validator of [...paused, ...taken]) owed.get(validator)?.clear();
     },
     noteHealed() {
       paused.clear();
