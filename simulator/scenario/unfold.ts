@@ -63,7 +63,8 @@ export function occurrencesOf({ when, repeat }: Fault, faultsMs: number): number
 
 const isFolded = ({ targets, repeat }: Fault): boolean => targets !== undefined || repeat !== undefined;
 
-function repeatsOf(given: Fault, faultsMs: number): readonly Fault[] {
+/** One fault for each time that it begins. */
+export function repeatsOf(given: Fault, faultsMs: number): readonly Fault[] {
   const { repeat, ...fault } = given;
   const { when } = fault;
   if (repeat === undefined || when.on !== "time") return [fault];

@@ -11,7 +11,7 @@ import type { ByzantineSealing } from "../../simulator/byzantine/strategy.ts";
 import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { OpenNetwork } from "../faults/faulty_network.ts";
-import type { FaultFeed, FaultInForce, RoleFault } from "../faults/in_force.ts";
+import type { CountingFeed, FaultInForce, RoleFault } from "../faults/in_force.ts";
 import { createHookState, type HookState } from "./hook_state.ts";
 import { withMachineHooks } from "./machine_hooks.ts";
 import { withNetworkHooks } from "./network_hooks.ts";
@@ -29,7 +29,7 @@ export interface Misbehaviour {
 export type Conspire = (onReported: (reported: unknown) => void) => Promise<(value: object) => void>;
 
 export interface MisbehaviourOptions {
-  readonly feed: FaultFeed;
+  readonly feed: CountingFeed;
   readonly conspire: Conspire;
   /** Logs what the strategies do. */
   readonly tell: (detail: string) => void;
@@ -53,7 +53,7 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
       const keys = ownKeysOf({ keys: secrets, bls }, standpoint);
       view = () => machine.replica.status.view;
       // After a full disk, a node restarts within the same process.
-      strategies = createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell });
+      strategies = createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell, feed });
       isReady = strategies.set(inForce);
       return withMachineHooks(machine, hookState, { keys, standpoint });
     },
@@ -68,6 +68,7 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
 }
 
 interface Parts {
+  readonly feed: Pick<CountingFeed, "countEffect">;
   readonly machine: Machine;
   /** The validator's number in faults and links. */
   readonly self: ValidatorIndex;
@@ -83,7 +84,7 @@ interface Strategies {
   set(faults: readonly FaultInForce[]): Promise<void>;
 }
 
-function createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell }: Parts): Strategies {
+function createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell, feed }: Parts): Strategies {
   /** Link numbers. More validators may start colluding while a strategy runs. */
   let conspirators: readonly ValidatorIndex[] = [];
   let notifyOthers: ((entry: SharedEntry) => void) | undefined;
@@ -91,7 +92,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
   const { memory: shared, observe } = createSharedMemory((entry) => notifyOthers?.(entry));
   let ids = "";
 
-  const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles">): ByzantineParts => ({
+  const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles" | "onEffects">): ByzantineParts => ({
     shared,
     ...drawn,
     ...keys,
@@ -138,7 +139,10 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
       await joined;
       // The requested strategies may have changed while these were loading.
       if (wanted !== ids) return;
-      const strategies = createByzantineValidator(partsOf({ seed: first.id, roles: own.map(({ action }) => action) }));
+      const onEffects: ByzantineParts["onEffects"] = (role, count) => {
+        for (const { id, action } of own) if (action === role) feed.countEffect(id, count);
+      };
+      const strategies = createByzantineValidator(partsOf({ seed: first.id, roles: own.map(({ action }) => action), onEffects }));
       hookState.strategies = byLinks(strategies, standpoint);
       tell(`is Byzantine from now on: ${own.map(({ action }) => action.strategy).join(", ")}`);
     },

@@ -10,6 +10,7 @@ import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { withChosen } from "../../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../../simulator/modules/choice_options.ts";
 import { mapClusters } from "../../simulator/scenario/clusters.ts";
+import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
 import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -19,7 +20,8 @@ import type { ChaosRunOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
-import { clusterMismatch, soakScenario } from "./soak/soak_scenario.ts";
+import { findSoakMistakes } from "./soak/mistakes.ts";
+import { soakScenario } from "./soak/soak_scenario.ts";
 
 interface CaseWords {
   readonly name: string;
@@ -40,8 +42,10 @@ const SEEDS = 2 ** 32;
 
 /** Throws CommandFailure "usage" if a scenario cannot be read, or the driver cannot run it. */
 export function readCases(options: ChaosRunOptions, processScenarios = PROCESS_SCENARIOS): readonly Case[] {
-  if (options.soak !== undefined) return [soakCase(options, options.soak)];
-  const cases = options.scenarios.map((name) => scriptedCase(name, options, processScenarios) ?? readCase(name, options));
+  const cases =
+    options.soak === undefined
+      ? options.scenarios.map((name) => scriptedCase(name, options, processScenarios) ?? readCase(name, options))
+      : [soakCase(options, options.soak, processScenarios)];
   if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.scripted.takesCheckout)) {
     throw new CommandFailure(
       "usage",
@@ -61,11 +65,15 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
   return read.scenario;
 }
 
+const findScripted = (name: string, known: readonly ProcessScenario[]): ProcessScenario | undefined =>
+  known.find((each) => each.name === name.replaceAll("-", "_"));
+
 /** Undefined if no process scenario has this name. */
 function scriptedCase(name: string, options: ChaosRunOptions, known: readonly ProcessScenario[]): Case | undefined {
-  const scripted = known.find((each) => each.name === name.replaceAll("-", "_"));
+  const scripted = findScripted(name, known);
   if (scripted === undefined) return undefined;
-  const { driver, checkout } = options;
+  const { driver } = options;
+  const checkout = scripted.takesCheckout ? options.checkout : undefined;
   if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
   requireValidators(options.regions ?? [], scripted.validators);
@@ -76,7 +84,7 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
     throw new CommandFailure("usage", `--from ${checkout} is no checkout of this project: it has no testnet/launcher.ts`);
   }
   const words = [`--scenario ${name}`, ...(checkout === undefined ? [] : [`--from ${quoted(checkout)}`])];
-  const own = { name, purpose: scripted.purpose, replayCommand: commandOf(words, undefined, options) };
+  const own = { name, purpose: scripted.purpose, replayCommand: commandOf(words, options.seed, options) };
   return { type: "story", ...own, scripted, checkout: checkout === undefined ? undefined : resolve(checkout) };
 }
 
@@ -94,11 +102,20 @@ function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
   };
 }
 
-function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable<ChaosRunOptions["soak"]>): ScenarioCase {
+function soakCase(
+  options: ChaosRunOptions,
+  { lastsMs, validators }: NonNullable<ChaosRunOptions["soak"]>,
+  known: readonly ProcessScenario[],
+): ScenarioCase {
+  const scripted = options.scenarios.find((name) => findScripted(name, known) !== undefined);
+  if (scripted !== undefined) throw new CommandFailure("usage", `${scripted} is a script, which a soak cannot repeat: leave out --soak`);
   const seed = options.seed ?? randomInt(SEEDS);
-  const scenarios = options.scenarios.map((name) => readScenario(name, options.modules));
-  const mismatch = clusterMismatch(scenarios);
-  if (mismatch !== undefined) throw new CommandFailure("usage", mismatch);
+  const scenarios = options.scenarios.map((name) => {
+    const read = readScenario(name, options.modules);
+    return read.name === DEFAULT_NAME ? { ...read, name } : read;
+  });
+  const mistakes = findSoakMistakes({ scenarios, lastsMs });
+  if (mistakes.length > 0) throw new CommandFailure("usage", ["this soak cannot run:", ...mistakes].join("\n  "));
   if (options.driver === "process") requirePlans(options.scenarios.map((name) => readCase(name, options)));
   const scenario = withOptions(soakScenario({ lastsMs, seed, validators, scenarios }), options);
   const words = [`--soak --minutes ${formatDuration(lastsMs)}`, ...options.scenarios.map((name) => `--scenario ${quoted(name)}`)];

@@ -126,18 +126,24 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     }
   }
 
+  function readEvents(): void {
+    for (const event of reader.read(Number.POSITIVE_INFINITY)) {
+      if (event.type === "saved") finalHeight = Math.max(finalHeight, event.durable.finality.at(-1)?.height ?? 0);
+      options.onEvent?.(event);
+      meter?.observe(event);
+      observe(event);
+    }
+  }
+
   return {
     start() {
       startUs = nowUs();
       meter = scenario.expectSpeed && createSpeedMeter(scenario, startUs);
       readers.start();
+      // A fault at time 0 may need the leader.
+      readEvents();
       timer = setInterval(() => {
-        for (const event of reader.read(Number.POSITIVE_INFINITY)) {
-          if (event.type === "saved") finalHeight = Math.max(finalHeight, event.durable.finality.at(-1)?.height ?? 0);
-          options.onEvent?.(event);
-          meter?.observe(event);
-          observe(event);
-        }
+        readEvents();
         const elapsedUs = nowUs() - startUs;
         if (!isHealed) workload.postponeHeal(Math.round(options.lateMs() * 1_000));
         if (!isHealed) for (const order of bundles.submitDue(elapsedUs, finalHeight)) workload.follow(order, elapsedUs);

@@ -27,11 +27,14 @@ export interface ScheduleParts {
   readonly healMs: number;
   /** How long after `healMs` a fault with a trigger may still begin and last. */
   readonly overtimeMs: number;
+  /** Names the validators of a fault that still has a role. */
+  readonly aim: (fault: PlannedFault) => PlannedFault;
   /** Each resolves when its step is complete, as a restart is once the validator serves. Neither rejects. */
   readonly inject: (fault: PlannedFault) => Promise<void>;
   readonly lift: (fault: PlannedFault) => Promise<void>;
-  /** begin: before the fault is applied. ending: before it is undone. over: after that. missed: it never began. */
-  readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "missed") => void;
+  /** begin: before the fault is applied. ending: before it is undone. over: after that. stays: the heal has come, and the fault
+   *  lasts forever. missed: it never began. */
+  readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "stays" | "missed") => void;
   /** Called as a fault begins. The fault ends only once the returned wait has resolved, even after the heal time. */
   readonly prolong?: ((fault: PlannedFault) => ((clock: Pick<ScenarioClock, "hold">) => Promise<void>) | undefined) | undefined;
   readonly signal: AbortSignal;
@@ -139,7 +142,8 @@ class Run {
     if (!isCancelled) this.#parts.onEdge(fault, "missed");
   }
 
-  async #bringAbout(fault: PlannedFault, dueMs: number): Promise<void> {
+  async #bringAbout(planned: PlannedFault, dueMs: number): Promise<void> {
+    const fault = planned.fault.targets === undefined || this.#parts.healNow?.aborted === true ? planned : this.#parts.aim(planned);
     const { process } = fault;
     const mustWait = process !== undefined && this.#taken.has(process);
     while (process !== undefined && this.#taken.has(process)) await this.#taken.get(process);
@@ -159,6 +163,7 @@ class Run {
     await this.#clock.hold(inject(fault));
     const prolonged = prolong?.(fault);
     await (endMs <= latestMs ? this.#clock.until(endMs) : this.#healed);
+    if (fault.fault.isPermanent === true) return onEdge(fault, "stays");
     await prolonged?.(this.#clock);
     onEdge(fault, "ending");
     await this.#clock.hold(lift(fault));

@@ -32,12 +32,17 @@ export type InjectedTestnet = Pick<LiveTestnet, "perform" | "inForce" | "serving
   readonly files: { readonly directory: string };
 };
 
+type InjectedPlan = Pick<ProcessPlan, "scenario" | "written" | "faults">;
+
 /** What was seen of one fault. */
 interface Seen {
+  /** As it began. */
+  readonly fault: PlannedFault;
   /** Those under which the validators count. */
   readonly ids: number[];
   outages: number;
   storeChanges: number;
+  /** Also true if there was nothing to inject it into. */
   isLifted: boolean;
   failure?: string;
 }
@@ -45,7 +50,7 @@ interface Seen {
 /** A paused validator responds only when it resumes. */
 const PROBE_MS_MAX = 5_000;
 
-export function createInjector(testnet: InjectedTestnet, plan: Pick<ProcessPlan, "scenario" | "faults">): Injector {
+export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): Injector {
   const seen = new Map<number, Seen>();
   const failures: string[] = [];
 
@@ -70,10 +75,16 @@ export function createInjector(testnet: InjectedTestnet, plan: Pick<ProcessPlan,
   }
 
   return {
-    async inject({ index, begin, process, fault }) {
-      const own: Seen = { ids: [], outages: 0, storeChanges: 0, isLifted: false };
+    async inject(planned) {
+      const { index, begin, process, fault } = planned;
+      const own: Seen = { fault: planned, ids: [], outages: 0, storeChanges: 0, isLifted: false };
       seen.set(index, own);
       const rpc = process === undefined ? undefined : rpcOf(process);
+      if (process !== undefined && rpc === undefined && begin.length > 0) {
+        own.failure = NO_EFFECT.down;
+        own.isLifted = true;
+        return;
+      }
       for (const command of begin) await perform(command, own);
       if (process === undefined || own.failure !== undefined) return;
       own.outages = 1;
@@ -84,6 +95,7 @@ export function createInjector(testnet: InjectedTestnet, plan: Pick<ProcessPlan,
     },
     async lift({ index, end }) {
       const own = seen.get(index) as Seen;
+      if (own.isLifted) return;
       own.isLifted = true;
       // A validator need not refuse a store that nothing has happened to.
       const isIntact = own.storeChanges === 0;
@@ -96,7 +108,7 @@ export function createInjector(testnet: InjectedTestnet, plan: Pick<ProcessPlan,
 
 async function countEffects(
   testnet: InjectedTestnet,
-  { scenario, faults }: Pick<ProcessPlan, "scenario" | "faults">,
+  { written: { scenario, origins }, faults }: InjectedPlan,
   { seen, missed }: { readonly seen: ReadonlyMap<number, Seen>; readonly missed: ReadonlyMap<number, Miss> },
 ): Promise<readonly FaultEffects[]> {
   const { weights, byzantine, builders = [] } = scenario;
@@ -104,12 +116,12 @@ async function countEffects(
   const inNodes = (ids: readonly number[]): number =>
     ids.flatMap((id) => nodes.map((node) => readEffectCount(node, id))).reduce((sum, count) => sum + count, 0);
 
-  async function countFault({ index, count, unit }: PlannedFault): Promise<EffectCount> {
+  async function countFault({ index, unit }: PlannedFault): Promise<EffectCount> {
     const own = seen.get(index);
     if (own === undefined) return { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] };
     const { outages, storeChanges, failure } = own;
     const evidence = { inValidators: inNodes(own.ids), outages, storeChanges, connections: testnet.countConnections };
-    const counted = await count(evidence);
+    const counted = await own.fault.count(evidence);
     return { ...counted, unit, reason: failure?.split("\n")[0] ?? counted.reason };
   }
 
@@ -125,6 +137,7 @@ async function countEffects(
     { ...scenario, faults: excused },
     {
       faults: await Promise.all(faults.map(countFault)),
+      origins,
       byzantine: byzantine.map((role) => ({ count: inNodes(idsOf(role)) })),
       builders: nodes.slice(weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
     },

@@ -8,9 +8,12 @@ import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../.
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
 import { needsKernel } from "../../simulator/scenario/kernel_faults.ts";
+import { takenForeverBy } from "../../simulator/scenario/losses.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
+import { unfoldFaults } from "../../simulator/scenario/unfold.ts";
 import { writtenNameOf } from "../../simulator/scenario/write_fault.ts";
 import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
+import { assert } from "../../types/assert.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
 import { chainOf } from "./chain.ts";
 import { kindOf } from "./kinds/all.ts";
@@ -18,13 +21,18 @@ import type { FaultActs } from "./kinds/kind.ts";
 import { PARTS } from "./parts/all.ts";
 
 export interface ProcessPlan {
+  /** With one fault for each repeat, and indices for all roles but the leader. */
   readonly scenario: Scenario;
+  /** The scenario as it was given, and for each fault of `scenario` the index of the given one that it comes from. */
+  readonly written: { readonly scenario: Scenario; readonly origins: readonly number[] };
   readonly validators: number;
   readonly application: "ledger" | "null";
   /** The code of the scenario's modules that are not in the list. */
   readonly applicationFile: string | undefined;
   readonly chaos: ChaosRun;
   readonly faults: readonly PlannedFault[];
+  /** PF8: the fault as it begins under this leader. If it lasts forever, the validators that it takes join `chaos.exempt`. */
+  aim(fault: PlannedFault, leader: number): PlannedFault;
   /** The time by which all faults have ended. */
   readonly healMs: number;
   /** Blocks that were in flight when the quorum was lost may still become final for this long. */
@@ -43,7 +51,7 @@ export interface PlannedFault extends FaultActs {
   readonly label: string;
   /** Times count from the first final block. */
   readonly when: Trigger;
-  /** The fault ends at the heal at the latest. */
+  /** The heal may end the fault earlier. */
   readonly lastsMs: number;
   /** The validator whose process this fault holds exclusively, if any. */
   readonly process: number | undefined;
@@ -65,7 +73,9 @@ export function planProcesses(scenario: Scenario, modules: readonly (GenesisHook
   return { ok: true, plan, ...(others.length > 0 && { others }) };
 }
 
-function planCluster(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
+function planCluster(given: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
+  const unfolded = unfoldFaults(given);
+  const { scenario, origins } = unfolded;
   const { weights, protocol, phases, application, seed } = scenario;
   const faults = scenario.faults.map(plannedFault);
   const [applicationFile, ...otherFiles] = new Set(
@@ -76,22 +86,31 @@ function planCluster(scenario: Scenario, modules: readonly (GenesisHooks & Decla
     ...otherFiles.map(() => "modules: a real validator loads one application file, and this scenario has a module of its own"),
     ...(scenario.protocol.ledgerMs === undefined ? [] : ["protocol.ledgerMs: exists only in the simulator"]),
     ...(scenario.signers === undefined ? [] : ["signers: exists only in the simulator"]),
-    ...PARTS.flatMap((part) => part.obstacles(scenario)),
-    ...faults.flatMap((fault) => (typeof fault === "string" ? [fault] : [])),
-    ...overlaps(scenario),
+    ...PARTS.flatMap((part) => part.obstacles(given)),
+    ...faults.slice(0, given.faults.length).flatMap((fault) => (typeof fault === "string" ? [fault] : [])),
+    ...overlaps(given),
   ];
   if (obstacles.length > 0) return { ok: false, obstacles };
   const planned = faults.filter((fault) => typeof fault !== "string");
   const watches = planned.flatMap(({ index, when }) => (when.on === "time" ? [] : [{ fault: index, when }]));
   const begin = PARTS.flatMap((part) => part.setup?.(scenario) ?? []);
   const chaos: ChaosRun = { timing: protocol, chain: chainOf(scenario, modules), late: [], begin, watches, seed };
+  Object.assign(chaos, ...PARTS.map((part) => part.chaos?.(scenario) ?? {}));
+  const exempt = [...(chaos.exempt ?? [])];
   const plan: ProcessPlan = {
     scenario,
+    written: { scenario: given, origins },
     validators: weights.length,
     application,
     applicationFile,
-    chaos: Object.assign(chaos, ...PARTS.map((part) => part.chaos?.(scenario) ?? {})) as ChaosRun,
+    chaos: { ...chaos, exempt },
     faults: planned,
+    aim({ index }, leader) {
+      const aimed = plannedFault(unfolded.aim(index, leader), index);
+      assert(typeof aimed !== "string", "a role does not change the kind of a fault");
+      exempt.push(...takenForeverBy(aimed.fault, scenario));
+      return aimed;
+    },
     healMs: phases.faultsMs,
     graceMs: stallGraceMs(scenario),
     stillMsMax: 3 * protocol.deltaMsMax + protocol.heartbeatMs + 8 * protocol.resendMs,
@@ -105,8 +124,6 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
-  if (fault.targets !== undefined || fault.repeat !== undefined || fault.isPermanent === true)
-    return `${slot}: roles, "every" and "forever" exist only in the simulator`;
   if (needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
   const kind = kindOf(action.type);
   if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;
@@ -115,12 +132,14 @@ function plannedFault(fault: Fault, index: number): PlannedFault | string {
   return { index, fault, label, when, lastsMs: lastsMs(fault), process, ...acts };
 }
 
-const lastsMs = ({ action, forMs }: Fault): number => forMs ?? kindOf(action.type)?.lastsMs ?? Number.POSITIVE_INFINITY;
+const lastsMs = ({ action, forMs, isPermanent }: Fault): number =>
+  (isPermanent ? undefined : (forMs ?? kindOf(action.type)?.lastsMs)) ?? Number.POSITIVE_INFINITY;
 
-/** Finds faults that would kill, pause or delay the same process at the same time. */
+/** Finds faults that would kill, pause or delay the same process at the same time. Those with a role wait for the process (PF4). */
 function overlaps({ faults, phases }: Scenario): readonly string[] {
   const spans = faults.flatMap((fault, index) => {
-    const { when, action } = fault;
+    const { when, action, targets } = fault;
+    if (targets !== undefined) return [];
     if (!("validator" in action) || when.on !== "time" || kindOf(action.type)?.takesProcess !== true) return [];
     return [{ index, validator: action.validator, from: when.atMs, to: Math.min(phases.faultsMs, when.atMs + lastsMs(fault)) }];
   });

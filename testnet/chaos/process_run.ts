@@ -11,9 +11,11 @@ import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { probeApplications } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
+import { createLeaderTracker, type LeaderTracker } from "../../simulator/scenario/leader_tracker.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
 import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
+import { assert } from "../../types/assert.ts";
 import { factsOf } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
@@ -124,13 +126,18 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     });
     const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
     const audit = await createAudit({ ...about, directories, tally: options.tally });
-    const reader = createTraceReader(directories.slice(0, validators), { types: CLIENT_EVENTS, removesFiles: false });
+    const leaders = createLeaderTracker(scenario);
+    const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
+    const reader = createTraceReader(directories.slice(0, validators), { types, removesFiles: false });
     clients = await createClients({
       ...about,
       reader,
       serving: () => testnet.serving,
       servingBuilders: () => testnet.servingBuilders,
-      onEvent: present.observe,
+      onEvent(event) {
+        present.observe(event);
+        leaders.observe(event);
+      },
       lateMs: () => schedule?.lateMs ?? 0,
       tell: audit.tell,
     });
@@ -138,7 +145,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, output, signal: ended }), ended));
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, output, signal: ended, healNow, runAcross });
+    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, leaders, output, signal: ended, healNow, runAcross });
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
@@ -158,6 +165,7 @@ interface ChaosRunContext {
   readonly audit: Audit;
   readonly clients: Clients;
   readonly present: PresentSet;
+  readonly leaders: LeaderTracker;
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;
@@ -183,12 +191,13 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   };
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     if (edge === "begin") recovery.begin();
-    if (edge === "over") recovery.end(performance.now());
+    if (edge === "over" || edge === "stays") recovery.end(performance.now());
     if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
     if (edge === "ending") return schedule.isHealing ? stopChecking() : undefined;
-    const { label } = wordsOfAction(planned.fault.action, plan.validators);
+    const { label, validators } = wordsOfAction(planned.fault.action, plan.validators);
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
-    output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, atMs: atMs() });
+    if (edge !== "stays")
+      output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, validators, atMs: atMs() });
   };
   /** Aborted when agreement breaks in a scenario that expects it, which completes the run. */
   const broken = new AbortController();
@@ -200,6 +209,11 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     signal,
     healNow,
     onEdge,
+    aim(fault) {
+      const { leader } = context.leaders;
+      assert(leader !== undefined, "the first final block had a leader");
+      return plan.aim(fault, leader);
+    },
     inject: injector.inject,
     lift: injector.lift,
     prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),
@@ -278,7 +292,7 @@ function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding
   ];
 }
 
-const EDGE_WORDS = { begin: "begins", over: "is over", missed: "never began" } as const;
+const EDGE_WORDS = { begin: "begins", over: "is over", stays: "goes on after the heal", missed: "never began" } as const;
 
 interface Watcher {
   /** The violations that were seen while faults were active. */

@@ -9,7 +9,7 @@ import type { CountingFeed, FaultFeed } from "./in_force.ts";
 export type CountName = number | "unheldBids";
 
 export interface EffectCounter {
-  count(name: CountName): void;
+  count(name: CountName, more?: number): void;
   /** Closes the files. The next effect opens its file again. */
   close(): void;
 }
@@ -25,10 +25,10 @@ export function createEffectCounter(directory: string): EffectCounter {
     return { count, file: openSync(join(directory, FOLDER, String(name)), constants.O_WRONLY | constants.O_CREAT, 0o600) };
   }
   return {
-    count(name) {
+    count(name, more = 1) {
       const own = open.get(name) ?? openCount(name);
       open.set(name, own);
-      own.count++;
+      own.count += more;
       // A count never gets shorter, so one write replaces it.
       writeSync(own.file, String(own.count), 0);
     },

@@ -15,14 +15,14 @@ import type { PeerKey, Sender } from "../../types/sender.ts";
 import { isInNodeNamespace } from "../kernel/addresses.ts";
 import { isPacketLoss } from "../kernel/packet_loss.ts";
 import type { Roster } from "../trace/roster.ts";
-import { type FaultFeed, ofLinks } from "./in_force.ts";
+import { type CountingFeed, ofLinks } from "./in_force.ts";
 import { createFaultPort, type FaultPort } from "./port.ts";
 
 export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
 
 /** Wraps `open` with fault injection. Links with full nodes and builders are unaffected, since no fault can name them. With a roster,
  *  faults name its nodes, whether or not they are validators now. */
-export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster): OpenNetwork {
+export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roster): OpenNetwork {
   return async (options) => {
     const isUnderKernel = isInNodeNamespace();
     if (!options.isLocalCluster && !isUnderKernel) {
@@ -45,6 +45,7 @@ export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster):
       nowMs: options.nowMs,
       after: (ms, act) => void setTimeout(act, ms),
       onOpen: (other) => notifyLink(other, "up"),
+      onEffects: (id, more) => feed.countEffect(id, more),
     });
     const indices = new Map<PeerKey, ValidatorIndex>();
     let network: Network | undefined;

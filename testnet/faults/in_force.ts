@@ -25,8 +25,8 @@ export interface FaultFeed {
 }
 
 export interface CountingFeed extends FaultFeed {
-  /** PF1: counts one effect of the fault with this id. */
-  countEffect(id: number): void;
+  /** PF1: counts so many more effects of the fault with this id, or one. */
+  countEffect(id: number, more?: number): void;
 }
 
 export const isInside = (action: LinkFault | InsideFault): action is InsideFault => "validator" in action;

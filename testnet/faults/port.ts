@@ -43,10 +43,13 @@ export function createFaultPort(options: {
   readonly after: (ms: number, act: () => void) => void;
   /** Called when this node and the other can reach each other again. */
   readonly onOpen: (other: number) => void;
+  /** PF1: called when a fault has affected so many more messages. */
+  readonly onEffects: (id: number, more: number) => void;
 }): FaultPort {
   const { self, count, seed, nowMs, after } = options;
   const network = createSimulatedNetwork({ seed, count, topology: { type: "uniform", delayMs: [0, 0] } });
-  const active = new Set<number>();
+  /** By id: the effects that were reported. */
+  const active = new Map<number, number>();
   let delayed = 0;
   let isStopped = false;
 
@@ -62,6 +65,14 @@ export function createFaultPort(options: {
     });
   }
 
+  function reportEffects(): void {
+    for (const [id, reported] of active) {
+      const effects = network.effectsOf(id);
+      active.set(id, effects);
+      if (effects > reported) options.onEffects(id, effects - reported);
+    }
+  }
+
   network.onRelease((act) => later(0, act));
 
   return {
@@ -71,10 +82,10 @@ export function createFaultPort(options: {
       const wanted = new Set(faults.map(({ id }) => id));
       for (const { id, action } of faults) {
         if (active.has(id)) continue;
-        active.add(id);
+        active.set(id, 0);
         network.begin(id, action);
       }
-      for (const id of [...active]) {
+      for (const id of [...active.keys()]) {
         if (wanted.has(id)) continue;
         active.delete(id);
         network.end(id);
@@ -87,10 +98,13 @@ export function createFaultPort(options: {
       // No fault names a validator beyond these.
       if (active.size === 0 || Math.max(from, to) >= count) return arrive();
       const deliver = (): void => {
-        if (!network.hold(from, to, deliver)) arrive();
+        if (network.hold(from, to, deliver)) reportEffects();
+        else arrive();
       };
       const dispatch = { from, to, kind: kindOf(message), view: viewOf(message), nth: 0, bytes: sizeOf(message) };
-      for (const delayUs of network.delays(dispatch, nowMs() * 1_000)) {
+      const delaysUs = network.delays(dispatch, nowMs() * 1_000);
+      reportEffects();
+      for (const delayUs of delaysUs) {
         if (delayUs === 0) deliver();
         else later(delayUs / 1_000, deliver);
       }

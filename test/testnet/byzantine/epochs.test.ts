@@ -32,8 +32,12 @@ async function startByzantine(strategy: StrategyName) {
     machine: sets,
     boundaryOf: (epoch) => (epoch === 0 ? ({ nextSet: set } as BoundaryProof) : undefined),
   });
+  const counted = new Set<number>();
   const { wrapMachine, wrapNetwork } = createMisbehaviour({
-    feed: { follow: (onFaults) => onFaults([{ id: 1, action: { type: "byzantine", validator: 2, strategy, chance: 1 } }]) },
+    feed: {
+      follow: (onFaults) => onFaults([{ id: 1, action: { type: "byzantine", validator: 2, strategy, chance: 1 } }]),
+      countEffect: (id) => void counted.add(id),
+    },
     conspire: () => Promise.reject(new Error("it is alone")),
     tell: () => undefined,
   });
@@ -53,15 +57,17 @@ async function startByzantine(strategy: StrategyName) {
   links.refresh();
   signer?.enterEpoch({ domain: domainIn(1), self: ValidatorIndex.of(1) });
   const votes = () => sent.flatMap(({ to, message }) => (message.type === "vote" ? [{ to, ...message.vote }] : []));
-  return { signer, replica, votes };
+  return { signer, replica, votes, counted };
 }
 
 t.test("E8: createMisbehaviour: a second vote is signed for the present epoch and validator index, and reaches the newcomer", async (t) => {
-  const { signer, votes } = await startByzantine("doubleVote");
+  const { signer, votes, counted } = await startByzantine("doubleVote");
+  t.equal(counted.size, 0, "PF1: a strategy that has not acted has no effect");
   // It shows both vote payloads to all in most views, not in each.
   for (let view = 9; view < 17; view++) signer?.signVote({ ...VOTE_PAYLOAD, view: View.of(view) });
   t.same([...new Set(votes().map(({ to }) => to))], [0, 1, 3, 4]);
   t.same([...new Set(votes().map(({ validator }) => validator))], [1]);
+  t.same([...counted], [1], "PF1: it counts under the id of its fault");
   const publicKey = bls.publicKeyOf(keys.blsSecretKey);
   t.ok(votes().every(({ ballot, signature }) => bls.verify(publicKey, voteSigningBytes(domainIn(1), ballot), signature)));
 });

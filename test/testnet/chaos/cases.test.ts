@@ -24,6 +24,10 @@ t.test("readCases: scenarios and process scenarios, each with the command that r
   ]);
   t.match(cases[0]?.replayCommand, /^npm run chaos -- --scenario halves( --runtime node)? --seed 3$/);
   t.match(cases[1]?.replayCommand, /--scenario release_upgrade --from /);
+  t.match(casesOf("--scenario", "one_key_twice", "--scenario", "release_upgrade", "--from", PROJECT_ROOT, "--seed", "3")[0], {
+    checkout: undefined,
+    replayCommand: /one_key_twice( --runtime node)? --seed 3$/,
+  });
   t.match(casesOf("--soak", "--minutes", "1", "--seed", "5"), [
     { name: "soak, seed 5", replayCommand: /--soak --minutes 1m --validators 4.* --seed 5$/ },
   ]);
@@ -36,6 +40,8 @@ t.test("readCases: mistakes, each with what to do", async (t) => {
     [["--scenario", "halves", "--from", PROJECT_ROOT], /--from goes with release_upgrade/],
     [["--scenario", "one_key_twice", "--driver", "simulated"], /is about real processes/],
     [["--scenario", "nobody_knows"], /there is no scenario of that name/],
+    [["--soak", "--from", PROJECT_ROOT], /--from goes with release_upgrade/],
+    [["--soak", "--scenario", "one_key_twice"], /is a script, which a soak cannot repeat/],
     [["--soak", "--scenario", "halves", "--scenario", "lossy_wide_area"], /need different clusters/],
   ];
   for (const [args, message] of refused) t.throws(() => casesOf(...args), { code: "usage", message });

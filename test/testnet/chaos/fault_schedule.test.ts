@@ -21,6 +21,7 @@ function scheduleOf(faults: readonly PlannedFault[], more: Partial<ScheduleParts
     healMs: 100,
     overtimeMs: 0,
     signal: new AbortController().signal,
+    aim: (fault) => ({ ...fault, process: 3 }),
     inject: async ({ process }) => void told.push(`kill ${process}`),
     async lift({ process }) {
       told.push(`restart ${process}`);
@@ -104,4 +105,13 @@ t.test("PF2: an early heal ends the faults in force and cancels the others; an a
   await Promise.all([running, rejected]);
   t.same(told, ["kill 0", "restart 0"]);
   t.same([...schedule.missed.values()], ["cancelled", "cancelled"]);
+});
+
+t.test("PF8: a fault of the leader takes the process that it is aimed at, and one that lasts forever is never lifted", async (t) => {
+  const { fault } = crashOf(0, {});
+  const ofLeader = crashOf(0, { fault: { ...fault, targets: { validator: "leader" } } });
+  const forever = crashOf(1, { fault: { ...fault, isPermanent: true }, lastsMs: Number.POSITIVE_INFINITY });
+  const { schedule, told } = scheduleOf([ofLeader, forever, crashOf(1, { index: 2, when: at(5) })], { healMs: 20 });
+  await schedule.run();
+  t.same(told, ["kill 3", "kill 1", "restart 3", "2 missed"]);
 });

@@ -6,7 +6,7 @@ import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest
 import { readScenario } from "../../../testnet/chaos/cases.ts";
 import { planProcesses } from "../../../testnet/chaos/plan.ts";
 import { createPresentSet } from "../../../testnet/chaos/present_set.ts";
-import { clusterMismatch } from "../../../testnet/chaos/soak/soak_scenario.ts";
+import { clusterMismatch } from "../../../testnet/chaos/soak/mistakes.ts";
 import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
 import { createFixture, modules, runScenario } from "../../support/simulator.ts";
 

@@ -44,6 +44,7 @@ async function openFaulty(options: { readonly isLocalCluster: boolean } & Partia
       return network;
     },
     {
+      countEffect: () => undefined,
       follow(onFaults) {
         setFaults = onFaults;
         onFaults([]);

@@ -33,6 +33,7 @@ function createFixture(): Fixture {
     nowMs: () => nowMs,
     after: (ms, act) => void timers.push({ atMs: nowMs + ms, act }),
     onOpen: (other) => opened.push(other),
+    onEffects: () => undefined,
   });
   return {
     port,

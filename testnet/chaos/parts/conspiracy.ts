@@ -11,7 +11,7 @@ export const conspiracyPart: ScenarioPart = {
     if (expect !== "break") return [];
     return faults.flatMap((fault, index) => {
       const { when, action } = fault;
-      if (when.on !== "time" || when.atMs > 0) return [];
+      if (when.on !== "time" || when.atMs > 0 || fault.targets !== undefined) return [];
       // Uses the slot that the scheduled fault will have, so that the fault replaces this one.
       const acts = kindOf(action.type)?.plan(action, { slot: `faults[${index}]`, label: faultText(fault) });
       return acts?.begin.filter((command) => command.type === "fault") ?? [];

@@ -8,7 +8,10 @@ const SHORT_MS = 60_000;
 
 export const disksPart: ScenarioPart = {
   obstacles: () => [],
-  chaos({ faults, phases }) {
+  chaos({ faults: all, phases }) {
+    // Any validator may be the leader.
+    if (all.some(({ action, targets }) => targets !== undefined && kindOf(action.type)?.takesProcess === true)) return { smallDisks: [] };
+    const faults = all.filter(({ targets }) => targets === undefined);
     const ending = faults.flatMap(({ action }) =>
       kindOf(action.type)?.takesProcess === true && "validator" in action ? [action.validator] : [],
     );

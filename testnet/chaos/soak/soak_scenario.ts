@@ -1,26 +1,62 @@
 /** Builds a soak run as one scenario, which repeats the faults of the given scenarios in order or draws faults from a seed. Like any
- *  scenario it runs on both drivers and can be repeated. */
+ *  scenario it runs on both drivers and can be repeated.
+ *  PF7 Each key of a given scenario is used, or `findSoakMistakes` refuses it. */
 
 import { scenario } from "../../../simulator/scenario/build.ts";
-import type { Fault, Scenario } from "../../../simulator/scenario/manifest.ts";
+import { clustersOf, mapClusters } from "../../../simulator/scenario/clusters.ts";
+import type { Fault, FaultType, Phases, Scenario } from "../../../simulator/scenario/manifest.ts";
+import { repeatsOf } from "../../../simulator/scenario/unfold.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Episode, sampleEpisode } from "./episodes.ts";
+import { assert } from "../../../types/assert.ts";
+import { sampleEpisode } from "./episodes.ts";
 
 export interface SoakOptions {
   readonly lastsMs: number;
   readonly seed: number;
   /** The cluster size for a run with drawn faults. */
   readonly validators: number;
-  /** All must be for the same cluster. With none, faults are drawn. */
+  /** `findSoakMistakes` must accept them. With none, faults are drawn. */
   readonly scenarios: readonly Scenario[];
 }
 
-/** The pause before the first fault and between two scenarios. */
-const QUIET_MS = 5_000;
-const SETTLE_MS_MAX = 60_000;
+export interface Round {
+  readonly scenario: Scenario;
+  readonly atMs: number;
+}
 
-export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptions): Scenario {
+/** The pause before the first drawn fault and between two scenarios. */
+export const QUIET_MS = 5_000;
+const SETTLE_MS_MAX = 60_000;
+/** Without a duration, these are over soon. Any other fault lasts until the heal. */
+const SELF_ENDING: readonly FaultType[] = ["reset", "halfOpen", "upgrade", "wipe"];
+
+export function soakScenario(options: SoakOptions): Scenario {
+  const { lastsMs, seed, scenarios } = options;
   const [first] = scenarios;
+  const base = first === undefined ? drawnScenario(options) : repeatedScenario(first, options);
+  const largest = (key: keyof Phases): number => Math.max(...[base, ...scenarios].map(({ phases }) => phases[key]));
+  const phases: Phases = {
+    faultsMs: lastsMs,
+    coreHeights: largest("coreHeights"),
+    viewsMax: largest("viewsMax"),
+    settleMsMax: Math.max(SETTLE_MS_MAX, largest("settleMsMax")),
+  };
+  return { ...base, name: `soak, seed ${seed}`, seed, phases };
+}
+
+/** The scenarios in turn, as many as end within the run. The first begins at 0, so that its faults keep their distance to what happens
+ *  only once, such as a burst or a change of members. */
+export function roundsOf({ scenarios, lastsMs }: Pick<SoakOptions, "scenarios" | "lastsMs">): readonly Round[] {
+  const rounds: Round[] = [];
+  for (let atMs = 0; ; ) {
+    const next = scenarios[rounds.length % scenarios.length];
+    if (next === undefined || atMs + next.phases.faultsMs > lastsMs) return rounds;
+    rounds.push({ scenario: next, atMs });
+    atMs += next.phases.faultsMs + QUIET_MS;
+  }
+}
+
+function drawnScenario({ lastsMs, seed, validators }: SoakOptions): Scenario {
   const plain = scenario("soak", {
     validators,
     seed,
@@ -28,43 +64,44 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
     workload: { perSecond: 20, mix: { transfer: 1 } },
   }).build();
   const stream = createStream(seed, "soak");
-  const cycle = scenarios.map(episodeOf);
   const faults: Fault[] = [];
-  let atMs = QUIET_MS;
-  for (let nth = 0; atMs < lastsMs; nth++) {
-    const episode = cycle[nth % Math.max(1, cycle.length)] ?? sampleEpisode(stream, validators);
+  for (let atMs = QUIET_MS; ; ) {
+    const episode = sampleEpisode(stream, validators);
     // The last episode must end within the run.
-    if (atMs + episode.lastsMs > lastsMs) break;
-    faults.push(...episode.faults.map((fault) => shifted(fault, atMs)));
+    if (atMs + episode.lastsMs > lastsMs) return { ...plain, faults };
+    faults.push(...episode.faults.map((fault): Fault => ({ ...shifted(fault, atMs), isOptional: true })));
     atMs += episode.lastsMs;
   }
-  // A soak has one cluster, and so no baseline to compare its speed with.
-  const { expectSpeed: _, ...base } = first ?? plain;
-  const phases = { ...base.phases, faultsMs: lastsMs, settleMsMax: Math.max(SETTLE_MS_MAX, base.phases.settleMsMax) };
-  return { ...base, name: `soak, seed ${seed}`, seed, faults, phases };
 }
 
-/** Why these scenarios cannot share one cluster, or undefined if they can. */
-export function clusterMismatch(scenarios: readonly Scenario[]): string | undefined {
-  const clusterOf = ({ weights, topology, application, byzantine, workload, protocol, members, finality }: Scenario): string =>
-    JSON.stringify([weights, topology, application, byzantine, workload, members, finality, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
-  const [first] = scenarios;
-  const other = scenarios.find((each) => first !== undefined && clusterOf(each) !== clusterOf(first));
-  if (first === undefined || other === undefined) return undefined;
-  return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload, finality, members and Byzantine validators must be the same`;
+function repeatedScenario(first: Scenario, options: SoakOptions): Scenario {
+  const rounds = roundsOf(options);
+  return mapClusters(first, (plan, cluster) => {
+    const ownOf = (each: Scenario): Scenario => clustersOf(each)[cluster] as Scenario;
+    const longest = (key: "deltaMsMin" | "deltaMsMax"): number => Math.max(...options.scenarios.map((each) => ownOf(each).protocol[key]));
+    return {
+      ...plan,
+      protocol: { ...plan.protocol, deltaMsMin: longest("deltaMsMin"), deltaMsMax: longest("deltaMsMax") },
+      faults: rounds.flatMap((round) => endingFaultsOf(ownOf(round.scenario)).map((fault) => shifted(fault, round.atMs))),
+    };
+  });
 }
 
 /** A scenario's faults, each with its own end, since no heal follows. A validator that would start late is killed instead. */
-function episodeOf({ faults, phases }: Scenario): Episode {
-  const ending = faults.map((fault): Fault => {
-    const { when, action } = fault;
-    const startMs = when.on === "time" ? when.atMs : 0;
-    const forMs = fault.forMs ?? (action.type === "upgrade" ? undefined : phases.faultsMs - startMs);
-    const late = action.type === "lateStart" ? ({ type: "crash", validator: action.validator, unsynced: "kept" } as const) : action;
-    return { when, action: late, ...(forMs === undefined ? {} : { forMs }) };
-  });
-  return { faults: ending, lastsMs: phases.faultsMs + QUIET_MS };
+function endingFaultsOf({ faults, phases }: Scenario): readonly Fault[] {
+  return faults
+    .flatMap((fault) => repeatsOf(fault, phases.faultsMs))
+    .map((fault): Fault => {
+      const { action, forMs } = fault;
+      if (forMs === undefined && SELF_ENDING.includes(action.type)) return fault;
+      const late = action.type === "lateStart" ? ({ type: "crash", validator: action.validator, unsynced: "kept" } as const) : action;
+      return { ...fault, action: late, forMs: Math.min(forMs ?? phases.faultsMs, phases.faultsMs - startMsOf(fault)) };
+    });
 }
 
-const shifted = (fault: Fault, byMs: number): Fault =>
-  fault.when.on === "time" ? { ...fault, when: { on: "time", atMs: fault.when.atMs + byMs } } : fault;
+function startMsOf({ when }: Fault): number {
+  assert(when.on === "time", "a soak has no triggers");
+  return when.atMs;
+}
+
+const shifted = (fault: Fault, byMs: number): Fault => ({ ...fault, when: { on: "time", atMs: startMsOf(fault) + byMs } });
