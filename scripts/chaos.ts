@@ -13,6 +13,7 @@ import { runChaos } from "../testnet/chaos/command.ts";
 import { describeList, type ListedScenario, listScenarios } from "../testnet/chaos/list.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
 import { loadProcessScenarios } from "../testnet/chaos/process_scenarios/all.ts";
+import { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } from "../testnet/kernel/namespaces.ts";
 import { loadTestnetModules } from "../testnet/module_testnet.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
@@ -21,6 +22,8 @@ async function main(args: readonly string[]): Promise<number> {
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
   if (parsed.type === "schema") process.stdout.write(scenarioJsonSchema());
+  const isKernel = parsed.type === "run" && parsed.options.isKernel === true;
+  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
   const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
   const processScenarios = await loadProcessScenarios(MODULES);
   if (parsed.type === "list") printList(listScenarios(choice.modules, processScenarios), parsed);
@@ -35,6 +38,7 @@ async function main(args: readonly string[]): Promise<number> {
     healing.abort();
   };
   for (const signal of END_SIGNALS) process.on(signal, end);
+  if (isKernel) enterOwnNamespaces(end);
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {

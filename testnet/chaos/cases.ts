@@ -12,6 +12,7 @@ import { moduleArguments, quoted } from "../../simulator/modules/choice_options.
 import { mapClusters } from "../../simulator/scenario/clusters.ts";
 import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
 import { withFastFinality } from "../../simulator/scenario/finality.ts";
+import { findUnsimulated } from "../../simulator/scenario/kernel_faults.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { requireValidators } from "../regions.ts";
@@ -76,6 +77,7 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
   const checkout = scripted.takesCheckout ? options.checkout : undefined;
   if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
+  if (options.isKernel === true) throw new CommandFailure("usage", `${name} is a script, and --kernel runs only scenario files`);
   requireValidators(options.regions ?? [], scripted.validators);
   if (scripted.takesCheckout && checkout === undefined) {
     throw new CommandFailure("usage", `${name} needs a checkout of the older release, with its packages installed: --from DIR`);
@@ -91,13 +93,15 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
   const read = withOptions(readScenario(name, options.modules), options);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
+  const unsimulated = options.driver === "simulated" ? findUnsimulated(scenario) : undefined;
+  if (unsimulated !== undefined) throw new CommandFailure("usage", `${name} cannot be simulated:\n  ${unsimulated}`);
   const replayCommand = commandOf([`--scenario ${quoted(name)}`], options.seed, options);
   return {
     type: "scenario",
     name,
     purpose: purposeIn(name, options.modules),
     scenario,
-    plan: planProcesses(scenario, options.modules),
+    plan: planProcesses(scenario, options.modules, options),
     replayCommand,
   };
 }
@@ -125,7 +129,7 @@ function soakCase(
     name: scenario.name,
     purpose: `${scenario.faults.length} faults in ${formatDuration(lastsMs)} on one cluster: the chain recovers from each.`,
     scenario,
-    plan: planProcesses(scenario, options.modules),
+    plan: planProcesses(scenario, options.modules, options),
     replayCommand: commandOf(words, seed, options),
   };
 }
@@ -142,13 +146,14 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
     plan.ok ? [] : [[`${name} cannot run on real processes:`, ...plan.obstacles].join("\n  ")],
   );
   if (texts.length === 0) return;
-  throw new CommandFailure("usage", [...texts, "Nothing was started. --driver simulated runs all scenarios."].join("\n"));
+  throw new CommandFailure("usage", [...texts, "Nothing was started. --driver simulated runs all faults but deadName."].join("\n"));
 }
 
 /** The command that repeats a run. Simulated runs repeat exactly; real ones get the same faults at the same times. */
 function commandOf(words: readonly string[], seed: number | undefined, options: ChaosRunOptions): string {
   const { driver, runtime } = options;
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
+  if (options.isKernel === true) own.push("--kernel");
   if (options.finality === "fast") own.push("--finality fast");
   if (options.revision !== undefined) own.push(`--revision ${options.revision}`);
   if (options.regions !== undefined) own.push(`--regions ${options.regions.join(",")}`);

@@ -14,6 +14,7 @@ import type { LiveCommand } from "../control/commands.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { storeOf } from "../control/store_faults.ts";
 import { readEffectCount } from "../faults/effect_counts.ts";
+import type { KernelCommand } from "../kernel/hosts.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import type { Miss } from "./fault_schedule.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
@@ -32,7 +33,7 @@ export type InjectedTestnet = Pick<LiveTestnet, "perform" | "inForce" | "serving
   readonly files: { readonly directory: string };
 };
 
-type InjectedPlan = Pick<ProcessPlan, "scenario" | "written" | "faults">;
+type InjectedPlan = Pick<ProcessPlan, "scenario" | "written" | "faults" | "chaos">;
 
 /** What was seen of one fault. */
 interface Seen {
@@ -54,7 +55,8 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
   const seen = new Map<number, Seen>();
   const failures: string[] = [];
 
-  async function perform(command: LiveCommand, own: Seen): Promise<void> {
+  async function perform(command: LiveCommand | KernelCommand, own: Seen): Promise<void> {
+    if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
     const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
     const digest = (): string => (changesStore ? digestOfJournal(storeOf(testnet.files.directory, command.validator)) : "");
     try {
@@ -108,7 +110,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
 
 async function countEffects(
   testnet: InjectedTestnet,
-  { written: { scenario, origins }, faults }: InjectedPlan,
+  { written: { scenario, origins }, faults, chaos }: InjectedPlan,
   { seen, missed }: { readonly seen: ReadonlyMap<number, Seen>; readonly missed: ReadonlyMap<number, Miss> },
 ): Promise<readonly FaultEffects[]> {
   const { weights, byzantine, builders = [] } = scenario;
@@ -121,7 +123,7 @@ async function countEffects(
     if (own === undefined) return { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] };
     const { outages, storeChanges, failure } = own;
     const evidence = { inValidators: inNodes(own.ids), outages, storeChanges, connections: testnet.countConnections };
-    const counted = await own.fault.count(evidence);
+    const counted = await own.fault.count({ ...evidence, inKernel: (slot) => chaos.hosts?.count(slot) ?? 0 });
     return { ...counted, unit, reason: failure?.split("\n")[0] ?? counted.reason };
   }
 

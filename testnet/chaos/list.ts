@@ -1,6 +1,7 @@
 /** `sealstone chaos --list`: the built-in scenarios, with what each shows and the drivers that run it. */
 
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import { findUnsimulated } from "../../simulator/scenario/kernel_faults.ts";
 import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readScenario } from "./cases.ts";
 import { DRIVERS, type DriverName } from "./options.ts";
@@ -10,6 +11,8 @@ import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 export interface ListedScenario {
   readonly name: string;
   readonly drivers: readonly DriverName[];
+  /** Real processes run it only with `--kernel`. */
+  readonly needsKernel?: true;
   readonly purpose: string;
 }
 
@@ -27,15 +30,23 @@ const FEATURED = [
   "members_partition",
 ];
 
-const GROUPS = { "Both drivers:": "process,simulated", "Only real processes:": "process", "Only --driver simulated:": "simulated" };
+const GROUPS = {
+  "Both drivers:": "process,simulated",
+  "Only real processes:": "process",
+  "With --kernel, or --driver simulated:": "simulated,kernel",
+  "Only with --kernel:": "kernel",
+  "Only --driver simulated:": "simulated",
+};
 
 export function listScenarios(
   modules: readonly SimulatedModule[],
   processScenarios: readonly ProcessScenario[],
 ): readonly ListedScenario[] {
   const files = listLibrary(modules).map(({ name, purpose }): ListedScenario => {
-    const isForBoth = planProcesses(readScenario(name, modules), modules).ok;
-    return { name, drivers: isForBoth ? DRIVERS : ["simulated"], purpose };
+    const scenario = readScenario(name, modules);
+    if (planProcesses(scenario, modules).ok) return { name, drivers: DRIVERS, purpose };
+    const drivers = findUnsimulated(scenario) === undefined ? (["simulated"] as const) : [];
+    return { name, drivers, ...(planProcesses(scenario, modules, { isKernel: true }).ok && { needsKernel: true }), purpose };
   });
   return [...files, ...processScenarios.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];
 }
@@ -44,7 +55,7 @@ export function describeList(scenarios: readonly ListedScenario[], { all }: { re
   const shown = all ? scenarios : FEATURED.flatMap((name) => scenarios.filter((each) => each.name === name));
   const width = Math.max(...shown.map(({ name }) => name.length));
   const groups = Object.entries(GROUPS).flatMap(([title, drivers]) => {
-    const rows = shown.filter((row) => row.drivers.join() === drivers);
+    const rows = shown.filter((row) => [...row.drivers, ...(row.needsKernel ? ["kernel"] : [])].join() === drivers);
     return rows.length === 0 ? [] : [title, ...rows.map(({ name, purpose }) => `  ${name.padEnd(width)}  ${purpose}`), ""];
   });
   const more = `Run one with --scenario NAME. --list --all shows ${scenarios.length - shown.length} more.`;

@@ -24,6 +24,8 @@ export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionCho
   /** Undefined if each scenario runs once, on its own cluster. */
   readonly soak: { readonly lastsMs: number; readonly validators: number } | undefined;
   readonly driver: DriverName;
+  /** KN1: each validator has a network namespace and a file system of its own. */
+  readonly isKernel?: true;
   /** The checkout of an older release. */
   readonly checkout: string | undefined;
   /** Overrides the scenario's seed. */
@@ -75,6 +77,10 @@ export const CHAOS_OPTIONS = {
     value: "process|simulated",
     about: "run real validators on this machine, or simulated ones in simulated time (process)",
   },
+  kernel: {
+    type: "boolean",
+    about: "give each real validator a network namespace and a file system, and let the kernel make the faults; needs Linux and root",
+  },
   ...MODULE_OPTIONS,
   ...REGIONS_OPTION,
   finality: { ...FINALITY_OPTION.finality, about: "fast switches fast finality on in every scenario (standard: as the scenario says)" },
@@ -111,6 +117,8 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   chooseFormat(values);
   const json = values.json === true;
   const { scenario: scenarios = [] } = values;
+  if (values.kernel === true && (values.list === true || values.schema === true || values.driver === "simulated"))
+    throw usage("--kernel goes with a run on real processes: not with --list, --schema or --driver simulated");
   if (values.schema === true) {
     if (scenarios.length > 0 || values.list === true || values.soak === true) throw usage("--schema only prints the schema: give it alone");
     return { type: "schema" };
@@ -137,6 +145,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...finalityChoiceOf(values),
     ...revision,
     ...regionsOf(values),
+    ...(values.kernel === true && { isKernel: true as const }),
     junitFile: values.junit,
     reportFile: values.report,
   };

@@ -15,6 +15,8 @@ import { writtenNameOf } from "../../simulator/scenario/write_fault.ts";
 import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
 import { assert } from "../../types/assert.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
+import { kernelKindOf } from "../kernel/kinds.ts";
+import { kernelObstacles } from "../kernel/obstacles.ts";
 import { chainOf } from "./chain.ts";
 import { kindOf } from "./kinds/all.ts";
 import type { FaultActs } from "./kinds/kind.ts";
@@ -63,21 +65,31 @@ export type PlanResult =
   /** One line for each thing that cannot be done, as `path: why`. */
   | { readonly ok: false; readonly obstacles: readonly string[] };
 
-export function planProcesses(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
-  const results = clustersOf(scenario).map((each) => planCluster(each, modules));
+/** KN4: with `isKernel`, the kernel makes the faults that it can. */
+interface KernelChoice {
+  readonly isKernel?: boolean;
+}
+
+export function planProcesses(
+  scenario: Scenario,
+  modules: readonly (GenesisHooks & DeclaredHooks)[],
+  choice: KernelChoice = {},
+): PlanResult {
+  const results = clustersOf(scenario).map((each) => planCluster(each, modules, choice));
   const obstacles = results.flatMap((result, cluster) =>
     result.ok ? [] : result.obstacles.map((text) => (cluster === 0 ? text : `clusters[${cluster - 1}].${text}`)),
   );
+  if (choice.isKernel === true) obstacles.push(...kernelObstacles(scenario));
   const [plan, ...others] = results.flatMap((result) => (result.ok ? [result.plan] : []));
   if (plan === undefined || obstacles.length > 0) return { ok: false, obstacles };
   return { ok: true, plan, ...(others.length > 0 && { others }) };
 }
 
-function planCluster(given: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
+function planCluster(given: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[], choice: KernelChoice): PlanResult {
   const unfolded = unfoldFaults(given);
   const { scenario, origins } = unfolded;
   const { weights, protocol, phases, application, seed } = scenario;
-  const faults = scenario.faults.map(plannedFault);
+  const faults = scenario.faults.map((fault, index) => plannedFault(fault, index, choice));
   const [applicationFile, ...otherFiles] = new Set(
     choicesOf(scenario.modules).flatMap((choice) => findChosen(modules, choice)?.file ?? []),
   );
@@ -106,7 +118,7 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
     chaos: { ...chaos, exempt },
     faults: planned,
     aim({ index }, leader) {
-      const aimed = plannedFault(unfolded.aim(index, leader), index);
+      const aimed = plannedFault(unfolded.aim(index, leader), index, choice);
       assert(typeof aimed !== "string", "a role does not change the kind of a fault");
       exempt.push(...takenForeverBy(aimed.fault, scenario));
       return aimed;
@@ -120,12 +132,12 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
 }
 
 /** Plans a fault, or returns why that is impossible. */
-function plannedFault(fault: Fault, index: number): PlannedFault | string {
+function plannedFault(fault: Fault, index: number, { isKernel = false }: KernelChoice): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
-  if (needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
-  const kind = kindOf(action.type);
+  if (!isKernel && needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
+  const kind = (isKernel ? kernelKindOf(action) : undefined) ?? kindOf(action.type);
   if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;
   const acts = kind.plan(action, { slot, label });
   const process = kind.takesProcess === true && "validator" in action ? action.validator : undefined;

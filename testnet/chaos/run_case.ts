@@ -17,6 +17,7 @@ import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { chaosEnvironments, describeThreads, type ValidatorEnvironment } from "../environments.ts";
+import { runOnHosts } from "../kernel/run.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -171,7 +172,8 @@ async function runReal(
   if (each.type === "story") return (await runScripted(each, run, options)).findings;
   assert(each.plan.ok, "what has no plan was refused before");
   const planned = { ...run, plan: each.plan.plan };
-  return (await (each.scenario.expectSpeed === undefined ? runProcesses(planned) : runBesideBaseline(planned, runProcesses))).findings;
+  const runPlan = options.isKernel === true ? runOnHosts : runProcesses;
+  return (await (each.scenario.expectSpeed === undefined ? runPlan(planned) : runBesideBaseline(planned, runPlan))).findings;
 }
 
 /** A scenario without a name goes by its file. */

@@ -1,22 +1,19 @@
 /** KN1: runs a plan of ordinary chaos with each node on a machine of its own. Clients, checks and verdict stay as they are. */
 
 import { topologyCommandsOf } from "../chaos/parts/topology.ts";
-import type { ProcessRunOptions } from "../chaos/process_run.ts";
+import { type ProcessRunOptions, runProcesses } from "../chaos/process_run.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
 import { type Hosts, openHosts } from "./hosts.ts";
 
 /** Throws CommandFailure "environment" if the kernel refuses something, which says nothing about the validators. */
-export async function runOnHosts<Result>(
-  options: ProcessRunOptions,
-  run: (options: ProcessRunOptions) => Promise<Result>,
-): Promise<Result> {
+export async function runOnHosts(options: ProcessRunOptions): ReturnType<typeof runProcesses> {
   const { plan } = options;
   const opened = await openHosts(plan.validators + (plan.scenario.builders?.length ?? 0));
   const refused = new AbortController();
   const hosts: Hosts = { ...opened, perform: (command) => opened.perform(command).catch((error: unknown) => refused.abort(error)) };
   const chaos = { ...withoutRelay(plan.chaos, plan.validators), smallDisks: [], hosts };
   try {
-    return await run({ ...options, plan: { ...plan, chaos }, signal: AbortSignal.any([options.signal, refused.signal]) });
+    return await runProcesses({ ...options, plan: { ...plan, chaos }, signal: AbortSignal.any([options.signal, refused.signal]) });
   } finally {
     await hosts.close();
   }

@@ -3,6 +3,7 @@
 import type { FaultAction, FaultType } from "../../../simulator/scenario/manifest.ts";
 import type { EffectCount } from "../../../simulator/verdict/effects.ts";
 import type { LiveCommand } from "../../control/commands.ts";
+import type { KernelCommand } from "../../kernel/hosts.ts";
 
 export interface FaultKind<Action extends FaultAction = FaultAction> {
   /** Set if the fault stops the validator's process, so that no other fault can act on it meanwhile. */
@@ -17,8 +18,8 @@ export type ActionOf<Type extends FaultType> = Extract<FaultAction, { readonly t
 
 export interface FaultActs {
   /** Commands that run in order. Empty if the fault is active from the start. */
-  readonly begin: readonly LiveCommand[];
-  readonly end: readonly LiveCommand[];
+  readonly begin: readonly (LiveCommand | KernelCommand)[];
+  readonly end: readonly (LiveCommand | KernelCommand)[];
   /** PF1: counts the fault's effects at the end of the run, if it began. The reason is shown only for a count of 0. */
   readonly count: (evidence: Evidence) => Omit<EffectCount, "unit"> | Promise<Omit<EffectCount, "unit">>;
   /** Replaces the simulator's unit. */
@@ -35,6 +36,8 @@ export interface Evidence {
   readonly storeChanges: number;
   /** The connections that the relay has broken or frozen under this label. */
   readonly connections: (label: string) => Promise<number>;
+  /** KN8: what the kernel has done for the commands with this slot. */
+  readonly inKernel: (slot: string) => number;
 }
 
 export interface FaultContext {
