@@ -215,6 +215,8 @@ export interface AwaitedVotes {
   readonly from: readonly ValidatorIndex[];
   /** FF16: who rejects the view's fast block. Left out while nobody does. */
   readonly rejecters?: readonly ValidatorIndex[];
+  /** With timeouts: this node has got the leader's proposal. Left out if it has not. */
+  readonly hasProposal?: true;
 }
 
 /** What this node has measured of a validator as leader. */

@@ -51,7 +51,9 @@ function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): A
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
   const from = all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined);
   const rejecters = first === "timeouts" ? rejectersOf(machine) : [];
-  return { kind, view, from, ...(rejecters.length > 0 && { rejecters }) };
+  // After a restart only the record may be left of the proposal.
+  const hasProposal = kind === "timeout" && (machine.tree.ofView(view).length > 0 || machine.records.get(view).votedHash !== ZERO_HASH);
+  return { kind, view, from, ...(rejecters.length > 0 && { rejecters }), ...(hasProposal && { hasProposal }) };
 }
 
 /** Keeps of others show that they voted and cannot time out, also where we find their block invalid and keep nothing. */

@@ -31,6 +31,9 @@ t.test("R5: without work the wait for a proposal starts at the heartbeat, with w
   t.equal(busy.records.get(1)?.hasTimedOut, true);
   t.same(signed(busy.timer("view")), [], "once");
   t.equal(busy.core.status.waitingFor, "timeouts");
+  t.equal(busy.core.status.awaitedVotes?.hasProposal, undefined);
+  busy.propose(first);
+  t.match(busy.core.status.awaitedVotes, { kind: "timeout", hasProposal: true }, "the status does not blame a leader that has proposed");
 });
 
 t.test("R5: with a proposal the view lasts 3Δ; Timeout is allowed after Vote", async (t) => {

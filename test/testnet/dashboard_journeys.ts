@@ -127,6 +127,18 @@ async function checkSvg(t: Test, page: Page): Promise<void> {
   t.notMatch(svg, /<image|<foreignObject|<script|NaN|undefined/);
 }
 
+/** TN14: a new tab has no token. */
+async function checkWithoutToken(t: Test, withToken: Page): Promise<void> {
+  const page = await withToken.context().newPage();
+  await page.goto(withToken.url());
+  await page.locator(".faults", { hasText: "partition 0,1/2,3" }).waitFor();
+  const panel = page.getByRole("region", { name: "Fault injection" });
+  t.match(await panel.textContent(), /^v0upv1upno quorumv2upv3upno quorum.*read-only/, "without the token the console shows the groups");
+  t.equal(await panel.locator(":is(button, input, select):enabled").count(), 0, "and has no control");
+  await page.close();
+  await withToken.bringToFront();
+}
+
 /** By dragging, then by keyboard. */
 async function breakAndHeal(t: Test, page: Page): Promise<void> {
   await openPage(page, "Chaos");
@@ -143,6 +155,7 @@ async function breakAndHeal(t: Test, page: Page): Promise<void> {
     /^A quorum is 3 of 4 validators, but the faults leave nobody connected to more than 2/,
   );
   await checkSvg(t, page);
+  await checkWithoutToken(t, page);
   await page.getByRole("button", { name: /^Heal/ }).press("Enter");
   await page.locator(".headline.final").waitFor();
   t.equal(await page.locator(".act:focus code").textContent(), "heal", "the keyboard stays where it was");

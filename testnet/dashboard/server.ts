@@ -66,6 +66,7 @@ interface Serving extends DashboardOptions {
 
 const RESPONSE_MS_MAX = 10_000;
 const COMMAND_BYTES_MAX = 4_096;
+const NO_CONTROL = { error: { code: "notFound", message: "this testnet takes no commands from pages" } };
 const NO_VALIDATOR = { error: { code: "unreachable", message: "no validator of this testnet runs", canRetry: true } };
 
 export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
@@ -159,6 +160,7 @@ async function answerForPage(request: IncomingMessage, response: ServerResponse,
   if (url === null) return sendJson(response, 400, failureJson("badRequest", "the request names no valid address"));
   const { pathname, search } = url;
   if (pathname === "/control" && request.method === "POST") return command(request, response, options.control);
+  if (pathname === "/control" && request.method === "GET") return showTestnet(response, options.control);
   if (pathname === "/account" && request.method === "POST") return lendAccount(request, response, options);
   if (pathname === "/statuses" && request.method === "GET") return sendJsonText(response, 200, await options.allStatuses());
   const [, validator, path] = /^\/nodes\/(\d{1,4})(\/(?:v1\/.*|metrics))$/.exec(pathname) ?? [];
@@ -244,8 +246,15 @@ function sharingStatus(control: DashboardControl): DashboardControl {
   return { ...control, perform };
 }
 
+/** TN14: the status needs no token, so it leaves out `ended`, which quotes the logs. */
+async function showTestnet(response: ServerResponse, control: DashboardControl | undefined): Promise<void> {
+  if (control === undefined) return sendJson(response, 404, NO_CONTROL);
+  const { ended: _, ...status } = (await control.perform("status")) as { readonly ended?: unknown };
+  sendJson(response, 200, status);
+}
+
 async function command(request: IncomingMessage, response: ServerResponse, control: DashboardControl | undefined): Promise<void> {
-  if (control === undefined) return sendJson(response, 404, failureJson("notFound", "this testnet takes no commands from pages"));
+  if (control === undefined) return sendJson(response, 404, NO_CONTROL);
   const { authorization = "", "content-type": type } = request.headers;
   if (!isOwnPage(request) || type !== "application/json" || !isEqual(authorization, `Bearer ${control.token}`)) {
     return sendJson(response, 403, failureJson("noToken", "open the address that the testnet has printed: it carries the token"));

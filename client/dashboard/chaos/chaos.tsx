@@ -1,4 +1,4 @@
-/** The chaos console: injects faults into a testnet and shows their effect. */
+/** The chaos console: injects faults into a testnet and shows their effect. Without the token it only shows. */
 
 import { useState } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
@@ -14,8 +14,8 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
   const { testnet } = useStore(feed.state);
   const [chosen, choose] = useState(0);
   const { control, site } = feed;
-  if (control === undefined) return <NoControl isLive={site.testnet === "live"} />;
-  const run = (command: string): Promise<void> => tell(control, command);
+  const isLive = site.testnet === "live";
+  const run = control && ((command: string): Promise<void> => tell(control, command));
   return (
     <>
       <Headline feed={feed} />
@@ -23,16 +23,17 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
         <div>
           <section class="panel" aria-label="Fault injection">
             {testnet === undefined ? (
-              <p role="status">Loading…</p>
+              isLive && <p role="status">Loading…</p>
             ) : (
               <>
                 <Islands status={testnet} chosen={chosen} choose={choose} run={run} />
-                <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />
-                <CommonActs status={testnet} run={run} />
+                {run && <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />}
+                {run && <CommonActs status={testnet} run={run} />}
               </>
             )}
+            {run === undefined && <NoControl isLive={isLive} />}
           </section>
-          <Transcript name={testnet?.name} />
+          {run && <Transcript name={testnet?.name} />}
         </div>
         <div>
           <Votes feed={feed} />
@@ -44,22 +45,17 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
 }
 
 function NoControl({ isLive }: { readonly isLive: boolean }) {
+  if (isLive)
+    return <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you inject faults.</p>;
   return (
-    <section class="panel">
-      <h1>Fault injection</h1>
-      {isLive ? (
-        <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you inject faults.</p>
-      ) : (
-        <>
-          <p>
-            This testnet is a checked run and accepts no faults. Start one that stays up, and inject faults from its dashboard or from a
-            terminal:
-          </p>
-          <p>
-            <code class="command">{inTerminal("up", undefined)}</code>
-          </p>
-        </>
-      )}
-    </section>
+    <>
+      <p>
+        This testnet is a checked run and accepts no faults. Start one that stays up, and inject faults from its dashboard or from a
+        terminal:
+      </p>
+      <p>
+        <code class="command">{inTerminal("up", undefined)}</code>
+      </p>
+    </>
   );
 }

@@ -9,7 +9,8 @@ interface IslandsProps {
   readonly status: TestnetStatus;
   readonly chosen: number;
   readonly choose: (validator: number) => void;
-  readonly run: (command: string) => Promise<void>;
+  /** Undefined: the groups cannot be changed. */
+  readonly run: ((command: string) => Promise<void>) | undefined;
 }
 
 interface Drag {
@@ -39,7 +40,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
 
   const move = async (validator: number, to: number): Promise<void> => {
     const next = movedTo(groups, validator, to);
-    if (partitionCommand(next) === partitionCommand(groups)) return;
+    if (run === undefined || partitionCommand(next) === partitionCommand(groups)) return;
     want(next);
     await run(partitionCommand(next));
   };
@@ -51,7 +52,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
     keyed.current = validator;
   };
   const begin = (event: PointerEvent, validator: number): void => {
-    if (event.button !== 0) return;
+    if (run === undefined || event.button !== 0) return;
     (event.currentTarget as Element).setPointerCapture(event.pointerId);
     setDrag({ validator, from: { x: event.clientX, y: event.clientY }, by: { x: 0, y: 0 }, over: undefined });
   };
@@ -68,7 +69,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
   return (
     <>
       <div class="sea">
-        {[...groups, []].map((group, island) => (
+        {(run === undefined ? groups : [...groups, []]).map((group, island) => (
           <fieldset
             key={group[0] ?? "new"}
             class={`island ${group.length === 0 ? "new" : hasQuorum(group) ? "" : "lacking"} ${drag?.over === island ? "over" : ""}`}
@@ -85,8 +86,9 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
                   id={`validator-${validator}`}
                   type="button"
                   class={`validator ${state} ${isDragged ? "dragged" : ""}`}
-                  aria-pressed={chosen === validator}
-                  aria-label={`v${validator}, ${state}, in group ${island + 1}; arrow keys move it to another one`}
+                  disabled={run === undefined}
+                  aria-pressed={run && chosen === validator}
+                  aria-label={`v${validator}, ${state}, in group ${island + 1}${run ? "; arrow keys move it to another one" : ""}`}
                   style={{ transform: isDragged ? `translate(${drag.by.x}px, ${drag.by.y}px)` : "" }}
                   onClick={() => choose(validator)}
                   onKeyDown={(event) => onKeyDown(event, validator, island)}
@@ -104,7 +106,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
           </fieldset>
         ))}
       </div>
-      <p class="soft">Groups cannot reach each other. Drag a validator, or press ← or → on it.</p>
+      <p class="soft">Groups cannot reach each other.{run && " Drag a validator, or press ← or → on it."}</p>
     </>
   );
 }

@@ -7,7 +7,7 @@ import { after, type Pace } from "../attention.ts";
 import { reloadIfReplaced, type Site } from "../site.ts";
 import { createStore, type Store } from "../store.ts";
 import { type Durations, type NodeStatus, nodeStatusOf, quantileMs } from "./node_status.ts";
-import { type Band, bandsAfter, createControl, type TestnetControl, type TestnetStatus } from "./testnet.ts";
+import { askTestnetStatus, type Band, bandsAfter, createControl, type TestnetControl, type TestnetStatus } from "./testnet.ts";
 import { type Verdict, verdictOf } from "./verdict.ts";
 import { createViewWindow, latestViewsOf, type SeenView, type ViewWindow } from "./views.ts";
 
@@ -171,7 +171,7 @@ export function startFeed(site: Site): Feed {
   }
 
   async function askTestnet(): Promise<void> {
-    testnet = await control?.status();
+    testnet = await askTestnetStatus();
     if (testnet !== undefined) bands = bandsAfter(bands, testnet, Date.now());
   }
 
@@ -191,7 +191,7 @@ export function startFeed(site: Site): Feed {
   });
   repeat(askStatuses, STATUS_PACE);
   repeat(askViews, VIEWS_PACE);
-  if (control !== undefined) repeat(askTestnet, STATUS_PACE);
+  if (site.testnet === "live") repeat(askTestnet, STATUS_PACE);
   return {
     site,
     state,

@@ -22,8 +22,6 @@ export interface CommandResult {
 }
 
 export interface TestnetControl {
-  /** Undefined if the testnet does not respond. */
-  status(): Promise<TestnetStatus | undefined>;
   tell(command: string): Promise<CommandResult>;
 }
 
@@ -31,6 +29,16 @@ const VALIDATORS_MAX = 1_024;
 const FAULTS_MAX = 4_096;
 /** Allows for a validator's restart, which may take a minute. */
 const DEADLINE_MS = 80_000;
+
+/** Needs no token. Undefined if the testnet does not respond. */
+export async function askTestnetStatus(): Promise<TestnetStatus | undefined> {
+  try {
+    const response = await fetch("control", { signal: AbortSignal.timeout(DEADLINE_MS) });
+    return testnetStatusOf(await response.json());
+  } catch {
+    return undefined;
+  }
+}
 
 export function createControl(token: string): TestnetControl {
   async function send(command: string): Promise<unknown> {
@@ -44,13 +52,6 @@ export function createControl(token: string): TestnetControl {
   }
 
   return {
-    async status() {
-      try {
-        return testnetStatusOf(await send("status"));
-      } catch {
-        return undefined;
-      }
-    },
     async tell(command) {
       try {
         const json = objectOf(await send(command));

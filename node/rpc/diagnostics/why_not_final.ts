@@ -105,7 +105,7 @@ export function whyNotFinal(view: FinalityView): string | null {
       if (replica.awaitedVotes?.rejecters !== undefined) return `${prefix}: ${rejectionMessage(view, replica.awaitedVotes.rejecters)}`;
       if (replica.awaitedVotes?.kind === "keep")
         return `${prefix}: ${leader}'s fast block got too few votes; ${votesMessage(view)}. ${KEEP_HINT}`;
-      return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
+      return `${prefix}: ${timeoutCause(view, leader)}; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
     case "lists":
       return `${prefix}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
     case "openings":
@@ -121,6 +121,12 @@ export function whyNotFinal(view: FinalityView): string | null {
     default:
       return replica.waitingFor satisfies never;
   }
+}
+
+/** A node cannot tell a leader that is down from one that it is cut off from, so it says only what it has seen. */
+function timeoutCause({ replica, self }: FinalityView, leader: string): string {
+  if (replica.awaitedVotes?.hasProposal === true) return `${leader} proposed, but the view timed out`;
+  return replica.leader === self ? "this node leads it and has not proposed" : `no proposal of leader ${leader} has reached this node`;
 }
 
 /** FF13: validators that disagree on a fast block halt the chain. */

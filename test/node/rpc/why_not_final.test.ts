@@ -100,8 +100,14 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
     [
       "timeouts",
       view({ waitingFor: "timeouts", awaitedVotes: observed("timeout", 0, 2) }),
-      /leader v1 is silent or failed; weight 2 of the 3 needed gave up the view, not yet v1, v3\. If this lasts, those are down or cut off/,
+      /no proposal of leader v1 has reached this node; weight 2 of the 3 needed gave up the view, not yet v1, v3\. If this lasts, those are down/,
     ],
+    [
+      "timeouts after a proposal",
+      view({ waitingFor: "timeouts", awaitedVotes: { kind: "timeout", view: View.of(17), from: [], hasProposal: true } }),
+      /^view 17: v1 proposed, but the view timed out; weight 0/,
+    ],
+    ["timeouts of the own view", view({ waitingFor: "timeouts" }, { self: 1 }), /^view 17: this node leads it and has not proposed;/],
     [
       "commit votes",
       view({ waitingFor: "votes", awaitedVotes: observed("commit", 0, 2) }),

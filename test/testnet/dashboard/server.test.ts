@@ -39,7 +39,7 @@ t.test("TN14: commands are taken from the own page with the token alone", async 
       async perform(command) {
         performed.push(command);
         if (command === "kill 9") throw new CommandFailure("usage", "there is no validator 9");
-        return { done: "killed" };
+        return command === "status" ? { name: "local", ended: ["its last log lines"] } : { done: "killed" };
       },
     },
   });
@@ -64,6 +64,13 @@ t.test("TN14: commands are taken from the own page with the token alone", async 
   t.equal((await notify(own, `{"command":"${"x".repeat(9_000)}"}`)).status, 400);
   t.equal((await notify(own, `{"command":"${"x".repeat(9_000_000)}"}`)).status, 400, "an answer, however much is sent");
   t.same(performed, ["kill 1", "kill 9"]);
+  t.same(
+    await ask(`${origin}/control?command=heal`, {}),
+    { status: 200, text: '{"name":"local"}' },
+    "anybody reads the status, but no log",
+  );
+  t.same(performed.slice(2), ["status"]);
+  t.equal((await ask(`${origin}/control`, { host: "venue.example" })).status, 403);
   t.equal((await ask(`${origin}/site.json`, { host: "venue.example" })).status, 403, "by no foreign name");
   t.equal(
     (await ask(`${origin}/site.json`, { host })).text,
