@@ -26,11 +26,15 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
   const deferred = new Map<number, Map<string, Deferred>>([...honest].map((validator) => [validator, new Map()]));
   /** The highest executed height that a final header names. A block that names a lower one needs no more vote payloads. */
   let namedHeight = 0;
+  /** By validator: the highest height that it has ordered since it started. */
+  const orderedHeights = new Map<number, number>();
 
   function onValidated(event: Validated, own: Map<string, Deferred>): Violation | undefined {
     const { atUs, validator, blockHash, header, verdict } = event;
     if (verdict === "later") {
-      if (!own.has(blockHash)) own.set(blockHash, { event, dueUs: undefined });
+      // EL4: a block can be ordered while it waits for a slow ledger. If it closes the epoch, it is then executed and never validated.
+      const isDecided = header.height <= (orderedHeights.get(validator) ?? 0);
+      if (!isDecided && !own.has(blockHash)) own.set(blockHash, { event, dueUs: undefined });
       return undefined;
     }
     own.delete(blockHash);
@@ -53,7 +57,11 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
       const own = "validator" in event && honest.has(event.validator) ? deferred.get(event.validator) : undefined;
       if (own === undefined) return undefined;
       if (event.type === "validated") return onValidated(event, own);
-      if (event.type === "ordered") return onOrdered(event, own);
+      if (event.type === "ordered") {
+        orderedHeights.set(event.validator, Math.max(orderedHeights.get(event.validator) ?? 0, event.blocks.at(-1)?.height ?? 0));
+        return onOrdered(event, own);
+      }
+      if (event.type === "started") orderedHeights.delete(event.validator);
       if (event.type === "finalized") onFinalized(event, own);
       // A crash may come between two trace events of one step.
       if (event.type === "started" || (event.type === "stopped" && event.why !== "end")) own.clear();
