@@ -63,12 +63,14 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
       const before = digest();
       await testnet.perform(command);
       if (digest() !== before) own.storeChanges++;
-      if (command.type === "fault") own.ids.push(...testnet.inForce.filter(({ slot }) => slot === command.slot).map(({ id }) => id));
+      if (command.type === "fault") own.ids.push(...idsIn(command.slot));
     } catch (error) {
       own.failure ??= messageOf(error);
       failures.push(messageOf(error));
     }
   }
+
+  const idsIn = (slot: string): readonly number[] => testnet.inForce.filter((fault) => fault.slot === slot).map(({ id }) => id);
 
   function rpcOf(node: number): string | undefined {
     const builder = node - plan.scenario.weights.length;
@@ -87,6 +89,8 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
         own.isLifted = true;
         return;
       }
+      // The faults of a conspiracy are in force from the start, under the same slot.
+      own.ids.push(...begin.flatMap((command) => (command.type === "fault" ? idsIn(command.slot) : [])));
       for (const command of begin) await perform(command, own);
       if (process === undefined || own.failure !== undefined) return;
       own.outages = 1;
