@@ -3,19 +3,18 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { messageOf } from "../../node/command/failure.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import { type EffectCount, effectsOf, NO_EFFECT } from "../../simulator/verdict/effects.ts";
+import { NO_EFFECT } from "../../simulator/verdict/effects.ts";
 import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
-import { factsOf } from "../cluster.ts";
 import type { LiveCommand } from "../control/commands.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { storeOf } from "../control/store_faults.ts";
-import { readEffectCount } from "../faults/effect_counts.ts";
 import type { KernelCommand } from "../kernel/hosts.ts";
 import { createRpcClient } from "../rpc_client.ts";
+import { type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
 import type { Miss } from "./fault_schedule.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
 
@@ -29,27 +28,13 @@ export interface Injector {
   count(missed: ReadonlyMap<number, Miss>): Promise<readonly FaultEffects[]>;
 }
 
-export type InjectedTestnet = Pick<LiveTestnet, "perform" | "inForce" | "serving" | "servingBuilders" | "countConnections"> & {
-  readonly files: { readonly directory: string };
-};
+export type InjectedTestnet = CountedTestnet & Pick<LiveTestnet, "perform" | "serving" | "servingBuilders">;
 
-type InjectedPlan = Pick<ProcessPlan, "scenario" | "written" | "faults" | "chaos">;
-
-/** What was seen of one fault. */
-interface Seen {
-  /** As it began. */
-  readonly fault: PlannedFault;
-  /** Those under which the validators count. */
-  readonly ids: number[];
-  outages: number;
-  storeChanges: number;
-  /** Also true if there was nothing to inject it into. */
-  isLifted: boolean;
-  failure?: string;
-}
+type InjectedPlan = CountedPlan & Pick<ProcessPlan, "stillMsMax">;
 
 /** A paused validator responds only when it resumes. */
 const PROBE_MS_MAX = 5_000;
+const REPEAT_MS = 200;
 
 export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): Injector {
   const seen = new Map<number, Seen>();
@@ -67,6 +52,15 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
     } catch (error) {
       own.failure ??= messageOf(error);
       failures.push(messageOf(error));
+    }
+  }
+
+  /** PF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
+  async function repeatUntilEffect(own: Seen): Promise<void> {
+    const untilMs = performance.now() + plan.stillMsMax;
+    while (own.failure === undefined && (await countSeen(testnet, plan, own)).count === 0 && performance.now() < untilMs) {
+      await pause(REPEAT_MS);
+      for (const command of own.fault.begin) await perform(command, own);
     }
   }
 
@@ -92,6 +86,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
       // The faults of a conspiracy are in force from the start, under the same slot.
       own.ids.push(...begin.flatMap((command) => (command.type === "fault" ? idsIn(command.slot) : [])));
       for (const command of begin) await perform(command, own);
+      if (planned.end.length === 0 && fault.isOptional !== true) await repeatUntilEffect(own);
       if (process === undefined || own.failure !== undefined) return;
       own.outages = 1;
       const probed = responds(rpc).then((doesRespond) => {
@@ -111,46 +106,6 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
     count: (missed) => countEffects(testnet, plan, { seen, missed }),
   };
 }
-
-async function countEffects(
-  testnet: InjectedTestnet,
-  { written: { scenario, origins }, faults, chaos }: InjectedPlan,
-  { seen, missed }: { readonly seen: ReadonlyMap<number, Seen>; readonly missed: ReadonlyMap<number, Miss> },
-): Promise<readonly FaultEffects[]> {
-  const { weights, byzantine, builders = [] } = scenario;
-  const nodes = factsOf(testnet.files.directory, { validators: weights.length, builders: builders.length }).map((facts) => dirname(facts));
-  const inNodes = (ids: readonly number[]): number =>
-    ids.flatMap((id) => nodes.map((node) => readEffectCount(node, id))).reduce((sum, count) => sum + count, 0);
-
-  async function countFault({ index, unit }: PlannedFault): Promise<EffectCount> {
-    const own = seen.get(index);
-    if (own === undefined) return { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] };
-    const { outages, storeChanges, failure } = own;
-    const evidence = { inValidators: inNodes(own.ids), outages, storeChanges, connections: testnet.countConnections };
-    const counted = await own.fault.count({ ...evidence, inKernel: (slot) => chaos.hosts?.count(slot) ?? 0 });
-    return { ...counted, unit, reason: failure?.split("\n")[0] ?? counted.reason };
-  }
-
-  const idsOf = (role: Scenario["byzantine"][number]): readonly number[] =>
-    testnet.inForce.flatMap(({ id, action }) =>
-      action.type === "byzantine" && action.validator === role.validator && action.strategy === role.strategy ? [id] : [],
-    );
-  // PF2: a fault that an early heal kept from beginning is not missing.
-  const excused = scenario.faults.map((fault, index) =>
-    missed.get(index) === "cancelled" ? { ...fault, isOptional: true as const } : fault,
-  );
-  return effectsOf(
-    { ...scenario, faults: excused },
-    {
-      faults: await Promise.all(faults.map(countFault)),
-      origins,
-      byzantine: byzantine.map((role) => ({ count: inNodes(idsOf(role)) })),
-      builders: nodes.slice(weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
-    },
-  );
-}
-
-const MISS_REASONS: Readonly<Record<Miss, string>> = { ...NO_EFFECT, cancelled: "the faults were ended before it began" };
 
 async function responds(rpc: string | undefined): Promise<boolean> {
   if (rpc === undefined) return false;

@@ -4,9 +4,9 @@ import { Buffer } from "node:buffer";
 import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { plainBytes } from "../../types/bytes.ts";
 
-/** Without its line feed. */
-export function eventToText(event: TraceEvent): string {
-  return JSON.stringify(event, function replace(this: Readonly<Record<string, unknown>>, key, shown: unknown) {
+/** Without its line feed. The type comes first, since a reader selects lines by their beginning. */
+export function eventToText({ type, ...rest }: TraceEvent): string {
+  return JSON.stringify({ type, ...rest }, function replace(this: Readonly<Record<string, unknown>>, key, shown: unknown) {
     // Reads the original value, since a Buffer's `toJSON` has already turned it into a list of numbers.
     const value = this[key];
     if (value instanceof Uint8Array) return { $bytes: Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64") };

@@ -41,7 +41,7 @@ function planOf(...faults: readonly object[]): ProcessPlan {
 async function run(t: Test, written: { readonly type: string }, isBroken: boolean): Promise<void> {
   const plan = planOf(written);
   const { testnet, work } = await openMockTestnet(t, { isBroken, isLate: written.type === "lateStart", connections });
-  const injector = createInjector(testnet, plan);
+  const injector = createInjector(testnet, { ...plan, stillMsMax: 0 });
   const verdict = async () => verdictOf({ checks: [], faults: await injector.count(new Map()) });
   const outcome = isBroken ? "inconclusive" : "held";
   await injector.inject(plan.faults[0] as PlannedFault);
@@ -57,6 +57,16 @@ for (const written of FAULTS) {
   t.test(`PF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
   t.test(`PF1: ${written.type} counts its effects`, (t) => run(t, written, false));
 }
+
+t.test("PF4: a reset waits for a connection, unless it is optional", async (t) => {
+  for (const optional of [false, true]) {
+    const plan = planOf({ type: "reset", ...LINK, optional });
+    let resets = 0;
+    const testnet = { files: { directory: "" }, inForce: [], perform: async () => resets++, countConnections: async () => resets - 1 };
+    await createInjector(testnet, { ...plan, stillMsMax: 600_000 }).inject(plan.faults[0] as PlannedFault);
+    t.equal(resets, optional ? 1 : 2);
+  }
+});
 
 t.test("PF2: a fault that never began has its reason, and is optional only if an early heal was the cause", async (t) => {
   const plan = planOf(...[0, 1, 2].map((validator) => ({ type: "pause", validator })));

@@ -78,3 +78,11 @@ t.test("TN11: createTraceWriter: tells no more when nobody reads, and the reader
   t.equal(reader.isWhole, false);
   t.ok([...reader.read(EVER)].length < 20);
 });
+
+t.test("createTraceReader: selects an event by its type, wherever that stands among its fields", async (t) => {
+  const directories = directoriesFor(t);
+  const writer = createTraceWriter(directories[0] as string, { fileBytesMax: 1_000, filesMax: 2 });
+  const entered = { atUs: 2, validator: 0, type: "enteredView", view: 1, by: "start", leader: 3 } as TraceEvent;
+  for (const event of [eventAt(1, 0), entered]) writer.write(eventToText(event));
+  t.same([...createTraceReader(directories, { types: ["enteredView"], removesFiles: false }).read(EVER)], [entered]);
+});
