@@ -18,7 +18,7 @@ import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_U
 import { describeTraceEvent } from "../simulator/report/describe_event.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
-import { runScenario, ScenarioError } from "../simulator/run.ts";
+import { type RunResult, runScenario, ScenarioError } from "../simulator/run.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { seedWithDistance } from "../simulator/scenario/distance.ts";
@@ -38,6 +38,8 @@ import { describeSpeed } from "../simulator/speed/comparison.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
 import { describeUnreached } from "../simulator/trace/coverage.ts";
 import type { TraceEvent } from "../simulator/trace/events.ts";
+import { describeVerdict, withoutViolations } from "../simulator/verdict/describe.ts";
+import type { Verdict } from "../simulator/verdict/verdict.ts";
 
 const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
@@ -71,7 +73,7 @@ async function main(args: readonly string[]): Promise<number> {
   const tally = createTally();
   const required = options.everyOperation ? operationNamesOf(combinedModulesOf(options.modules)) : [];
   for (const name of required) tally.expectOperation(name);
-  const sweep = createSweep({ ...options, tally });
+  const sweep = createSweep({ ...options, tally, isWritten: file !== undefined, keepsCases: options.junitFile !== undefined });
   let last: SweepCase | undefined;
   let saidMs = startedMs;
   let runningMs = 0;
@@ -81,7 +83,7 @@ async function main(args: readonly string[]): Promise<number> {
     const runStartedMs = performance.now();
     const result = sweep.run(next);
     runningMs += performance.now() - runStartedMs;
-    emitRun(options, next, result);
+    emitRun(options, next, { ...result, ...sweep.verdictOf(result) });
     if (result.speed !== undefined && result.violation === undefined) say(`${next.name} under attack: ${describeSpeed(result.speed)}`);
     const failure = sweep.failures.at(-1);
     if (failure?.case === next) {
@@ -160,11 +162,11 @@ function readScenarioOrFail(file: string, modules: readonly SimulatedModule[]): 
   throw new CommandFailure("usage", `${file} is no scenario:\n${read.mistakes.map((mistake) => `  ${mistake}`).join("\n")}`);
 }
 
-function emitRun(options: SimulateOptions, { name, seed }: SweepCase, result: ReturnType<typeof runScenario>): void {
+function emitRun(options: SimulateOptions, { name, seed }: SweepCase, result: RunResult & Verdict): void {
   if (!options.json) return;
-  const { verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights, speed } = result;
+  const { verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights, speed, outcome, checks, faults } = result;
   const run = { type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights, speed };
-  process.stdout.write(`${JSON.stringify(run)}\n`);
+  process.stdout.write(`${JSON.stringify({ ...run, outcome, checks, faults })}\n`);
 }
 
 function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say): void {
@@ -227,20 +229,30 @@ function finish(end: {
   const unreached =
     summary.seeds > 1 && !options.combined && moduleArguments(options).length === 0 ? describeUnreached(sweep.coverage).trimEnd() : "";
   if (unreached !== "") say(unreached);
-  say(`${passed} passed, ${failed.length} failed; ${pace}, trace ${traceHash}`);
+  const { verdict, seeds } = summary;
+  for (const line of describeVerdict(failed.length > 0 ? withoutViolations(verdict) : verdict)) say(line);
+  // Seeds have no run to blame for an operation that succeeded in none of them.
+  const failures = verdict.outcome === "violated" ? Math.max(1, failed.length) : 0;
+  const inconclusive = passed + failures < seeds ? ", 1 inconclusive" : "";
+  say(`${passed} passed, ${failures} failed${inconclusive}; ${pace}, trace ${traceHash}`);
   for (const line of results) say(line);
   const shown = sweep.failures[0]?.case ?? last;
-  if (options.reportFile !== undefined && shown !== undefined) writeReport(options, options.reportFile, shown);
-  if (options.junitFile !== undefined) writeOrFail(options.junitFile, renderJunit(sweep.cases));
+  if (options.reportFile !== undefined && shown !== undefined) writeReport(options, { file: options.reportFile, sweep }, shown);
+  if (options.junitFile !== undefined) writeOrFail(options.junitFile, renderJunit(sweep.cases, "simulator", options));
   if (options.json) process.stdout.write(`${JSON.stringify(summary)}\n`);
 }
 
 /** Repeats the run with full recording. It is deterministic, so it is the same run. */
-function writeReport(options: SimulateOptions, file: string, shown: SweepCase): void {
+function writeReport(options: SimulateOptions, { file, sweep }: { readonly file: string; readonly sweep: Sweep }, shown: SweepCase): void {
   const byCluster = clustersOf(shown.scenario).map((): TraceEvent[] => []);
-  const result = runScenario(shown.scenario, { ...options, observersOf: (cluster) => [(event) => byCluster[cluster]?.push(event)] });
+  const result = runScenario(shown.scenario, {
+    ...options,
+    awaitsSuspended: options.scenario !== undefined,
+    observersOf: (cluster) => [(event) => byCluster[cluster]?.push(event)],
+  });
   const [traceEvents = [], ...otherEvents] = byCluster;
-  const { verdict, violations, violatingEvent, traceHash, coverage } = result;
+  const { violations, violatingEvent, traceHash, coverage } = result;
+  const verdict = sweep.verdictOf(result);
   const replay = replayCommand(options, shown);
   writeOrFail(
     file,

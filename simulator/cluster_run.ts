@@ -3,9 +3,12 @@
 import { createCheckers } from "./checks/all.ts";
 import type { Checker, Violation } from "./checks/checker.ts";
 import { createDispatcher } from "./checks/dispatcher.ts";
+import { createParticipationChecker, type ParticipationChecker, type ParticipationOptions, ROTATIONS_MAX } from "./checks/participation.ts";
 import { createPremisesChecker } from "./checks/premises.ts";
 import { isQuorumOf } from "./checks/quorum.ts";
+import { checksOf } from "./checks/results.ts";
 import { withSecondNodes } from "./checks/signers.ts";
+import { createSubjectCounter, type SubjectCounter } from "./checks/subjects.ts";
 import { exceptWrongResults } from "./checks/wrong_results.ts";
 import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
@@ -24,7 +27,7 @@ import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "./trac
 import { createTraceHash } from "./trace/hash.ts";
 import { createStream } from "./trace/streams.ts";
 import { effectsOf } from "./verdict/effects.ts";
-import type { FaultEffects } from "./verdict/verdict.ts";
+import type { Check, FaultEffects } from "./verdict/verdict.ts";
 import { createAuditor } from "./workload/auditor.ts";
 import { followsKeygen } from "./workload/auditor_options.ts";
 import { changeOf } from "./workload/key_change.ts";
@@ -33,7 +36,7 @@ import { createSearchers, type Searchers } from "./workload/searchers.ts";
 import { simulatedNodesOf } from "./workload/simulated_nodes.ts";
 import { createWorkload, type Workload } from "./workload/workload.ts";
 
-export interface ClusterRunOptions {
+export interface ClusterRunOptions extends ParticipationOptions {
   readonly modules: readonly SimulatedModule[];
   readonly scheduler: Scheduler;
   readonly tally: Tally | undefined;
@@ -58,6 +61,7 @@ export interface ClusterResult {
   /** Highest final height of an honest validator. */
   readonly finalHeight: number;
   readonly coverage: ReadonlyMap<CoveragePoint, number>;
+  readonly checks: readonly Check[];
   /** EF1: the effects of each written fault and strategy. */
   readonly faults: readonly FaultEffects[];
 }
@@ -82,7 +86,10 @@ export class ClusterRun {
   readonly #searchers: Searchers;
   readonly #desks: readonly BuilderDesk[];
   readonly #checkers: readonly Checker[];
-  readonly #fired = new Set<Checker>();
+  readonly #participation: ParticipationChecker;
+  readonly #counter: SubjectCounter;
+  /** The first violation of each checker. */
+  readonly #fired = new Map<Checker, Violation>();
   readonly #heights: number[];
   readonly #trace = createTraceHash();
   readonly #coverage: Coverage;
@@ -116,12 +123,15 @@ export class ClusterRun {
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
     const keygen = followsKeygen(scenario, modules) ? fixture.createKeygen(undefined) : undefined;
+    this.#participation = createParticipationChecker(checked, scenario, options);
+    this.#counter = createSubjectCounter((node) => checked.honest.has(node));
     this.#checkers = [
       withSecondNodes(createPremisesChecker(checked, scenario), scenario),
       ...createCheckers({ cluster: checked, scenario }),
       ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }).map((checker) =>
         exceptWrongResults(checker, scenario),
       ),
+      ...(scenario.expect === "break" ? [] : [withSecondNodes(this.#participation, scenario)]),
     ];
     const dispatch = createDispatcher(this.#checkers, {
       validators: count,
@@ -129,6 +139,7 @@ export class ClusterRun {
     });
     const check: Observer = (event) => {
       this.#event = event;
+      this.#counter.observe(event);
       dispatch(event);
     };
     const observers: Observer[] = [
@@ -195,6 +206,7 @@ export class ClusterRun {
     this.#faults.healAll();
     const target = Math.max(...this.#heights) + 1;
     const { taken } = this.#faults;
+    this.#participation.exempt(taken);
     const following = [...this.#fixture.checked.honest].filter((validator) => !taken.has(validator));
     const what = `After all faults were healed, not all honest validators came level above height ${target - 1} with every client answered`;
     return {
@@ -213,14 +225,26 @@ export class ClusterRun {
     };
   }
 
+  /** VD5: a suspended leader's turn can be many views away. `settled` is the goal of `healAll`, which must hold again at the end. */
+  awaitParticipation(settled: Goal): Goal {
+    const { weights, protocol } = this.#scenario;
+    return {
+      forMs: settled.forMs + ROTATIONS_MAX * weights.length * (protocol.heartbeatMs + 3 * protocol.deltaMsMax),
+      isReached: () => !this.#participation.isAwaiting() && settled.isReached(),
+      fail: settled.fail,
+    };
+  }
+
   /** `isCutShort`: a violation has ended the run, so what can be checked only at its end is not. */
   finish({ isCutShort }: { readonly isCutShort: () => boolean }): ClusterResult {
     const { nowUs } = this.#cluster.scheduler;
     this.#enter("end", this.#core);
     this.#event = undefined;
-    if (!isCutShort() || this.#scenario.expect === "break")
-      for (const checker of this.#checkers) this.#note(checker, checker.finish?.(nowUs));
+    const cutShort = isCutShort() && this.#scenario.expect !== "break" ? "the run ended at the first violation" : undefined;
+    if (cutShort === undefined) for (const checker of this.#checkers) this.#note(checker, checker.finish?.(nowUs));
+    const checked = { scenario: this.#scenario, checkers: this.#checkers, counter: this.#counter, cutShort };
     return {
+      checks: checksOf({ ...checked, violations: [...this.#fired.values()] }),
       traceHash: this.#trace.digest,
       facts: this.#trace.count,
       finalHeight: Math.max(...this.#heights.slice(0, this.#scenario.weights.length)),
@@ -245,7 +269,7 @@ export class ClusterRun {
   /** Reports only the first violation of each checker. */
   #note(checker: Checker, violation: Violation | undefined): void {
     if (violation === undefined || this.#fired.has(checker)) return;
-    this.#fired.add(checker);
+    this.#fired.set(checker, violation);
     this.#options.report(violation, this.#event);
   }
 

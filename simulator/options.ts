@@ -8,8 +8,9 @@ import type { SignatureTier } from "./cluster/fixture.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
+import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "./verdict/verdict.ts";
 
-export interface SimulateOptions extends ModuleOptions {
+export interface SimulateOptions extends ModuleOptions, InconclusiveChoice {
   /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
   readonly first: number;
   readonly last: number;
@@ -74,6 +75,7 @@ export const SIMULATE_OPTIONS = {
   shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
   minutes: { type: "string", value: "T", about: "run further seeds for this long, such as 30s or 2h; a plain number is minutes" },
   "keep-going": { type: "boolean", about: "do not stop at the first failure" },
+  ...INCONCLUSIVE_OPTION,
   report: { type: "string", value: "FILE", about: "write the last run, or the failing one, as an HTML page" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
   json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
@@ -93,7 +95,8 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "sealstone simulate --application names.ts --seeds 20",
     "sealstone simulate --application names.ts --costs   # the gas and rows to declare",
   ],
-  notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress or a finding of --costs, 129 safety.",
+  notes:
+    "Exit codes: 0 all passed, 1 usage, 2 environment, 125 inconclusive, 127 the machine crashed, 128 no progress or a finding of --costs, 129 safety.",
 });
 
 /** Throws CommandFailure "usage". */
@@ -116,6 +119,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
     throw usage("--attacks chooses a family of seeds, so it does not go with --scenario, --story or --epochs");
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
+  checkStory(values);
   checkCombined(values);
   checkSigners(values);
   const { finality = "standard" } = values;
@@ -146,6 +150,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       json: values.json === true,
       reportFile: values.report,
       junitFile: values.junit,
+      ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
       keepGoing: values["keep-going"] === true,
     },
   };
@@ -156,6 +161,11 @@ function costsOf(values: { readonly costs?: boolean | undefined; readonly revisi
   const other = Object.keys(values).find((name) => !["costs", "revision", "module", "application", "json"].includes(name));
   if (other !== undefined) throw usage(`--costs chooses its own runs, so it does not go with --${other}`);
   return { revision: integerOf(values.revision, { name: "--revision", min: 0, max: LATEST_REVISION, fallback: LATEST_REVISION }) };
+}
+
+function checkStory(values: Readonly<Record<string, unknown>>): void {
+  const other = ["bls", "shrink", "minutes", "report", "junit", "json", "keep"].find((name) => values[name] !== undefined);
+  if (values.story !== undefined && other !== undefined) throw usage(`--${other} goes with seeds or --scenario, not with --story`);
 }
 
 function checkCombined(values: Readonly<Record<string, unknown>>): void {

@@ -7,6 +7,7 @@ import { asciiBytes, toHex } from "../types/bytes.ts";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { Violation } from "./checks/checker.ts";
 import { decisiveOf } from "./checks/expectation.ts";
+import type { ParticipationOptions } from "./checks/participation.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createFixture, type Fixture, type SignatureTier } from "./cluster/fixture.ts";
 import { createScheduler, Livelock, type Scheduler } from "./cluster/scheduler.ts";
@@ -19,16 +20,17 @@ import type { Tally } from "./modules/tally.ts";
 import { clustersOf } from "./scenario/clusters.ts";
 import { findUnsimulated } from "./scenario/kernel_faults.ts";
 import type { Scenario } from "./scenario/manifest.ts";
-import { baselineOf, compareSpeed, distantBaselineOf, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
+import { baselineOf, compareSpeed, distantBaselineOf, findSpeedViolation, SPEED_CHECK, type SpeedComparison } from "./speed/comparison.ts";
 import { createLeaderCounter, leastShareOf } from "./speed/leader_shares.ts";
 import { createSpeedMeter, type Speed } from "./speed/meter.ts";
 import { mergeCoverage } from "./trace/coverage.ts";
 import type { Observer, TraceEvent } from "./trace/events.ts";
 import { createStream } from "./trace/streams.ts";
+import { mergeChecks, withViolations } from "./verdict/verdict.ts";
 
 export { ScenarioError };
 
-export interface RunOptions {
+export interface RunOptions extends ParticipationOptions {
   readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
   /** CM2: if false, each chain runs on one ledger, and observers get no trace event. */
@@ -89,13 +91,16 @@ function runBesideBaseline(scenario: Scenario, options: RunOptions): RunResult {
   if (result.violation !== undefined) return result;
   const calm = measureBaseline(baselineOf(scenario), options);
   const distant = measureBaseline(distantBaselineOf(scenario) ?? baselineOf(scenario), options);
-  const failed = (violation: Violation): RunResult => ({ ...result, verdict: "violation", violation, violations: [violation] });
+  const checks = [...result.checks, SPEED_CHECK];
+  const failed = (violation: Violation): RunResult => {
+    return { ...result, verdict: "violation", violation, violations: [violation], checks: withViolations(checks, [violation]) };
+  };
   const ofBaseline = calm.result.violation ?? distant.result.violation;
   if (ofBaseline !== undefined) return failed({ ...ofBaseline, detail: `In the run without the attack: ${ofBaseline.detail}` });
   const leader = leastShareOf(scenario, { attacked: blocksByLeader, calm: calm.blocksByLeader });
   const speed = { ...compareSpeed({ attacked, baseline: distant.speed, leader }), ...(distant !== calm && { calm: calm.speed }) };
   const violation = findSpeedViolation(speed, scenario.phases.faultsMs * 1_000);
-  return { ...(violation === undefined ? result : failed(violation)), speed };
+  return { ...(violation === undefined ? { ...result, checks } : failed(violation)), speed };
 }
 
 function measureBaseline(scenario: Scenario, { modules, signatures = "fast" }: RunOptions): Measured {
@@ -117,7 +122,8 @@ function measure(scenario: Scenario, options: RunOptions): Measured {
 /** The result of a run that failed before its cluster produced any trace event. */
 export function failureWithoutRun(violation: Violation): RunResult {
   const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), faults: [], traceHash: "0".repeat(32) };
-  return { verdict: "violation", violation, violations: [violation], violatingEvent: undefined, ...nothing };
+  const checks = withViolations([], [violation]);
+  return { verdict: "violation", violation, violations: [violation], violatingEvent: undefined, checks, ...nothing };
 }
 
 class Run {
@@ -142,6 +148,7 @@ class Run {
           modules: modules.map((module, at) => ({ ...module, ...connected[at]?.[cluster] })),
           scheduler,
           tally,
+          awaitsSuspended: options.awaitsSuspended,
           observers: [...(cluster === 0 ? observers : []), ...(observersOf?.(cluster) ?? [])],
           onActs: cluster === 0 ? onActs : undefined,
           script: cluster === 0 ? script : undefined,
@@ -161,8 +168,10 @@ class Run {
     }
     const results = this.#clusters.map((cluster) => cluster.finish({ isCutShort: () => this.#isOver }));
     const violation = decisiveOf(this.#violations, { expect: this.#scenario.expect, atUs: scheduler.nowUs });
+    const joined = results.reduce(joinResults);
     return {
-      ...results.reduce(joinResults),
+      ...joined,
+      checks: withViolations(joined.checks, this.#scenario.expect === "break" ? [] : this.#violations),
       verdict: violation === undefined ? "pass" : "violation",
       violation,
       violations: this.#violations,
@@ -177,7 +186,10 @@ class Run {
     for (const cluster of this.#clusters) cluster.begin();
     this.#scheduler.run(this.#scenario.phases.faultsMs * 1_000, () => this.#isOver);
     if (!this.#isOver) this.#reach(this.#clusters.flatMap((cluster) => cluster.healCore() ?? []));
-    if (!this.#isOver && this.#scenario.expect !== "break") this.#reach(this.#clusters.map((cluster) => cluster.healAll()));
+    if (this.#isOver || this.#scenario.expect === "break") return;
+    const settled = this.#clusters.map((cluster) => cluster.healAll());
+    this.#reach(settled);
+    if (!this.#isOver) this.#reach(this.#clusters.map((cluster, index) => cluster.awaitParticipation(settled[index] as Goal)));
   }
 
   /** Runs until all goals hold at once, since a cluster that has settled can get new work from another. */
@@ -213,6 +225,7 @@ const joinResults = (left: ClusterResult, right: ClusterResult): ClusterResult =
   traceHash: toHex(sha256(asciiBytes(`${left.traceHash}${right.traceHash}`))).slice(0, 32),
   facts: left.facts + right.facts,
   finalHeight: left.finalHeight,
+  checks: mergeChecks([...left.checks, ...right.checks]),
   coverage: mergeCoverage(left.coverage, right.coverage),
   faults: [...left.faults, ...right.faults],
 });

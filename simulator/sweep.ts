@@ -9,6 +9,9 @@ import type { JunitCase } from "./report/junit.ts";
 import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type CoveragePoint, mergeCoverage, unreachedIn } from "./trace/coverage.ts";
+import { applicationsOf, checkOperations } from "./verdict/operations.ts";
+import { addUp } from "./verdict/totals.ts";
+import { asOptional, exitCodeOfVerdicts, type InconclusiveChoice, isAccepted, type Verdict, verdictOf } from "./verdict/verdict.ts";
 
 export interface SweepCase {
   /** "seed 7", or the file's name. */
@@ -23,10 +26,19 @@ export interface SweepFailure {
   readonly result: RunResult;
 }
 
+export interface SweepOptions extends RunOptions, InconclusiveChoice {
+  /** VD2: somebody wrote the scenario, so all of its faults must have an effect. Seeds only report theirs. */
+  readonly isWritten?: boolean;
+  readonly keepsCases?: boolean;
+}
+
 export interface Sweep {
   run(next: SweepCase): RunResult;
+  verdictOf(result: RunResult): Verdict;
+  /** Of all runs together. Several runs have their faults added up by unit. */
+  readonly verdict: Verdict;
   readonly failures: readonly SweepFailure[];
-  /** Every run, for JUnit. */
+  /** With `keepsCases`: every run, for JUnit. */
   readonly cases: readonly JunitCase[];
   readonly runs: number;
   readonly coverage: ReadonlyMap<CoveragePoint, number>;
@@ -52,9 +64,10 @@ export interface SweepSummary {
   readonly eventsPerSecond: number;
   readonly traceHash: string;
   readonly unreached: readonly string[];
+  readonly verdict: Verdict;
 }
 
-export function createSweep(options: RunOptions): Sweep {
+export function createSweep(options: SweepOptions): Sweep {
   const failures: SweepFailure[] = [];
   const cases: JunitCase[] = [];
   let runs = 0;
@@ -62,10 +75,20 @@ export function createSweep(options: RunOptions): Sweep {
   let events = 0;
   let digest = "";
   let coverage: ReadonlyMap<CoveragePoint, number> = new Map();
+  let totals: Omit<Verdict, "outcome"> = { checks: [], faults: [] };
+  // One seed may well miss an operation, so seeds are checked for that together.
+  const ofRun = (result: RunResult): Verdict => (options.isWritten === true ? withOperations(result, options) : asOptional(result));
 
   return {
     failures,
-    cases,
+    get cases() {
+      const operations = { name: "operations", seconds: 0, verdict: withOperations({ checks: [], faults: [] }, options) };
+      return options.isWritten !== true && operations.verdict.outcome === "violated" ? [...cases, operations] : cases;
+    },
+    verdictOf: ofRun,
+    get verdict() {
+      return withOperations(totals, options);
+    },
     get runs() {
       return runs;
     },
@@ -76,14 +99,17 @@ export function createSweep(options: RunOptions): Sweep {
       return unreachedIn(coverage).map(({ point }) => point);
     },
     get exitCode() {
-      return exitCodeOf(failures);
+      return failures.length > 0 ? exitCodeOf(failures) : exitCodeOfVerdicts([this.verdict], options);
     },
     run(next) {
-      const result = runOrCrash(next.scenario, options);
+      const result = runOrCrash(next.scenario, { ...options, awaitsSuspended: options.isWritten });
       runs++;
       simulatedMs += result.simulatedMs;
       events += result.events;
-      cases.push({ name: next.name, seconds: result.simulatedMs / 1_000, violation: result.violation });
+      const { violation } = result;
+      if (options.keepsCases === true)
+        cases.push({ name: next.name, seconds: result.simulatedMs / 1_000, verdict: ofRun(result), violation });
+      totals = runs === 1 ? result : addUp(totals, asOptional(result));
       digest = runs === 1 ? result.traceHash : toHex(sha256(asciiBytes(`${digest}${result.traceHash}`))).slice(0, 32);
       coverage = mergeCoverage(coverage, result.coverage);
       if (result.violation !== undefined) failures.push({ case: next, violation: result.violation, result });
@@ -91,10 +117,11 @@ export function createSweep(options: RunOptions): Sweep {
     },
     summary(wallMs) {
       const wallSeconds = wallMs / 1_000;
+      const { verdict } = this;
       return {
         type: "summary",
         seeds: runs,
-        passed: runs - failures.length,
+        passed: options.isWritten === true && !isAccepted(verdict, options) ? 0 : runs - failures.length,
         failed: failures.map(({ case: { seed, name }, violation: { invariant, kind, detail } }) => ({
           seed,
           name,
@@ -108,9 +135,15 @@ export function createSweep(options: RunOptions): Sweep {
         // For several runs, a hash over their trace hashes in order.
         traceHash: digest,
         unreached: unreachedIn(coverage).map(({ point }) => point),
+        verdict,
       };
     },
   };
+}
+
+function withOperations({ checks, faults }: Omit<Verdict, "outcome">, { tally, modules, isWritten }: SweepOptions): Verdict {
+  const operations = tally === undefined ? [] : checkOperations(tally.summary(), applicationsOf(modules));
+  return (isWritten === true ? verdictOf : asOptional)({ checks: [...checks, ...operations], faults });
 }
 
 /** Reports an exception of the run itself as a violation with a seed, so that the sweep continues. */

@@ -265,7 +265,7 @@ function loyalOf({ weights, byzantine }: Scenario): ReadonlySet<number> {
 }
 
 /** Validators whose store is rolled back undetectably. Byzantine ones are excluded, since they need not stop signing. */
-function victimsOf({ faults, byzantine }: Scenario): ReadonlySet<number> {
+export function victimsOf({ faults, byzantine }: Scenario): ReadonlySet<number> {
   const byzantineValidators = new Set(byzantine.map(({ validator }) => validator));
   return new Set(
     faults.flatMap(({ action }) => {

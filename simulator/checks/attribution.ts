@@ -132,6 +132,10 @@ export function createAttributionChecker(
       isBroken = true;
       return validate(conflict, event.atUs);
     },
+    observed() {
+      const count = offencesSoFar().length;
+      return count === 0 ? undefined : { count };
+    },
     get offences() {
       return offencesSoFar();
     },

@@ -133,6 +133,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
   return {
     invariant: "agreement",
     observesBuilders: true,
+    parts: () => byEpoch.flatMap(({ checkers }) => checkers),
     observe(event) {
       sets.read(event);
       while (byEpoch.length < sets.epochs.length) open(sets.epochs[byEpoch.length] as CheckedCluster);

@@ -8,6 +8,7 @@ import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Counterexample } from "../modules/counterexample.ts";
 import type { TraceEvent, TraceEventType, WireMessage } from "../trace/events.ts";
+import type { Observation } from "../verdict/verdict.ts";
 
 export const INVARIANTS = [
   "agreement",
@@ -24,7 +25,9 @@ export const INVARIANTS = [
   "noHonestAccused",
   "attribution",
   "noProgressWhenCut",
+  "expectedStall",
   "progress",
+  "participation",
   "speed",
   "conservation",
   "executedOnce",
@@ -105,7 +108,13 @@ export interface Checker {
   observe(event: TraceEvent): Violation | undefined;
   /** Reports a violation that can be seen only at the end of the run. */
   finish?(atUs: number): Violation | undefined;
+  /** VD4: what it has looked at, where `subjects.ts` does not count that. Undefined if it does not apply to the run. */
+  observed?(): Observed | undefined;
+  /** The checkers to which it passes its trace events. */
+  parts?(): readonly Checker[];
 }
+
+export type Observed = Pick<Observation, "count" | "incomplete" | "isRequired">;
 
 /** Views that a checker remembers: far more than any validator keeps records of. */
 export const VIEWS_MAX = 65_536;

@@ -19,6 +19,7 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
   /** When each validator first signed a vote payload, by kind and view, for any block. An earlier time only makes the check more
    *  lenient. */
   const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX);
+  let splits = 0;
 
   function noteVotePayload({ atUs, validator, vote }: TraceEventOf<"signedVote">): void {
     const name = `${vote.ballot.kind} ${vote.ballot.view}`;
@@ -47,13 +48,16 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
   return {
     invariant: "noProgressWhenCut",
     interests: [...REACH_EVENTS, "signedVote", "saved"],
+    observed: () => (splits === 0 ? undefined : { count: splits }),
     observe(event) {
       if (event.type === "signedVote") {
         if (event.vote.ballot.kind === "commit" || event.vote.ballot.kind === "fastVote") noteVotePayload(event);
         return undefined;
       }
       if (event.type !== "saved") {
+        const wasWhole = reach.isWhole;
         reach.observe(event);
+        if (wasWhole && !reach.isWhole) splits++;
         return undefined;
       }
       const last = event.durable.finality.at(-1);

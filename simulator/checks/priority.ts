@@ -74,6 +74,7 @@ export function createPriorityChecker(): Checker {
       if (event.type === "submitted") onSubmitted(event);
       return event.type === "finalized" ? onFinalized(event) : undefined;
     },
+    observed: () => ({ count: overtakings }),
     finish: (atUs) =>
       overtakings > 0 ? undefined : reportViolation(atUs, [], "No cancel overtook the flood. Blocks may be too large for it."),
   };

@@ -10,6 +10,7 @@ import type { Fixture } from "../cluster/fixture.ts";
 import type { ClusterResult, ClusterRunOptions, Goal } from "../cluster_run.ts";
 import type { TraceEvent } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
+import { checkOf } from "../verdict/verdict.ts";
 import { followsKeygen } from "../workload/auditor_options.ts";
 import { readEnvelope } from "../workload/envelope_bytes.ts";
 import { changeOf } from "../workload/key_change.ts";
@@ -82,10 +83,16 @@ export class DirectRun {
     };
   }
 
+  /** There are no validators. */
+  awaitParticipation(settled: Goal): Goal {
+    return settled;
+  }
+
   /** The state root stands for the trace. */
   finish(): ClusterResult {
     const { root, height } = this.#predictor.ledger;
-    return { traceHash: root.slice(0, 32), facts: this.#events, finalHeight: height, coverage: new Map(), faults: [] };
+    const checks = ["conservation", "progress"].map((name) => checkOf({ name, count: height, unit: "final blocks" }));
+    return { checks, traceHash: root.slice(0, 32), facts: this.#events, finalHeight: height, coverage: new Map(), faults: [] };
   }
 
   get #nowUs(): number {

@@ -10,6 +10,8 @@ import type { ModelModule } from "./model_module.ts";
 export class ModelAudit {
   /** The first violation, as a message. */
   finding: string | undefined;
+  /** The blocks after which an application was checked. */
+  blocks = 0;
   readonly #ledger: ModelContext;
   readonly #calls: ModelCalls;
   readonly #audit: Audit;
@@ -29,6 +31,7 @@ export class ModelAudit {
   }
 
   check(active: readonly ModelModule[], height: number): void {
+    if (active.some(({ handlers }) => handlers.invariants !== undefined)) this.blocks++;
     const violation = this.#audit.check({
       modules: active.flatMap(({ api, handlers: { funds, invariants } }) =>
         invariants === undefined ? [] : [{ name: api.name, account: moduleAccountOf(api.id), funds, invariants }],

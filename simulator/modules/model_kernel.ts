@@ -114,6 +114,12 @@ export class KernelModel {
     return this.#finding;
   }
 
+  /** VD4: undefined unless an application has run, or for any other invariant than those of `finding`. */
+  observed(invariant: string): { readonly count: number } | undefined {
+    const count = { determinism: this.determinism.replays, application: this.#audit.blocks }[invariant] ?? 0;
+    return count === 0 ? undefined : { count };
+  }
+
   get hasPlan(): boolean {
     return this.#upgrades !== undefined;
   }

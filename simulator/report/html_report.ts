@@ -1,11 +1,12 @@
 /** Renders one run as a single self-contained HTML file (RP1): the verdict and replay command, a timeline of all validators, and tables
  *  of invariants, validators and coverage. All text from the run is escaped. */
 
-import { INVARIANTS, type Violation } from "../checks/checker.ts";
+import type { Violation } from "../checks/checker.ts";
 import { describeScenario } from "../scenario/describe.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { COVERAGE_POINTS, type CoveragePoint } from "../trace/coverage.ts";
 import type { TraceEvent } from "../trace/events.ts";
+import type { Verdict } from "../verdict/verdict.ts";
 import { describeTraceEvent } from "./describe_event.ts";
 import { escapeMarkup, scriptJson } from "./escape.ts";
 import { buildJoinedTimeline, lanesOf } from "./joined_timeline.ts";
@@ -14,6 +15,7 @@ import { hiddenKindsOf, pageData } from "./page_data.ts";
 import { pageScript, pageStyle } from "./page_files.ts";
 import { renderPicture } from "./picture.ts";
 import { TIMELINE_LIMITS, type Timeline, type TimelineLimits } from "./timeline.ts";
+import { checksTable, effectsTable, gapsMarkup, INCONCLUSIVE_HEADLINE, OUTCOME_CLASSES } from "./verdict_tables.ts";
 import { describeMoment, namesOf } from "./words.ts";
 
 export interface ReportedRun {
@@ -28,7 +30,7 @@ export interface ReportedRun {
 }
 
 export interface ReportedResult {
-  readonly verdict: "pass" | "violation";
+  readonly verdict: Verdict;
   /** In the order in which they were seen. A run that was to break agreement passes with some. */
   readonly violations: readonly Violation[];
   /** The trace event that showed the first of them, where one did. */
@@ -63,7 +65,8 @@ ${meta(scenario, timeline, result)}
 </header>
 <main>
 ${renderPicture(scenario, { hiddenKinds: hiddenKindsOf(scenario), notes: timeline.samplingNotes, hasViolation: first !== undefined })}
-${invariantTable(result)}
+${effectsTable(result.verdict.faults)}
+${checksTable(result.verdict.checks)}
 ${validatorTable(scenario, timeline)}
 ${coverageTable(result.coverage)}
 </main>
@@ -78,8 +81,8 @@ ${pageScript()}</script>
 function banner(result: ReportedResult, { expect }: Scenario): string {
   const { verdict, violations, violatingEvent, replayCommand } = result;
   const [first] = violations;
-  const isPassed = verdict === "pass";
-  const lines: string[] = [`<strong>${escapeMarkup(headline(isPassed, first, expect))}</strong>`];
+  const lines: string[] = [`<strong>${escapeMarkup(headline(verdict, first, expect))}</strong>`];
+  if (verdict.outcome === "inconclusive") lines.push(gapsMarkup(verdict));
   if (first !== undefined) {
     const who = first.validators.length === 0 ? "" : `, at ${namesOf(first.validators)}`;
     lines.push(`<p>${escapeMarkup(`At ${describeMoment(first.atUs)}${who}: ${first.detail}`)}</p>`);
@@ -96,13 +99,14 @@ function banner(result: ReportedResult, { expect }: Scenario): string {
     );
   }
   const replay = `<p class="replay">Replay: <code id="replay">${escapeMarkup(replayCommand)}</code> <button type="button" id="copy">Copy</button></p>`;
-  return `<div class="banner ${isPassed ? "good" : "bad"}" role="status">\n${lines.join("\n")}\n${replay}\n</div>`;
+  return `<div class="banner ${OUTCOME_CLASSES[verdict.outcome]}" role="status">\n${lines.join("\n")}\n${replay}\n</div>`;
 }
 
-function headline(isPassed: boolean, first: Violation | undefined, expect: Scenario["expect"]): string {
-  if (!isPassed) return first === undefined ? "Failed" : `Failed: ${first.kind}, invariant “${first.invariant}”`;
+function headline({ outcome }: Verdict, first: Violation | undefined, expect: Scenario["expect"]): string {
+  if (outcome === "inconclusive") return INCONCLUSIVE_HEADLINE;
+  if (outcome === "violated") return first === undefined ? "Failed" : `Failed: ${first.kind}, invariant “${first.invariant}”`;
   if (expect === "break") return "Passed: agreement broke, as this scenario expects, and the checkers detected it";
-  return expect === "stall" ? "Passed: nothing became final without a quorum, as expected" : "Passed: every invariant held";
+  return expect === "stall" ? "Passed: nothing became final without a quorum, as expected" : "Passed: all checked invariants hold";
 }
 
 function meta(scenario: Scenario, { endUs, facts: events }: Timeline, { traceHash }: ReportedResult): string {
@@ -110,21 +114,6 @@ function meta(scenario: Scenario, { endUs, facts: events }: Timeline, { traceHas
   const text = `${sizes.join(" + ")} validators · ${describeMoment(endUs)} simulated · ${events} events · trace ${traceHash}`;
   return `<p class="meta">${escapeMarkup(text)}</p>
 <details><summary>All options of the scenario</summary><p class="note"><code>${escapeMarkup(describeScenario(scenario))}</code></p></details>`;
-}
-
-function invariantTable({ violations }: ReportedResult): string {
-  const rows = INVARIANTS.map((invariant) => {
-    const violation = violations.find((each) => each.invariant === invariant);
-    if (violation === undefined) return `<tr><td>${invariant}</td><td class="good">ok</td><td></td></tr>`;
-    const detail = escapeMarkup(`${describeMoment(violation.atUs)}: ${violation.detail}`);
-    return `<tr><td>${invariant}</td><td class="bad">violated</td><td>${detail}</td></tr>`;
-  });
-  return `<h2>Invariants</h2>
-<div class="scroll"><table>
-<thead><tr><th scope="col">Invariant</th><th scope="col">Verdict</th><th scope="col">First violation</th></tr></thead>
-<tbody>
-${rows.join("\n")}
-</tbody></table></div>`;
 }
 
 const VALIDATOR_COLUMNS = [

@@ -2,8 +2,12 @@
 
 import type { Violation } from "../checks/checker.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { checkOf } from "../verdict/verdict.ts";
 import type { LeaderShare } from "./leader_shares.ts";
 import type { Speed } from "./meter.ts";
+
+/** The check of a run that was compared with its baseline. */
+export const SPEED_CHECK = checkOf({ name: "speed", count: 1, unit: "comparisons with a baseline" });
 
 export interface SpeedComparison {
   readonly attacked: Speed;

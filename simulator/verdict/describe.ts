@@ -1,6 +1,9 @@
 /** A verdict as lines for people. */
 
-import { type Check, type Counted, type FaultEffects, gapsOf, type Verdict } from "./verdict.ts";
+import { SEEDS_PATH } from "./totals.ts";
+import { type Check, type Counted, type FaultEffects, gapsOf, type InconclusiveChoice, isAccepted, type Verdict } from "./verdict.ts";
+
+export const OUTCOME_WORDS = { held: "passed", violated: "FAILED", inconclusive: "INCONCLUSIVE" } as const;
 
 const LINE_LENGTH_MAX = 100;
 const INDENT = " ".repeat(13);
@@ -13,12 +16,26 @@ export function describeVerdict(verdict: Verdict): readonly string[] {
   const held = checks.filter(({ outcome }) => outcome === "held").map(({ name, count }) => `${name} ${numberText(count)}`);
   const gaps = verdict.outcome === "inconclusive" ? gapsOf(verdict) : [];
   return [
-    ...labelled("faults", limited(faults.map(describeEffects))),
+    ...labelled("faults", faults[0]?.path === SEEDS_PATH ? wrapped(faults.map(describeCount)) : limited(faults.map(describeEffects))),
     ...labelled("held", wrapped(held)),
     ...labelled("unchecked", describeChecks(checks, "unchecked")),
     ...labelled("violated", describeChecks(checks, "violated")),
     ...labelled("not tested", limited(gaps)),
   ];
+}
+
+/** For a command that prints each violation in full by itself. */
+export const withoutViolations = (verdict: Verdict): Verdict => ({
+  ...verdict,
+  checks: verdict.checks.filter(({ outcome }) => outcome !== "violated"),
+});
+
+/** As in "3 passed, 0 failed, 1 inconclusive". Inconclusive runs count as passed where they are allowed. */
+export function describeTotals(verdicts: readonly Pick<Verdict, "outcome">[], choice: InconclusiveChoice): string {
+  const passed = verdicts.filter((verdict) => isAccepted(verdict, choice)).length;
+  const failed = verdicts.filter(({ outcome }) => outcome === "violated").length;
+  const inconclusive = verdicts.length - passed - failed;
+  return `${passed} passed, ${failed} failed${inconclusive === 0 ? "" : `, ${inconclusive} inconclusive`}`;
 }
 
 export const describeCount = ({ count, unit }: Counted): string => `${unit}: ${numberText(count)}`;

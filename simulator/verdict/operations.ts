@@ -6,6 +6,10 @@ import { type Check, checkOf } from "./verdict.ts";
 /** The result of an operation whose handler threw. */
 const THREW = "handlerFailed";
 
+/** The names of the user's own modules. */
+export const applicationsOf = (modules: readonly { readonly name: string; readonly file?: string | undefined }[]): readonly string[] =>
+  modules.flatMap(({ name, file }) => (file === undefined ? [] : name));
+
 /** Empty if no operation of a declared module ran. `required` names the modules whose refused operations make the run inconclusive. */
 export function checkOperations({ results }: Pick<TallySummary, "results">, required: readonly string[]): readonly Check[] {
   const sent = Object.entries(results).filter(([name, counts]) => !name.startsWith("(") && Object.keys(counts).length > 0);

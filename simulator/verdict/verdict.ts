@@ -65,6 +65,34 @@ export function checkOf({ name, count, unit, violation, incomplete, isRequired =
   return { name, outcome: "unchecked", count, unit, isRequired, detail: incomplete ?? `the run had no ${unit}` };
 }
 
+/** Joins the checks of one name, as of several clusters or runs. A violation wins, then a required check that is unchecked. */
+export function mergeChecks(checks: readonly Check[]): readonly Check[] {
+  return [...Map.groupBy(checks, ({ name }) => name).values()].map((all) => {
+    const rankOf = (check: Check): number => (check.outcome === "violated" ? 0 : check.outcome === "held" ? 2 : check.isRequired ? 1 : 3);
+    const [decisive] = all.toSorted((left, right) => rankOf(left) - rankOf(right)) as [Check];
+    const counted = all.filter(({ unit, outcome }) => unit === decisive.unit && (decisive.outcome !== "held" || outcome === "held"));
+    return { ...decisive, count: counted.reduce((sum, { count }) => sum + count, 0) };
+  });
+}
+
+/** The checks, with the first violation of each. A violation of a check that is not listed adds it. */
+export function withViolations(
+  checks: readonly Check[],
+  violations: readonly { readonly invariant: string; readonly kind: ViolationKind; readonly detail: string }[],
+): readonly Check[] {
+  const violated = violations.map(({ invariant: name, ...violation }) =>
+    checkOf({ name, count: 0, unit: checks.find((check) => check.name === name)?.unit ?? "violations", violation }),
+  );
+  return mergeChecks([...checks, ...violated.map((check) => (check.unit === "violations" ? { ...check, count: 1 } : check))]);
+}
+
+/** VD2: a seed draws its faults and its length, so what it missed is only reported. */
+export const asOptional = ({ checks, faults }: Omit<Verdict, "outcome">): Verdict =>
+  verdictOf({
+    checks: checks.map((check) => (check.outcome === "unchecked" ? { ...check, isRequired: false } : check)),
+    faults: faults.map((fault) => ({ ...fault, isOptional: true })),
+  });
+
 export function verdictOf({ checks, faults }: Omit<Verdict, "outcome">): Verdict {
   if (checks.some(({ outcome }) => outcome === "violated")) return { outcome: "violated", checks, faults };
   return { outcome: gapsOf({ checks, faults }).length === 0 ? "held" : "inconclusive", checks, faults };

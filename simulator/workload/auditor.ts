@@ -15,7 +15,7 @@
  *  retry. */
 
 import { createCodeNames } from "../../types/transactions/result_codes.ts";
-import type { CheckedCluster, Checker, Violation } from "../checks/checker.ts";
+import type { CheckedCluster, Checker, Observed, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
 import { hasMovingPrices } from "../modules/declared.ts";
@@ -65,6 +65,7 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
       audit.finish(atUs);
       return audit.found(invariant);
     },
+    observed: () => audit.observed(invariant),
   }));
 }
 
@@ -135,6 +136,10 @@ class Audit {
     if (violation === undefined || this.#reported.has(invariant)) return undefined;
     this.#reported.add(invariant);
     return violation;
+  }
+
+  observed(invariant: Audited): Observed | undefined {
+    return this.#predictor.model?.kernel.observed(invariant);
   }
 
   take(event: TraceEvent): void {
@@ -238,13 +243,8 @@ class Audit {
   }
 
   #advance(validator: number, atUs: number): void {
-    for (
-      let block = this.#isStuck ? undefined : this.#chain.next();
-      block !== undefined;
-      block = this.#isStuck ? undefined : this.#chain.next()
-    ) {
-      this.#execute(block, { validator, atUs });
-    }
+    const next = (): ChainBlock | undefined => (this.#isStuck ? undefined : this.#chain.next());
+    for (let block = next(); block !== undefined; block = next()) this.#execute(block, { validator, atUs });
     if (this.#early.length === 0) return;
     const early = this.#early;
     this.#early = [];

@@ -47,6 +47,8 @@ export interface Workload {
   readNodes(nodes: RealNodes): readonly Promise<void>[];
   /** Submits and tracks a transaction that was made elsewhere. */
   follow(order: Order, atUs: number): void;
+  /** Sends one more valid transaction, if the scenario has clients. */
+  addTransfer(atUs: number): void;
   /** Ends the fault phase, possibly early. New transactions stop soon afterwards. */
   noteHeal(atUs: number): void;
   /** The fault phase ends this much later than the scenario says. */
@@ -115,6 +117,10 @@ function startWorkload(options: WorkloadOptions): Workload {
     const kind = pickKind();
     const client = stream.below(clients);
     if (kind === undefined || simulatedClient.openCount >= OPEN_MAX * clients) return;
+    send(kind, { client, atUs });
+  }
+
+  function send(kind: WorkloadKind, { client, atUs }: { readonly client: number; readonly atUs: number }): void {
     if (isLedger) begin(load, { kind, client: cast.clients[client] as Client, atUs, sealed });
     else opaque.begin({ kind, client, atUs });
   }
@@ -148,6 +154,9 @@ function startWorkload(options: WorkloadOptions): Workload {
     readNodes: (nodes) => moduleWorkload.flatMap((each) => each.readNodes?.(nodes) ?? []),
     due: (at) => simulatedClient.due(at),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
+    addTransfer(atUs) {
+      if (clients > 0) send("transfer", { client: stream.below(clients), atUs });
+    },
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
     },

@@ -13,6 +13,7 @@ import type { Tally } from "../../simulator/modules/tally.ts";
 import { describeTraceEvent } from "../../simulator/report/describe_event.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { TraceEvent } from "../../simulator/trace/events.ts";
+import { type Check, checkOf } from "../../simulator/verdict/verdict.ts";
 import { createAuditor } from "../../simulator/workload/auditor.ts";
 import { followsKeygen } from "../../simulator/workload/auditor_options.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
@@ -35,6 +36,10 @@ export interface Audit {
   /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
    *  schedule. */
   catchUp(): void;
+  /** VD5: checks a slice of the trace events so far. True while a validator may still owe a vote or a block. */
+  isAwaitingParticipation(): boolean;
+  /** These validators owe neither. */
+  exempt(validators: readonly number[]): void;
   /** Checks all remaining trace events up to this time. */
   conclude(untilUs: number): AuditVerdict;
 }
@@ -47,6 +52,7 @@ export interface AuditVerdict {
   /** False if the validators recorded more than could be checked. The verdict then covers only the time before. */
   readonly isWhole: boolean;
   readonly findings: readonly Finding[];
+  readonly checks: readonly Check[];
   /** The validators whose own signatures prove equivocation. */
   readonly guilty: readonly Offence[];
 }
@@ -54,14 +60,9 @@ export interface AuditVerdict {
 /** A trace event is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
 const WRITTEN_US = 1_000_000;
 
-/** A partly checked run must not count as passed. */
-const NOT_ALL_CHECKED: Finding = {
-  invariant: "allJudged",
-  kind: "liveness",
-  validators: [],
-  detail:
-    "Validators recorded more than could be read in time, so the verdict covers only the time before. Use a smaller load or a shorter run.",
-};
+/** A partly checked run is inconclusive. */
+const NOT_ALL_CHECKED =
+  "validators recorded more than could be read in time, so the verdict covers only the time before. Use a smaller load or a shorter run";
 
 /** The checkers block the testnet's thread for at most this long at a time. */
 const SLICE_MS = 60;
@@ -127,6 +128,11 @@ export async function createAudit(options: {
       isCatchingUp ||= reader.isBehind;
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
     },
+    isAwaitingParticipation() {
+      const isRead = readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
+      return reader.isWhole && (!isRead || checker.participation.isAwaiting());
+    },
+    exempt: checker.participation.exempt,
     conclude(untilUs) {
       // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more trace
       // events than are read.
@@ -148,11 +154,14 @@ export async function createAudit(options: {
           ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
         };
       });
+      const incomplete = reader.isWhole ? undefined : NOT_ALL_CHECKED;
+      const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
       return {
         facts: events,
         builtBlocks: built.size,
         isWhole: reader.isWhole,
-        findings: reader.isWhole ? findings : [...findings, NOT_ALL_CHECKED],
+        findings,
+        checks: [...checker.checks(incomplete && "only a part of the trace was read"), allJudged],
         guilty,
       };
     },

@@ -35,6 +35,8 @@ export interface Clients {
   start(): void;
   /** Call when all faults have ended. Clients that still wait then retry. */
   noteHeal(): void;
+  /** While on, a few transfers are always open, so that views pass quickly. */
+  keepBusy(isOn: boolean): void;
   /** True once nothing more will be submitted and every transaction has its outcome. */
   readonly isSettled: boolean;
   /** Transactions without an outcome. */
@@ -74,6 +76,7 @@ export const CLIENT_EVENTS = ["saved", "dropped", "keyLive", "pruned", "epochBeg
 /** The number of all clients that submit by themselves. */
 const OWN_CLIENT = 9_999;
 const TICK_MS = 10;
+const BUSY_OPEN_COUNT = 3;
 const ASK_AGAIN_MS = 200;
 const REQUEST_DEADLINE_MS = 10_000;
 
@@ -95,6 +98,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   let startUs = 0;
   let finalHeight = 0;
   let isHealed = false;
+  let isBusy = false;
   let timer: NodeJS.Timeout | undefined;
   const readers = createReaders(workload, options);
   let meter: SpeedMeter | undefined;
@@ -147,6 +151,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
         const elapsedUs = nowUs() - startUs;
         if (!isHealed) workload.postponeHeal(Math.round(options.lateMs() * 1_000));
         if (!isHealed) for (const order of bundles.submitDue(elapsedUs, finalHeight)) workload.follow(order, elapsedUs);
+        if (isBusy && workload.openCount < BUSY_OPEN_COUNT) workload.addTransfer(elapsedUs);
         for (const submission of workload.due(elapsedUs)) void submit(submission);
       }, TICK_MS);
     },
@@ -154,6 +159,9 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
       isHealed = true;
       workload.noteHeal(nowUs() - startUs);
       observe({ type: "phase", atUs: nowUs(), phase: "heal", core: [] });
+    },
+    keepBusy(isOn) {
+      isBusy = isOn;
     },
     get isSettled() {
       return workload.isSettled;

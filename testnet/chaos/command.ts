@@ -2,10 +2,12 @@
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import { describeTally } from "../../simulator/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
+import { describeTotals, describeVerdict, OUTCOME_WORDS, withoutViolations } from "../../simulator/verdict/describe.ts";
+import { exitCodeOfVerdicts } from "../../simulator/verdict/verdict.ts";
 import { readCases } from "./cases.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
@@ -46,34 +48,29 @@ export async function runChaos(
     output.say(describe(result));
     const seconds = (performance.now() - startedMs) / 1_000;
     const [first] = result.violations;
-    junit.push({ name: each.name, seconds, violation: first === undefined ? undefined : { ...first, atUs: Math.round(seconds * 1e6) } });
+    const violation = first && { ...first, atUs: Math.round(seconds * 1e6) };
+    junit.push({ name: each.name, seconds, verdict: result.verdict, violation });
   }
-  if (junitFile !== undefined) write(junitFile, renderJunit(junit, `chaos.${driver}`));
-  const failed = results.filter(({ ok }) => !ok);
-  output.say(`${results.length - failed.length} passed, ${failed.length} failed`);
+  if (junitFile !== undefined) write(junitFile, renderJunit(junit, `chaos.${driver}`, options));
+  const verdicts = results.map(({ verdict }) => verdict);
+  output.say(describeTotals(verdicts, options));
   if (reportFile !== undefined) output.say(`the page: ${reportFile}`);
-  output.event({ type: "summary", ok: failed.length === 0, driver, scenarios: results });
-  return exitCodeOf(results);
+  output.event({ type: "summary", ok: results.every(({ ok }) => ok), driver, scenarios: results });
+  return exitCodeOfVerdicts(verdicts, options);
 }
 
-function describe({ name, ok, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
+function describe({ name, verdict, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
   const recovery = recoveryMs === null ? "" : `, final again ${recoveryMs} ms after the last fault`;
   const lines = violations.map(({ invariant, kind, detail }) => `  ${kind}, invariant ${invariant}: ${detail}`);
   const uses = memory.map(({ validator, firstMib, lastMib, mostMib }) => `V${validator} ${firstMib} to ${lastMib} (most ${mostMib})`);
   const memoryLines = uses.length === 0 ? [] : [`  memory in MiB: ${uses.join(", ")}`];
   return [
-    `${name} ${ok ? "passed" : "FAILED"}${recovery}`,
+    `${name} ${OUTCOME_WORDS[verdict.outcome]}${recovery}`,
     ...lines,
+    ...describeVerdict(withoutViolations(verdict)),
     ...memoryLines,
     ...(operations === undefined ? [] : describeTally(operations)),
   ].join("\n");
-}
-
-/** The gravest finding decides. */
-function exitCodeOf(results: readonly ScenarioResult[]): number {
-  const kinds = new Set(results.flatMap(({ violations }) => violations.map(({ kind }) => kind)));
-  const gravest = (["safety", "crash", "liveness"] as const).find((kind) => kinds.has(kind));
-  return gravest === undefined ? EXIT_CODES.ok : EXIT_CODES[gravest];
 }
 
 function write(file: string, text: string): void {

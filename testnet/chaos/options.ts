@@ -11,6 +11,7 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../no
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
+import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../../simulator/verdict/verdict.ts";
 import { hasModules } from "../launcher_program.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
@@ -18,7 +19,7 @@ import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
+export interface ChaosOptions extends InconclusiveChoice, ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
@@ -88,6 +89,7 @@ export const CHAOS_OPTIONS = {
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
   seed: { type: "string", value: "N", about: "override the scenario's seed" },
   runtime: { type: "string", value: "node|deno|mixed", about: "the runtime of real validators (that of this command)" },
+  ...INCONCLUSIVE_OPTION,
   report: { type: "string", value: "FILE.html", about: "write an HTML report with the verdict and a timeline" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
   json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
@@ -106,7 +108,7 @@ export const CHAOS_USAGE = helpOf(CHAOS_OPTIONS, {
   ],
   notes:
     "A scenario that needs the simulator is refused before any process starts, with exit code 1.\n\n" +
-    "Exit codes: 0 all passed, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
+    "Exit codes: 0 all passed, 1 usage, 2 environment, 125 inconclusive, 127 a validator crashed, 128 no progress, 129 validators disagree.",
 });
 type Values = OptionValues<typeof CHAOS_OPTIONS>;
 
@@ -146,6 +148,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...revision,
     ...regionsOf(values),
     ...(values.kernel === true && { isKernel: true as const }),
+    ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
     junitFile: values.junit,
     reportFile: values.report,
   };

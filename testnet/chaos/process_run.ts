@@ -13,7 +13,7 @@ import { probeApplications } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
 import { createLeaderTracker, type LeaderTracker } from "../../simulator/scenario/leader_tracker.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
-import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
+import type { Check, FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { assert } from "../../types/assert.ts";
 import { factsOf } from "../cluster.ts";
@@ -28,6 +28,7 @@ import { nowUs } from "../trace/now.ts";
 import { createTraceReader } from "../trace/trace_reader.ts";
 import { prepareAcross } from "./across.ts";
 import { type Audit, createAudit, describeGuilty } from "./audit.ts";
+import { awaitParticipation } from "./await_participation.ts";
 import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
@@ -66,6 +67,8 @@ export interface ProcessRunOptions {
 
 export interface ProcessRunResult {
   readonly findings: readonly Finding[];
+  /** A finding may still violate one of them. */
+  readonly checks: readonly Check[];
   readonly finalHeight: number;
   readonly transactionsFinal: number;
   /** PF1: the effects of the scenario's faults and strategies. */
@@ -85,7 +88,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const impure = probeApplications(scenario, options.modules);
   // Other clusters would wait for this one.
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
-  if (impure !== undefined) return { findings: [impure], finalHeight: 0, transactionsFinal: 0, faults: [] };
+  if (impure !== undefined) return { findings: [impure], checks: [], finalHeight: 0, transactionsFinal: 0, faults: [] };
   let weights: readonly number[] | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
@@ -149,10 +152,15 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
-    const { findings, ...judged } = audit.conclude(checkedUntilUs);
+    const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
-    return { ...result, speed: clients.readSpeed(), findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]) };
+    return {
+      ...result,
+      checks,
+      speed: clients.readSpeed(),
+      findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
+    };
   } finally {
     clients?.stop();
     await kept.end();
@@ -174,7 +182,7 @@ interface ChaosRunContext {
 
 interface ChaosRun {
   readonly schedule: FaultSchedule;
-  run(): Promise<ProcessRunResult & { readonly checkedUntilUs: number }>;
+  run(): Promise<Omit<ProcessRunResult, "checks"> & { readonly checkedUntilUs: number }>;
 }
 
 function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
@@ -237,7 +245,12 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     output.event({ type: "healed", atMs: atMs() });
     recovery.require(performance.now());
     const isSettled = (): boolean => recovery.isOver && clients.isSettled && findOwed(context).length === 0;
-    const untilMs = expect === "break" ? 0 : await settle(plan, { isSettled, look: () => statusOf(testnet), signal });
+    const waits = { isSettled, look: () => statusOf(testnet), audit, clients, signal };
+    let untilMs = expect === "break" ? 0 : await settle(plan, waits);
+    if (performance.now() < untilMs) {
+      await awaitParticipation(plan, waits);
+      untilMs = await settle(plan, waits);
+    }
     const waiting = findOwed(context).map(seenNow);
     const dueMs = Date.now();
     const ofAcross = (await across) ?? [];

@@ -3,27 +3,27 @@
 import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
-import { INVARIANTS } from "../../simulator/checks/checker.ts";
-import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
 import { describeTraceEvent } from "../../simulator/report/describe_event.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
+import { applicationsOf } from "../../simulator/verdict/operations.ts";
+import { isAccepted, mergeChecks, type Verdict } from "../../simulator/verdict/verdict.ts";
 import { assert } from "../../types/assert.ts";
 import { createClusterGroups } from "../clusters/group.ts";
 import { labelled, splitOutput } from "../clusters/output.ts";
-import { type Finding, gravestFirst } from "../control/conclusion.ts";
+import { gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { chaosEnvironments, describeThreads, type ValidatorEnvironment } from "../environments.ts";
 import { runOnHosts } from "../kernel/run.ts";
+import { type CaseViolation, caseVerdictOf, type DriverResult } from "./case_verdict.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type ProcessRunOptions, runProcesses } from "./process_run.ts";
 import { runScripted } from "./process_scenarios/run.ts";
-import { BREAK_INVARIANTS, invariantsOf, PROCESS_SCENARIO_INVARIANTS, SHOWN_INVARIANTS } from "./report/invariants.ts";
 import { type MemoryUse, memoryOf } from "./report/memory.ts";
 import { createProcessRecorder } from "./report/process_recorder.ts";
 import type { RunRecord } from "./report/record.ts";
@@ -32,10 +32,12 @@ import { runBesideBaseline } from "./speed.ts";
 
 export interface ScenarioResult {
   readonly name: string;
+  /** The verdict is held, or inconclusive where that is allowed. */
   readonly ok: boolean;
   /** The longest time from the end of the last active fault to the next final block. Null if there was none. */
   readonly recoveryMs: number | null;
-  readonly violations: readonly Finding[];
+  readonly violations: readonly CaseViolation[];
+  readonly verdict: Verdict;
   /** Covers the validators that ran long enough. Absent if the driver does not measure memory. */
   readonly memory?: readonly MemoryUse[];
   /** On real processes, each validator's threads, time zone and locale. */
@@ -66,21 +68,24 @@ export interface CaseRun {
 export async function runCase(each: Case, options: ChaosRunOptions, context: CaseContext): Promise<CaseRun> {
   const tally = createTally();
   if (each.type === "story") return runCluster(each, options, { ...context, tally });
-  if (options.driver === "simulated" || !each.plan.ok) return simulate(each, options.modules, tally);
+  if (options.driver === "simulated" || !each.plan.ok) return simulate(each, options, tally);
   const { plan, others } = each.plan;
   if (others === undefined) return runCluster(each, options, { ...context, tally });
   const cases = [plan, ...others].map((own): ScenarioCase => ({ ...each, scenario: own.scenario, plan: { ok: true, plan: own } }));
   const runs = await runClusters(cases, options, { ...context, tally });
   const results = runs.map(({ result }) => result);
-  const violations = gravestFirst(
+  const findings = gravestFirst(
     results.flatMap((result, cluster) => result.violations.map((found) => ({ ...found, detail: labelled(cluster, found.detail) }))),
   );
   const recoveries = results.flatMap(({ recoveryMs }) => recoveryMs ?? []);
   const recoveryMs = recoveries.length === 0 ? null : Math.max(...recoveries);
-  return {
-    result: { name: each.name, ok: violations.length === 0, recoveryMs, violations, ...operationsOf(tally), clusters: results },
-    records: runs.flatMap(({ records }, cluster) => records.map((record) => ({ ...record, name: `${record.name}, cluster ${cluster}` }))),
-  };
+  const checks = mergeChecks(results.flatMap(({ verdict }) => verdict.checks));
+  const found = { findings, checks, faults: results.flatMap(({ verdict }) => verdict.faults) };
+  const result = { ...resultOf({ name: each.name, recoveryMs }, found, { options, tally }), clusters: results };
+  const records = runs.flatMap((run) => run.records);
+  // The operations are counted for all clusters together, so the first page has the verdict of all.
+  const named = records.map((record, cluster) => ({ ...record, name: `${record.name}, cluster ${cluster}` }));
+  return { result, records: named.with(0, { ...(named[0] as RunRecord), verdict: result.verdict }) };
 }
 
 interface ClusterContext extends CaseContext, Pick<ProcessRunOptions, "across"> {
@@ -131,61 +136,55 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
   const run = { ...context, name: `chaos-${process.pid}`, runtime, modules, chosen, output: { ...output, event }, onLook };
-  const findings = await runReal(each, run, options);
+  const found = await runReal(each, run, options);
   const recorded = recorder.finish();
+  const recoveryMs = each.type === "story" ? null : (recorded.recoveryMs ?? null);
   const result = {
-    name,
-    ok: findings.length === 0,
-    recoveryMs: each.type === "story" ? null : (recorded.recoveryMs ?? null),
-    violations: findings,
+    ...resultOf({ name, recoveryMs }, found, { options, tally: context.across === undefined ? tally : undefined }),
     memory: memoryOf(recorded.looks),
     environments,
-    ...(context.across === undefined && operationsOf(tally)),
   };
-  const violations = findings.map((finding) => ({
+  const violations = result.violations.map((finding) => ({
     ...finding,
     // The report names the equivocating validators only once.
     detail: finding.detail.replace(recorded.guilty ?? "", "").trim(),
     atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
   }));
-  const invariants = checkedIn(each);
-  return { result, records: [{ ...about, ...recorded, driver: "real processes", invariants, violations }] };
+  return { result, records: [{ ...about, ...recorded, driver: "real processes", verdict: result.verdict, violations }] };
 }
 
-function operationsOf(tally: Tally): Pick<ScenarioResult, "operations"> {
-  const operations = tally.summary();
-  return Object.keys(operations.results).length === 0 ? {} : { operations };
+/** `tally` is undefined for one of several clusters. */
+function resultOf(
+  { name, recoveryMs }: Pick<ScenarioResult, "name" | "recoveryMs">,
+  found: DriverResult,
+  { options, tally }: { readonly options: ChaosRunOptions; readonly tally: Tally | undefined },
+): ScenarioResult {
+  const summary = tally?.summary();
+  const operations = summary !== undefined && Object.keys(summary.results).length > 0 ? summary : undefined;
+  const { verdict, violations } = caseVerdictOf(found, { operations, applications: applicationsOf(options.modules) });
+  return { name, ok: isAccepted(verdict, options), recoveryMs, violations, verdict, ...(operations && { operations }) };
 }
 
-function checkedIn(each: Case): readonly string[] {
-  if (each.type === "scenario") return invariantsOf(each.scenario);
-  return (each.checkout ?? each.scripted.loadedModule ?? each.scripted.traffic) === undefined
-    ? PROCESS_SCENARIO_INVARIANTS
-    : SHOWN_INVARIANTS;
-}
-
-async function runReal(
-  each: Case,
-  run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  options: ChaosRunOptions,
-): Promise<readonly Finding[]> {
-  if (each.type === "story") return (await runScripted(each, run, options)).findings;
+async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan"> & LoadedChoice, options: ChaosRunOptions): Promise<DriverResult> {
+  if (each.type === "story") return runScripted(each, run, options);
   assert(each.plan.ok, "what has no plan was refused before");
   const planned = { ...run, plan: each.plan.plan };
   const runPlan = options.isKernel === true ? runOnHosts : runProcesses;
-  return (await (each.scenario.expectSpeed === undefined ? runPlan(planned) : runBesideBaseline(planned, runPlan))).findings;
+  return each.scenario.expectSpeed === undefined ? runPlan(planned) : runBesideBaseline(planned, runPlan);
 }
 
 /** A scenario without a name goes by its file. */
 const titleOf = ({ name, scenario }: ScenarioCase): string => (scenario.name === DEFAULT_NAME ? name : scenario.name);
 
-function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
+function simulate(each: ScenarioCase, options: ChaosRunOptions, tally: Tally): CaseRun {
+  const { modules } = options;
   const { name, purpose, scenario, replayCommand } = each;
   const clusters = clustersOf(scenario).map((own) => ({ own, recorder: createSimulatedRecorder(own.weights.length) }));
   const observersOf = (cluster: number) => clusters.slice(cluster, cluster + 1).map(({ recorder }) => recorder.observe);
   try {
-    const { violation, violatingEvent } = runScenario(scenario, { modules, tally, observersOf });
-    const violations = violation === undefined ? [] : [violation];
+    const { violation, violatingEvent, checks, faults } = runScenario(scenario, { modules, tally, observersOf, awaitsSuspended: true });
+    const findings = violation === undefined ? [] : [violation];
+    const result = resultOf({ name, recoveryMs: null }, { findings, checks, faults }, { options, tally });
     const event = violatingEvent === undefined ? undefined : describeTraceEvent(violatingEvent);
     const records = clusters.map(
       ({ own: { weights, expect }, recorder }, cluster): RunRecord => ({
@@ -196,16 +195,16 @@ function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally
         expect,
         ...recorder.finish(),
         driver: "simulated",
-        invariants:
-          expect === "break" ? BREAK_INVARIANTS : INVARIANTS.filter((name) => name !== "speed" || scenario.expectSpeed !== undefined),
-        violations: violations
-          .filter((found) => (found.cluster ?? 0) === cluster)
-          .map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),
+        verdict: result.verdict,
+        violations:
+          (violation?.cluster ?? 0) === cluster
+            ? result.violations.map((found) => ({ ...found, atMs: violation && violation.atUs / 1_000, event }))
+            : [],
       }),
     );
     const recoveries = records.flatMap(({ recoveryMs }) => recoveryMs ?? []);
     const recoveryMs = recoveries.length === 0 ? null : Math.max(...recoveries);
-    return { result: { name, ok: violation === undefined, recoveryMs, violations, ...operationsOf(tally) }, records };
+    return { result: { ...result, recoveryMs }, records };
   } catch (error) {
     throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;
   }

@@ -1,7 +1,8 @@
 /** UA1 on real processes: a scenario with `expectSpeed` first runs without its attack, on a testnet of its own. The two runs share the
  *  machine with whatever else it does, so a change of that load between them shows in the ratios. */
 
-import { baselineOf, compareSpeed, describeSpeed, findSpeedViolation } from "../../simulator/speed/comparison.ts";
+import { baselineOf, compareSpeed, describeSpeed, findSpeedViolation, SPEED_CHECK } from "../../simulator/speed/comparison.ts";
+import { checkOf } from "../../simulator/verdict/verdict.ts";
 import { assert } from "../../types/assert.ts";
 import type { Finding } from "../control/conclusion.ts";
 import { planProcesses } from "./plan.ts";
@@ -31,12 +32,16 @@ export async function runBesideBaseline(
   const attacked = await run(options);
   const { findings, speed } = attacked;
   // Ctrl-C has ended a measurement early.
-  if (speed === undefined || before.speed === undefined || healNow?.aborted === true) return attacked;
+  if (speed === undefined || before.speed === undefined || healNow?.aborted === true) {
+    const unmeasured = checkOf({ ...SPEED_CHECK, count: 0, incomplete: "the measurement was ended early" });
+    return { ...attacked, checks: [...attacked.checks, unmeasured] };
+  }
+  const checks = [...attacked.checks, SPEED_CHECK];
   const comparison = compareSpeed({ attacked: speed, baseline: before.speed });
   output.say(`under attack: ${describeSpeed(comparison)}`);
   output.event({ type: "speed", ...comparison });
   const violation = findSpeedViolation(comparison, 0);
-  if (violation === undefined) return attacked;
+  if (violation === undefined) return { ...attacked, checks };
   const slow: Finding = { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail };
-  return { ...attacked, findings: [...findings, slow] };
+  return { ...attacked, checks, findings: [...findings, slow] };
 }

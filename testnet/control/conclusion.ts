@@ -8,9 +8,7 @@ import { describeWaiting, type Monitor } from "../monitor.ts";
 import { describeDivergence } from "../observed_agreement.ts";
 
 /** A violation, named like the simulator's invariants. */
-export type Finding = Pick<Violation, "kind" | "validators" | "detail"> & {
-  /** "allJudged" exists only on real processes, which may record more trace events than the checkers can read. */
-  readonly invariant: Violation["invariant"] | "allJudged";
+export type Finding = Pick<Violation, "invariant" | "kind" | "validators" | "detail"> & {
   /** When the violation was seen, in ms since 1970, and the event that revealed it. Absent if it was found at the end. */
   readonly timeMs?: number;
   readonly event?: string;
@@ -19,8 +17,10 @@ export type Finding = Pick<Violation, "kind" | "validators" | "detail"> & {
 const GRAVITY = ["safety", "crash", "liveness"] as const satisfies readonly Finding["kind"][];
 
 /** Sorts the gravest finding first, since it becomes the headline. A halted chain comes before the transactions that wait for it. */
-export function gravestFirst(findings: readonly Finding[]): readonly Finding[] {
-  const rankOf = ({ kind, invariant }: Finding): number => 2 * GRAVITY.indexOf(kind) + (invariant === "everyTransactionAnswered" ? 1 : 0);
+export function gravestFirst<Found extends Pick<Finding, "kind"> & { readonly invariant: string }>(
+  findings: readonly Found[],
+): readonly Found[] {
+  const rankOf = ({ kind, invariant }: Found): number => 2 * GRAVITY.indexOf(kind) + (invariant === "everyTransactionAnswered" ? 1 : 0);
   return findings.toSorted((left, right) => rankOf(left) - rankOf(right));
 }
 

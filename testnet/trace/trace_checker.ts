@@ -3,13 +3,17 @@
 
 import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
-import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
+import type { CheckedCluster, Checker, Invariant, Violation } from "../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
+import { createParticipationChecker, type ParticipationChecker } from "../../simulator/checks/participation.ts";
+import { checksOf } from "../../simulator/checks/results.ts";
 import { createSets, holderOf } from "../../simulator/checks/sets.ts";
 import { createStallChecker } from "../../simulator/checks/stall.ts";
 import { createStateSyncChecker } from "../../simulator/checks/state_synced.ts";
+import { createSubjectCounter } from "../../simulator/checks/subjects.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { TraceEvent, TraceEventType } from "../../simulator/trace/events.ts";
+import type { Check } from "../../simulator/verdict/verdict.ts";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
@@ -19,6 +23,9 @@ export interface TraceChecker {
   observe(event: TraceEvent): void;
   /** The run is over. */
   finish(atUs: number): void;
+  /** `cutShort` says why `finish` was not called. */
+  checks(cutShort: string | undefined): readonly Check[];
+  readonly participation: Pick<ParticipationChecker, "isAwaiting" | "exempt">;
   /** The first violation of each checker. */
   readonly violations: readonly Violation[];
   /** The trace event that revealed a violation. */
@@ -31,6 +38,8 @@ export interface TraceChecker {
 const CLOCK_MS = 50;
 /** The most transactions that real validators put into a block (`node/limits.ts`). */
 const BLOCK_TRANSACTIONS_MAX = 8_192;
+/** The testnet checks these by asking the validators and watching their processes. */
+const POLLED: readonly Invariant[] = ["progress", "noCrash"];
 const VOTES_REMEMBERED = 65_536;
 
 export function createTraceChecker(options: {
@@ -51,12 +60,15 @@ export function createTraceChecker(options: {
   let current: TraceEvent | undefined;
   const fired = new Set<Checker>();
   const sealed = { chain: consensus.chain, isUndisturbed: scenario.faults.length === 0 };
+  const participation = createParticipationChecker(cluster, scenario, { awaitsSuspended: true });
+  const counter = createSubjectCounter((node) => cluster.honest.has(node));
   const checkers = [
     ...consensus.checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
     ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
     ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
     ...options.auditor,
+    ...(scenario.expect === "break" ? [] : [participation]),
   ];
   function report(checker: Checker, violation: Violation): void {
     if (fired.has(checker)) return;
@@ -74,6 +86,7 @@ export function createTraceChecker(options: {
       if (!isBelieved(event, cluster)) return;
       current = event;
       sets.read(event);
+      counter.observe(event);
       if (event.type === "delivered" && event.message.type === "vote") {
         const { vote } = event.message;
         const validator = newSignerOf(vote);
@@ -88,6 +101,8 @@ export function createTraceChecker(options: {
         if (violation !== undefined) report(checker, violation);
       }
     },
+    checks: (cutShort) => checksOf({ scenario, checkers, counter, violations, cutShort, polled: POLLED }),
+    participation,
     violations,
     eventOf: (violation) => events.get(violation),
     get offences() {

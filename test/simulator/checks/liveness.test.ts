@@ -154,7 +154,7 @@ t.test(
 );
 
 t.test(
-  "stall: finality after the grace while the faults last, fires; within it, before the last fault, or after healing, silent",
+  "VD6 stall: finality after the grace while the faults last, fires; within it, before the last fault, or after healing, silent",
   async (t) => {
     const faults = [PARTITION, { type: "crash", validator: 3, unsynced: "lost" } as const];
     const scenario: Scenario = {
@@ -173,7 +173,8 @@ t.test(
       undefined,
       "others catch up",
     );
-    t.equal(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs)]), undefined);
+    t.match(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs)]), /expects a stall, but blocks became final/);
+    t.equal(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs + 60_000_000)]), undefined, "it has stalled without the other fault");
     t.equal(stall([...begin, { ...phase("heal"), atUs: 20_000 } as Untimed, final(FIRST, 10_001 + graceUs)]), undefined);
     const lossy = readCorpusScenario("must_stall_commit_votes_lost").scenario;
     const lossBegins = { ...fault(0, lossy.faults[0].action), atUs: 60_000_000 };

@@ -6,12 +6,18 @@ import { type ReportedResult, renderHtmlReport } from "../../../simulator/report
 import { pageScript } from "../../../simulator/report/page_files.ts";
 import { COVERAGE_POINTS } from "../../../simulator/trace/coverage.ts";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import { checkOf, verdictOf, withViolations } from "../../../simulator/verdict/verdict.ts";
 import { createFakeBrowser } from "./fake_browser.ts";
 import { clusterHistory, scenarioOf } from "./history.ts";
 import { SAMPLE_EVENTS } from "./sample_events.ts";
 
+const HELD = checkOf({ name: "ancestry", count: 12, unit: "final blocks" });
+const VIOLATIONS = [
+  { invariant: "agreement", kind: "safety", atUs: 200_000, validators: [0, 1], detail: "Two blocks at height 3: <i>A</i> & B." },
+  { invariant: "attribution", kind: "safety", atUs: 210_000, validators: [3], detail: "Only one is named." },
+];
 const PASSED: ReportedResult = {
-  verdict: "pass",
+  verdict: verdictOf({ checks: [HELD], faults: [] }),
   violations: [],
   traceHash: "0123456789abcdef0123456789abcdef",
   coverage: new Map([["messageLost", 3]]),
@@ -20,11 +26,8 @@ const PASSED: ReportedResult = {
 };
 const FAILED: ReportedResult = {
   ...PASSED,
-  verdict: "violation",
-  violations: [
-    { invariant: "agreement", kind: "safety", atUs: 200_000, validators: [0, 1], detail: "Two blocks at height 3: <i>A</i> & B." },
-    { invariant: "attribution", kind: "safety", atUs: 210_000, validators: [3], detail: "Only one is named." },
-  ],
+  verdict: verdictOf({ checks: withViolations([HELD], VIOLATIONS), faults: [] }),
+  violations: VIOLATIONS,
   violatingEvent: SAMPLE_EVENTS.finalized[0],
 };
 
@@ -46,7 +49,7 @@ t.test("renderHtmlReport: a failed run, verdict, first violating event, replay c
 
 t.test("renderHtmlReport: a passed run, all invariants ok, totals and coverage in tables", async (t) => {
   const page = pageOf(PASSED);
-  t.match(page, "Passed: every invariant held");
+  t.match(page, "Passed: all checked invariants hold");
   t.notMatch(page, "violated</td>");
   t.match(page, `1 of ${COVERAGE_POINTS.length} were reached`);
   t.match(page, '<td class="number">3</td><td>a message was lost on its link</td>');

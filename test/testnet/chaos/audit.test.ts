@@ -37,5 +37,10 @@ t.test("createAudit: a run of which validators recorded more than anybody read h
   };
   t.same((await conclude()).findings, []);
   writeFileSync(`${directories[2]}/full`, "");
-  t.match(await conclude(), { findings: [{ invariant: "allJudged", kind: "liveness" }] });
+  const { checks } = await conclude();
+  t.match(checks.at(-1), { name: "allJudged", outcome: "unchecked", isRequired: true, detail: /more than could be read/ });
+  t.match(
+    checks.find(({ name }) => name === "outcomes"),
+    { outcome: "unchecked", detail: /only a part/ },
+  );
 });

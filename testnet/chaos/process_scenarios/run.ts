@@ -29,5 +29,5 @@ export async function runScripted(
   const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
   const active = modules?.flatMap(({ name, state, parameters = {} }) => (state === undefined ? [] : { name, api: state.api, parameters }));
   if ((checkout ?? active) !== undefined) return runMixedReleases({ ...common, active });
-  return { checks: [], ...(await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell })) };
+  return runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell });
 }

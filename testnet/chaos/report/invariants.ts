@@ -1,8 +1,5 @@
 /** RP4 Invariants for people who do not know the project: what must hold, and what it means when it does not. */
 
-import { NEVER_EVEN_IN_A_BREAK } from "../../../simulator/checks/expectation.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-
 interface InvariantWords {
   readonly holds: string;
   readonly broken: string;
@@ -20,6 +17,19 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   progress: {
     holds: "While a quorum is running and connected, new blocks become final. After the last fault all honest validators catch up.",
     broken: "Blocks became final too late, or not on every honest validator",
+  },
+  participation: {
+    holds: "After the last fault, every honest validator votes again and leads a final block.",
+    broken: "A validator follows the chain, but no longer votes or leads",
+  },
+  expectedStall: { holds: "The chain stood still under the faults, as the scenario expects.", broken: "The chain did not stall" },
+  expectedBreak: {
+    holds: "Two different blocks were final at one height. No protocol prevents that with so many Byzantine validators.",
+    broken: "Agreement did not break",
+  },
+  operationsSucceed: {
+    holds: "Each kind of operation that was sent succeeded at least once.",
+    broken: "An operation threw and never succeeded",
   },
   speed: {
     holds: "Under attack the chain keeps half of its blocks and honest transactions, and its median latency at most triples.",
@@ -103,51 +113,3 @@ export const whatHolds = (invariant: string): string => WORDS[invariant]?.holds 
 
 /** Without a full stop, like every headline. */
 export const whatBroke = (invariant: string): string => WORDS[invariant]?.broken ?? `The invariant “${invariant}” does not hold`;
-
-/** The invariants that can be checked on validators of any release. */
-export const SHOWN_INVARIANTS: readonly string[] = ["agreement", "stateRoots", "progress", "everyTransactionAnswered", "noCrash"];
-
-/** The invariants of every scenario on real processes. */
-export const PROCESS_INVARIANTS: readonly string[] = [
-  ...SHOWN_INVARIANTS,
-  "noProgressWhenCut",
-  "ancestry",
-  "oneCertificate",
-  "commitExcludesTimeout",
-  "validity",
-  "oneVerdict",
-  "signedOnce",
-  "recordBeforeSignature",
-  "heardFirst",
-  "noHonestAccused",
-  "attribution",
-  "bids",
-  "bounds",
-  "allJudged",
-];
-
-/** The invariants of every process scenario that runs only this release. */
-export const PROCESS_SCENARIO_INVARIANTS: readonly string[] = [...PROCESS_INVARIANTS, "outcomes", "conservation", "executedOnce"];
-
-/** If agreement is expected to break, the invariants that depend on it are not checked. */
-export const BREAK_INVARIANTS: readonly string[] = ["agreement", ...NEVER_EVEN_IN_A_BREAK];
-export const BREAK_SEEN = "Two different blocks were final at one height. No protocol prevents that with so many Byzantine validators.";
-
-/** The last invariants apply only to scenarios with the matching clients or builders. */
-export const invariantsOf = ({
-  sealing,
-  builders,
-  modules,
-  expect,
-  expectSpeed,
-}: Pick<Scenario, "sealing" | "builders" | "modules" | "expect" | "expectSpeed">): readonly string[] =>
-  expect === "break"
-    ? [...BREAK_INVARIANTS, "allJudged"]
-    : [
-        ...PROCESS_INVARIANTS,
-        ...["outcomes", "conservation", "executedOnce"],
-        ...(expectSpeed === undefined ? [] : ["speed"]),
-        ...(modules === undefined ? [] : ["determinism", "application"]),
-        ...(builders === undefined ? [] : ["bonds"]),
-        ...(sealing === undefined ? [] : ["sealedLane", "sameOpenings", "secrecy", "noCensorship"]),
-      ];

@@ -4,25 +4,41 @@
 import { readFileSync } from "node:fs";
 import { escapeMarkup } from "../../../simulator/report/escape.ts";
 import { pageStyle } from "../../../simulator/report/page_files.ts";
+import {
+  cell,
+  checksTable,
+  effectsTable,
+  gapsMarkup,
+  INCONCLUSIVE_HEADLINE,
+  OUTCOME_CLASSES,
+  table,
+} from "../../../simulator/report/verdict_tables.ts";
 import { nameOf, namesOf } from "../../../simulator/report/words.ts";
+import { OUTCOME_WORDS } from "../../../simulator/verdict/describe.ts";
+import type { Check } from "../../../simulator/verdict/verdict.ts";
 import { longestStallOf } from "./effects.ts";
 import { headlineOf } from "./headline.ts";
-import { BREAK_SEEN, whatHolds } from "./invariants.ts";
+import { whatHolds } from "./invariants.ts";
 import { type LaneState, seconds } from "./lanes.ts";
 import { renderPicture } from "./picture.ts";
 import type { RecordedViolation, RunRecord } from "./record.ts";
 
 export function renderChaosPage(runs: readonly RunRecord[]): string {
   const failed = runs.filter(isFailed).length;
+  const open = runs.filter((run) => run.verdict.outcome === "inconclusive").length;
   const [only] = runs;
-  const title = runs.length === 1 && only !== undefined ? only.name : `${runs.length} scenarios, ${failed} failed`;
+  const title =
+    runs.length === 1 && only !== undefined
+      ? only.name
+      : `${runs.length} scenarios, ${failed} failed${open > 0 ? `, ${open} inconclusive` : ""}`;
+  const prefix = failed > 0 ? "FAILED: " : open > 0 ? "INCONCLUSIVE: " : "";
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${escapeMarkup(failed > 0 ? `FAILED: ${title}` : title)}</title>
+<title>${escapeMarkup(`${prefix}${title}`)}</title>
 <style>
 ${pageStyle()}${readFileSync(new URL("page.css", import.meta.url), "utf8")}</style>
 </head>
@@ -36,12 +52,12 @@ ${runs.map(section).join("\n")}
 `;
 }
 
-const isFailed = ({ violations }: RunRecord): boolean => violations.length > 0;
+const isFailed = (run: RunRecord): boolean => run.verdict.outcome === "violated";
 
 function overview(title: string, runs: readonly RunRecord[]): string {
   const rows = runs.map((run, index) => {
     const [first] = run.violations;
-    const verdict = first === undefined ? cell("passed", "good") : cell("FAILED", "bad");
+    const verdict = cell(OUTCOME_WORDS[run.verdict.outcome], OUTCOME_CLASSES[run.verdict.outcome]);
     const name = `<th scope="row"><a href="#run-${index}">${escapeMarkup(run.name)}</a></th>`;
     return `<tr>${name}${verdict}${cell(first === undefined ? run.purpose : headlineOf(first, run), "wide")}</tr>`;
   });
@@ -62,7 +78,8 @@ ${verdict(run)}
 ${renderPicture(run)}
 ${key()}
 ${faultTable(run)}
-${invariantTable(run)}
+${effectsTable(run.verdict.faults)}
+${checksTable(run.verdict.checks, (check) => checkMarkup(check, run))}
 </section>`;
 }
 
@@ -72,17 +89,20 @@ const PASSED = {
   break: "Passed: too many validators are Byzantine, so agreement broke as expected, and the checkers detected it.",
 } as const satisfies Record<NonNullable<RunRecord["expect"]>, string>;
 
-/** Lists the faults that never began, since the run then proves less than its name says. */
-const missedMarkup = ({ missed = [] }: RunRecord): string =>
-  missed.length === 0 ? "" : `<p>${escapeMarkup(`These faults never began, so this run does not test them: ${missed.join("; ")}.`)}</p>\n`;
-
 function verdict(run: RunRecord): string {
   const { violations, replayCommand, guilty } = run;
   const [first] = violations;
   const replay = `<p>Replay: <code>${escapeMarkup(replayCommand)}</code></p>`;
   if (first === undefined) {
     const named = guilty === undefined ? "" : `<p>${escapeMarkup(guilty)}</p>\n`;
-    return `<div class="verdict good" role="status"><strong>${PASSED[run.expect ?? "pass"]}</strong>\n${named}${missedMarkup(run)}${replay}</div>`;
+    const { outcome } = run.verdict;
+    const headline = {
+      held: PASSED[run.expect ?? "pass"],
+      inconclusive: `${INCONCLUSIVE_HEADLINE}.`,
+      violated: "Failed in another cluster.",
+    };
+    const gaps = outcome === "inconclusive" ? gapsMarkup(run.verdict) : "";
+    return `<div class="verdict ${OUTCOME_CLASSES[outcome]}" role="status"><strong>${headline[outcome]}</strong>\n${named}${gaps}${replay}</div>`;
   }
   const [headline, ...others] = new Set(violations.map((violation) => headlineOf(violation, run)));
   const lines = [
@@ -92,7 +112,7 @@ function verdict(run: RunRecord): string {
     ...(guilty === undefined ? [] : [`<p>${escapeMarkup(guilty)}</p>`]),
     ...(others.length === 0 ? [] : [`<p>${escapeMarkup(`Also: ${others.join("; ")}.`)}</p>`]),
   ];
-  return `<div class="verdict bad" role="status">${lines.join("\n")}\n${missedMarkup(run)}${replay}</div>`;
+  return `<div class="verdict bad" role="status">${lines.join("\n")}\n${replay}</div>`;
 }
 
 /** The first sentence states the violation. The rest is detail for debugging. */
@@ -139,22 +159,9 @@ function faultTable(run: RunRecord): string {
   return `<h2>Faults</h2>\n${table(["Fault", "When", "Longest stall", "Recovery time"], rows)}`;
 }
 
-function invariantTable({ expect, invariants, violations }: RunRecord): string {
-  const names = [...new Set([...violations.map(({ invariant }) => invariant), ...invariants])];
-  const rows = names.map((name) => {
-    const first = violations.find(({ invariant }) => invariant === name);
-    const isBreakSeen = expect === "break" && name === "agreement";
-    const checked = first === undefined ? cell(isBreakSeen ? "violated, as expected" : "holds", "good") : cell("VIOLATED", "bad");
-    const words = first === undefined ? escapeMarkup(isBreakSeen ? BREAK_SEEN : whatHolds(name)) : violationMarkup(first);
-    return `<tr><th scope="row">${escapeMarkup(name)}</th>${checked}<td class="wide">${words}</td></tr>`;
-  });
-  return `<h2>Invariants</h2>\n${table(["Invariant", "Verdict", ""], rows)}`;
+/** A violation says when it was seen, and a held check what it means. */
+function checkMarkup(check: Check, { violations }: RunRecord): string | undefined {
+  const first = violations.find(({ invariant }) => invariant === check.name);
+  if (check.outcome === "violated") return first && violationMarkup(first);
+  return check.outcome === "held" ? escapeMarkup(whatHolds(check.name)) : undefined;
 }
-
-function table(heads: readonly string[], rows: readonly string[]): string {
-  const head = heads.map((text) => `<th scope="col">${text}</th>`).join("");
-  return `<div class="scroll"><table>\n<thead><tr>${head}</tr></thead>\n<tbody>\n${rows.join("\n")}\n</tbody></table></div>`;
-}
-
-const cell = (text: string, className?: string): string =>
-  `<td${className === undefined ? "" : ` class="${className}"`}>${escapeMarkup(text)}</td>`;

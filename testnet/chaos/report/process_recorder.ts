@@ -32,7 +32,6 @@ export function createProcessRecorder(options: {
   const words = new Map(options.faults.map((fault) => [faultText(fault), wordsOfAction(fault.action, validators)]));
   const log = createFaultLog();
   const looks: Look[] = [];
-  const missed: string[] = [];
   let startMs: number | undefined;
   let startTimeMs = 0;
   let healedMs: number | undefined;
@@ -51,10 +50,9 @@ export function createProcessRecorder(options: {
         healedMs = elapsedMs();
         log.heal(healedMs);
       }
-      if (event.type !== "fault") return;
+      if (event.type !== "fault" || event.edge === "missed") return;
       const name = String(event.fault);
-      if (event.edge === "missed") missed.push(words.get(name)?.text ?? name);
-      else if (event.edge === "end") log.end(name, elapsedMs());
+      if (event.edge === "end") log.end(name, elapsedMs());
       else
         log.begin(
           name,
@@ -86,7 +84,7 @@ export function createProcessRecorder(options: {
     momentOf: (timeMs) => Math.max(0, Math.round(timeMs - startTimeMs)),
     finish() {
       const endMs = Math.max(healedMs ?? 0, looks.at(-1)?.atMs ?? 0);
-      return { looks, ...log.finish(endMs), healedMs, endMs, guilty: guilty.length === 0 ? undefined : describeGuilty(guilty), missed };
+      return { looks, ...log.finish(endMs), healedMs, endMs, guilty: guilty.length === 0 ? undefined : describeGuilty(guilty) };
     },
   };
 }

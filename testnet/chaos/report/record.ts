@@ -1,6 +1,7 @@
 /** The data that the report shows for one run, on either driver. Times are milliseconds since the first final block. */
 
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { Verdict } from "../../../simulator/verdict/verdict.ts";
 import type { ValidatorState } from "../../control/status.ts";
 
 export interface RunRecord {
@@ -18,15 +19,12 @@ export interface RunRecord {
   /** The samples, in order. */
   readonly looks: readonly Look[];
   readonly faults: readonly RecordedFault[];
-  /** Faults that never began. Absent if there are none. */
-  readonly missed?: MissedFaults | undefined;
   /** When all faults had ended. Undefined if the run ended earlier. */
   readonly healedMs: number | undefined;
   /** The longest recovery. Undefined if there was none. */
   readonly recoveryMs: number | undefined;
   readonly endMs: number;
-  /** The names of the invariants that were checked. */
-  readonly invariants: readonly string[];
+  readonly verdict: Verdict;
   /** In the order in which they were seen. */
   readonly violations: readonly RecordedViolation[];
 }
@@ -44,9 +42,6 @@ export interface Look {
     readonly memoryBytes?: number | undefined;
   }[];
 }
-
-/** Faults whose trigger was never met, or whose validator did not run by then, in plain words. */
-export type MissedFaults = readonly string[];
 
 export interface RecordedFault {
   /** A few words, for the picture. */
@@ -82,5 +77,4 @@ export interface Recorded {
   readonly recoveryMs: number | undefined;
   readonly endMs: number;
   readonly guilty?: string | undefined;
-  readonly missed?: MissedFaults | undefined;
 }

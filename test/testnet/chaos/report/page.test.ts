@@ -2,14 +2,15 @@
 
 import t from "tap";
 import { INVARIANTS } from "../../../../simulator/checks/checker.ts";
+import { checkOf } from "../../../../simulator/verdict/verdict.ts";
 import { noRecovery } from "../../../../testnet/chaos/process_run.ts";
 import { longestStallOf } from "../../../../testnet/chaos/report/effects.ts";
 import { createFaultLog } from "../../../../testnet/chaos/report/faults.ts";
-import { PROCESS_INVARIANTS, whatBroke, whatHolds } from "../../../../testnet/chaos/report/invariants.ts";
+import { whatBroke, whatHolds } from "../../../../testnet/chaos/report/invariants.ts";
 import { laneParts } from "../../../../testnet/chaos/report/lanes.ts";
 import { renderChaosPage } from "../../../../testnet/chaos/report/page.ts";
 import type { RecordedViolation, RunRecord } from "../../../../testnet/chaos/report/record.ts";
-import { SAMPLE_RUN } from "./sample.ts";
+import { failedWith, SAMPLE_RUN, verdictWith } from "./sample.ts";
 
 const LATE: RecordedViolation = {
   invariant: "progress",
@@ -24,12 +25,21 @@ t.test("renderChaosPage: a passed run, its verdict, replay command, faults and i
   t.match(page, "Replay: <code>npm run chaos -- --scenario sample</code>");
   t.match(page, "V0 cannot hear V1");
   t.match(page, whatHolds("agreement"));
-  t.notMatch(page, /VIOLATED|Failed|never began/);
-  t.match(renderChaosPage([{ ...SAMPLE_RUN, missed: ["V1 is killed"] }]), /Passed[\s\S]*never began.*: V1 is killed\./);
+  t.match(page, '<td class="good">held</td><td>final blocks: 50</td>');
+  t.notMatch(page, /violated|Failed|Inconclusive/);
+});
+
+t.test("VD2: renderChaosPage: a fault without effect and an unchecked check are never shown as passed", async (t) => {
+  const faults = [{ path: "faults[0]", fault: "V1 is <killed>", count: 0, unit: "kills", isOptional: false, detail: "it never began" }];
+  const checks = [checkOf({ name: "secrecy", count: 0, unit: "sealed transactions" })];
+  const page = renderChaosPage([{ ...SAMPLE_RUN, verdict: verdictWith({ checks, faults }) }]);
+  t.match(page, /<title>INCONCLUSIVE: [\s\S]*Inconclusive: .*\n<p>faults\[0\] \(V1 is &lt;killed&gt;\) had no effect: it never began/);
+  t.match(page, /secrecy<\/th><td class="open">unchecked.*the run had no sealed transactions/);
+  t.notMatch(page, /Passed|>held</);
 });
 
 t.test("TN12: renderChaosPage: a failed run says who failed, when, and what the validators said, without markup of theirs", async (t) => {
-  const page = renderChaosPage([{ ...SAMPLE_RUN, name: "<script>x</script>", violations: [LATE] }]);
+  const page = renderChaosPage([{ ...failedWith([LATE]), name: "<script>x</script>" }]);
   t.match(page, "Failed: V2 did not catch up in time.");
   t.match(page, "At the end, at V2: height 50 is final, but not on all validators.");
   t.match(page, "validator 2: &lt;b&gt;waits&lt;/b&gt;");
@@ -39,12 +49,17 @@ t.test("TN12: renderChaosPage: a failed run says who failed, when, and what the 
 
 t.test("renderChaosPage: runs that were to stall or to break, said as such, with the guilty", async (t) => {
   t.match(renderChaosPage([{ ...SAMPLE_RUN, expect: "stall" }]), "Passed: nothing became final without a quorum");
-  const broken: RunRecord = { ...SAMPLE_RUN, expect: "break", guilty: "Guilty: validator 2." };
+  const broken: RunRecord = {
+    ...SAMPLE_RUN,
+    expect: "break",
+    guilty: "Guilty: validator 2.",
+    verdict: verdictWith({ checks: [checkOf({ name: "expectedBreak", count: 1, unit: "conflicts" })] }),
+  };
   t.match(renderChaosPage([broken]), /Passed: too many validators are Byzantine.*\n<p>Guilty: validator 2\.<\/p>/);
-  t.match(renderChaosPage([broken]), "violated, as expected");
+  t.match(renderChaosPage([broken]), "Two different blocks were final at one height.");
   t.notMatch(renderChaosPage([broken]), whatHolds("agreement"));
   t.match(
-    renderChaosPage([{ ...broken, violations: [{ ...LATE, invariant: "agreement" }] }]),
+    renderChaosPage([failedWith([{ ...LATE, invariant: "agreement" }], broken)]),
     /Failed: the scenario expects a safety violation[\s\S]*Guilty: validator 2/,
   );
 });
@@ -52,7 +67,7 @@ t.test("renderChaosPage: runs that were to stall or to break, said as such, with
 t.test("renderChaosPage: several runs, a list of them first; a run without a single look, a page all the same", async (t) => {
   const empty: RunRecord = { ...SAMPLE_RUN, looks: [], faults: [], healedMs: undefined, endMs: 0 };
   const first: RecordedViolation = { ...LATE, invariant: "agreement", atMs: 2_500, event: "V1 has another block" };
-  const page = renderChaosPage([empty, { ...SAMPLE_RUN, violations: [first] }]);
+  const page = renderChaosPage([empty, failedWith([first])]);
   t.match(page, "2 scenarios, 1 failed");
   t.match(page, '<a href="#run-1">');
   t.match(page, "After 2.5 s, at V2");
@@ -110,7 +125,7 @@ t.test("createFaultLog: each fault's recovery time, of which the longest is the 
 });
 
 t.test("renderChaosPage: a run that recovers too late has no null, and its violation is marked on the timeline", async (t) => {
-  const page = renderChaosPage([{ ...SAMPLE_RUN, violations: [noRecovery(100, null)] }]);
+  const page = renderChaosPage([failedWith([noRecovery(100, null)])]);
   t.match(page, "No block became final within 100ms (phases.settleMsMax) after the faults ended.</div>");
   t.notMatch(page, /null|undefined|NaN|Infinity/);
   t.match(page, "first violation</text>");
@@ -119,10 +134,17 @@ t.test("renderChaosPage: a run that recovers too late has no null, and its viola
 });
 
 t.test("renderChaosPage: beside a Byzantine validator's equivocation, the invariant speaks of honest validators", async (t) => {
-  const page = renderChaosPage([{ ...SAMPLE_RUN, guilty: "Equivocation: validator 3.", invariants: ["signedOnce"] }]);
-  t.match(page, /Equivocation: validator 3[\s\S]*holds.*No honest validator ever double-signs/);
+  const page = renderChaosPage([
+    {
+      ...SAMPLE_RUN,
+      guilty: "Equivocation: validator 3.",
+      verdict: verdictWith({ checks: [checkOf({ name: "signedOnce", count: 9, unit: "signatures" })] }),
+    },
+  ]);
+  t.match(page, /Equivocation: validator 3[\s\S]*held.*No honest validator ever double-signs/);
 });
 
 t.test("whatHolds, whatBroke: every invariant has words", async (t) => {
-  for (const name of [...INVARIANTS, ...PROCESS_INVARIANTS]) t.ok(whatHolds(name) !== "" && !whatBroke(name).includes(name), name);
+  for (const name of [...INVARIANTS, "allJudged", "expectedBreak", "operationsSucceed"])
+    t.ok(whatHolds(name) !== "" && !whatBroke(name).includes(name), name);
 });

@@ -1,5 +1,6 @@
 /** A run by hand: two seconds of blocks, three without, and blocks again. */
 
+import { checkOf, verdictOf, withViolations } from "../../../../simulator/verdict/verdict.ts";
 import type { Look, RunRecord } from "../../../../testnet/chaos/report/record.ts";
 
 const heightAt = (atMs: number): number => Math.floor((atMs <= 2_000 ? atMs : atMs <= 5_000 ? 2_000 : atMs - 3_000) / 100);
@@ -12,6 +13,13 @@ const SAMPLE_LOOKS: readonly Look[] = Array.from({ length: 81 }, (_, index): Loo
   const last = atMs < 6_000 ? ({ state: "killed", finalHeight: undefined } as const) : ({ state: "up", finalHeight: 3 } as const);
   return { atMs, finalHeight, finalityMs: isStill ? undefined : 80, validators: [up, up, last] };
 });
+
+const HELD = ["agreement", "progress"].map((name) => checkOf({ name, count: 50, unit: "final blocks" }));
+
+export const verdictWith = ({ checks = HELD, faults = [], violations = [] }) =>
+  verdictOf({ checks: withViolations(checks, violations), faults });
+
+export const failedWith = (violations, run = SAMPLE_RUN) => ({ ...run, violations, verdict: verdictWith({ violations }) });
 
 export const SAMPLE_RUN: RunRecord = {
   name: "sample",
@@ -27,6 +35,6 @@ export const SAMPLE_RUN: RunRecord = {
   healedMs: 6_000,
   recoveryMs: 100,
   endMs: 8_000,
-  invariants: ["agreement", "progress"],
+  verdict: verdictWith({}),
   violations: [],
 };

@@ -1,0 +1,41 @@
+/** The checks of whole simulated runs: which are listed, what they count, and when a stall or a missing validator decides the verdict. */
+
+import t from "tap";
+import { runScenario } from "../../../simulator/run.ts";
+import { readScenario } from "../../../simulator/scenario/read.ts";
+import { verdictOf } from "../../../simulator/verdict/verdict.ts";
+
+function run(text, options = {}) {
+  const read = readScenario(`version: 1\nworkload: { perSecond: 5 }\n${text}`, { format: "yaml" });
+  if (!read.ok) throw new Error(JSON.stringify(read.mistakes));
+  const result = runScenario(read.scenario, { modules: [], awaitsSuspended: true, ...options });
+  return {
+    ...verdictOf(result),
+    finalHeight: result.finalHeight,
+    named: Object.fromEntries(result.checks.map((check) => [check.name, check])),
+  };
+}
+
+t.test("VD4: a calm run lists what it looked at, and no check that does not apply", async (t) => {
+  const { outcome, named, finalHeight } = run("phases: { faultsMs: 1s }");
+  t.equal(outcome, "held");
+  t.match(named.agreement, { outcome: "held", count: finalHeight, unit: "final blocks" });
+  t.match(named.participation, { outcome: "held", count: 4 });
+  for (const name of ["secrecy", "bids", "determinism", "application", "attribution", "noProgressWhenCut", "expectedStall", "speed"])
+    t.equal(named[name], undefined, name);
+});
+
+t.test("VD5: a run waits for the turn of a suspended leader, and a seed reports it as unchecked", async (t) => {
+  const text = "phases: { faultsMs: 4s }\nprotocol: { heartbeatMs: 50 }\nfaults: [{ type: kill, validator: 1 }]";
+  t.match(run(text).named.participation, { outcome: "held", count: 4 });
+  t.match(run(text, { awaitsSuspended: false }).named.participation, { outcome: "unchecked", count: 3, isRequired: false });
+});
+
+t.test("VD6: a stall that is observed, one that never comes, and a fault too short to show one", async (t) => {
+  const stall = (faults) => run(`expect: stall\nphases: { faultsMs: 4s }\nfaults: [${faults}]`);
+  t.match(stall("{ type: partition, groups: [[0, 1], [2, 3]] }"), { outcome: "held", named: { expectedStall: { count: 4_000 } } });
+  const goesOn = stall("{ type: partition, groups: [[0, 1, 2], [3]] }, { type: pause, validator: 3, at: 100ms, for: 200ms }");
+  t.match(goesOn.named.expectedStall, { outcome: "violated", detail: /expects a stall/ });
+  const short = stall("{ type: partition, groups: [[0, 1], [2, 3]], at: 1s, for: 1s }");
+  t.match(short, { outcome: "inconclusive", named: { expectedStall: { outcome: "unchecked" } } });
+});

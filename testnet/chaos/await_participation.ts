@@ -1,0 +1,34 @@
+/** VD5 on real processes: waits until every honest validator has voted and led a final block again. A suspension lasts a number of views,
+ *  and an idle chain has only one in each heartbeat, so clients keep the chain busy meanwhile. */
+
+import type { LiveStatus } from "../control/status.ts";
+import type { Audit } from "./audit.ts";
+import type { Clients } from "./clients.ts";
+import type { ProcessPlan } from "./plan.ts";
+import { createProgressDeadline } from "./progress_deadline.ts";
+import { sleepUntil } from "./waiting.ts";
+
+const LOOK_INTERVAL_MS = 100;
+
+export interface ParticipationParts {
+  readonly audit: Pick<Audit, "exempt" | "isAwaitingParticipation">;
+  readonly clients: Pick<Clients, "keepBusy">;
+  readonly look: () => Promise<Pick<LiveStatus, "finalHeight" | "validators">>;
+  readonly signal: AbortSignal;
+}
+
+/** Call once the run has settled, when every validator that will run again does. The checker bounds the wait by views. */
+export async function awaitParticipation(
+  { settleMsMax, chaos }: Pick<ProcessPlan, "settleMsMax" | "chaos">,
+  { audit, clients, look, signal }: ParticipationParts,
+): Promise<void> {
+  const deadline = createProgressDeadline(settleMsMax);
+  const { validators } = await look();
+  audit.exempt([...(chaos.exempt ?? []), ...validators.flatMap(({ validator, state }) => (state === "up" ? [] : validator))]);
+  while (!deadline.isOver && audit.isAwaitingParticipation()) {
+    clients.keepBusy(true);
+    await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
+    deadline.observe((await look()).finalHeight);
+  }
+  clients.keepBusy(false);
+}

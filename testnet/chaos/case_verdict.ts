@@ -1,0 +1,30 @@
+/** The verdict of one scenario, from what its driver has found, checked and counted. */
+
+import type { TallySummary } from "../../simulator/modules/tally.ts";
+import { checkOperations } from "../../simulator/verdict/operations.ts";
+import { type Verdict, verdictOf, withViolations } from "../../simulator/verdict/verdict.ts";
+import type { Finding } from "../control/conclusion.ts";
+
+/** A finding, or a violated check that is no invariant of the simulator. */
+export type CaseViolation = Omit<Finding, "invariant"> & { readonly invariant: string };
+
+export interface DriverResult extends Omit<Verdict, "outcome"> {
+  readonly findings: readonly CaseViolation[];
+}
+
+export interface CaseVerdict {
+  readonly verdict: Verdict;
+  /** The findings, or else the violated checks. */
+  readonly violations: readonly CaseViolation[];
+}
+
+/** `applications` are the names of the user's own modules (VD3). */
+export function caseVerdictOf(
+  { findings, checks: given, faults }: DriverResult,
+  { operations, applications }: { readonly operations: TallySummary | undefined; readonly applications: readonly string[] },
+): CaseVerdict {
+  const checks = withViolations([...given, ...(operations === undefined ? [] : checkOperations(operations, applications))], findings);
+  const others = findings.length > 0 ? [] : checks.filter((check) => check.outcome === "violated");
+  const violations = [...findings, ...others.map(({ name, kind, detail }) => ({ invariant: name, kind, validators: [], detail }))];
+  return { verdict: verdictOf({ checks, faults }), violations };
+}
