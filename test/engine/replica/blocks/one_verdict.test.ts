@@ -6,6 +6,7 @@ import { bidHashOf, hashHeader } from "../../../../crypto/hashes.ts";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
 import { chooseSnapshot, replayStore } from "../../../../node/machine/recovery_start.ts";
 import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
+import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import { createMemoryStore } from "../../../../storage/memory_store.ts";
 import { withInstead } from "../../../../testnet/faults/instead.ts";
 import { type Block, blockCodec, type Proposal } from "../../../../types/blocks/block.ts";
@@ -16,6 +17,7 @@ import { BOND, createBuiltCluster } from "../../../support/built_cluster.ts";
 import { payloadOf } from "../../../support/chain.ts";
 import { type Cluster, type ClusterNode, createCluster, finalityOf, TEST_CONFIG } from "../../../support/cluster.ts";
 import { useGasCounter } from "../../../support/gas_counter.ts";
+import { readCorpusScenario, runScenario } from "../../../support/simulator.ts";
 
 type SignProposal = Extract<ReplicaEffect, { type: "signProposal" }>;
 
@@ -168,4 +170,14 @@ t.test("FF13: chooseSnapshot: a pruned store has none of a certified state, it t
   const head = blockOf(100);
   chooseSnapshot(withInstead(store, { blockAt: () => ({ ...head, header: { ...head.header, executedHeight: Height.of(10) } }) }));
   t.equal(store.recovered.snapshot?.height, 37);
+});
+
+t.test("EL4: a validator whose ledger lags executes the closing block without validating it, and no check objects", async (t) => {
+  const lastVerdicts = new Map<number, string>();
+  const observe = (event: TraceEvent): void => {
+    if (event.type === "validated" && event.header.end !== undefined) lastVerdicts.set(event.validator, event.verdict);
+  };
+  const { violation } = runScenario(readCorpusScenario("closing_behind_slow_ledger").scenario, { observers: [observe] });
+  t.same(new Set(lastVerdicts.values()), new Set(["valid", "later"]));
+  t.equal(violation, undefined);
 });
