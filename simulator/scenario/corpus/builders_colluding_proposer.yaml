@@ -13,7 +13,7 @@ builders:
 workload: { clients: 2, perSecond: 14, mix: { transfer: 6, linked: 1 } }
 byzantine:
   - { validator: 2, strategy: bundleCopying, chance: 0.5 }
-  - { validator: 2, strategy: colludingLane, chance: 0.5 }
+  - { validator: 2, strategy: colludingLane, chance: 0.8 }
   - { validator: 2, strategy: unbidBundle, chance: 0.3 }
   - { validator: 2, strategy: swappedTail, chance: 0.3 }
 phases: { faultsMs: 8s }

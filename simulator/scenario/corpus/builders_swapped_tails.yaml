@@ -10,6 +10,6 @@ builders:
 workload: { clients: 4, perSecond: 120, mix: { transfer: 6, linked: 1 } }
 byzantine:
   - { validator: 2, strategy: swappedTail, chance: 0.7 }
-  - { validator: 2, strategy: bidCensoring, chance: 0.2 }
+  - { validator: 2, strategy: bidCensoring, chance: 0.4 }
 phases: { faultsMs: 5s }
 expect: pass

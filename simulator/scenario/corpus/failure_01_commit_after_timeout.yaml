@@ -13,7 +13,7 @@ faults:
   - { type: delay, from: all, to: all, by: 0ms..320ms, kinds: [vote], at: 300ms, for: 8s }
   - { type: kill, validator: 0, when: { on: save, validator: 0, content: finality, edge: after, nth: 4 }, for: 80ms }
   - { type: kill, validator: 1, when: { on: save, validator: 1, content: timeout, edge: after, nth: 3 }, for: 80ms }
-  - { type: kill, validator: 0, when: { on: save, validator: 0, content: timeout, edge: after, nth: 6 }, for: 80ms }
+  - { type: kill, validator: 0, when: { on: save, validator: 0, content: timeout, edge: after, nth: 2 }, for: 80ms }
   - { type: kill, validator: 1, unsynced: torn, when: { on: save, validator: 1, content: finality, edge: before, nth: 10 }, for: 80ms }
 phases: { faultsMs: 9s }
 expect: pass

@@ -20,7 +20,7 @@ protocol:
   }
 workload: { clients: 3, perSecond: 60, mix: { transfer: 4, pend: 5, duplicate: 2 } }
 faults:
-  - { type: wipe, validator: 1, when: { on: leader, validator: 6 } }
+  - { type: wipe, validator: 1, when: { on: height, height: 3 } }
   - { type: truncate, validator: 5, when: { on: height, height: 4 } }
 byzantine:
   - { validator: 2, strategy: syncLies }

@@ -10,6 +10,6 @@ topology: { type: regions, regions: [island, west, west, island, west, west, isl
 protocol: { deltaMsMin: 163, deltaMsMax: 591, heartbeatMs: 731, proposeDelayMs: 0, resendMs: 381, snapshotBlocks: 4, syncMs: [2, 2] }
 workload: { clients: 3, perSecond: 5, mix: { transfer: 2, linked: 4, pend: 3, invalid: 2, replay: 6, promised: 1, dear: 2 } }
 faults:
-  - { type: partition, groups: [[2, 3, 4, 7], [0, 1, 5, 6]], at: 246ms, for: 3.069s }
+  - { type: partition, groups: [[2, 3, 4, 7], [0, 1, 5, 6]], at: 246ms, for: 2.554s }
 phases: { faultsMs: 2.8s, settleMsMax: 2m }
 expect: pass

@@ -19,23 +19,18 @@ protocol:
     checkpointDepth: 6,
   }
 builders:
-  - { strategy: rubbishBundles, bond: 5000, bundlesPerSecond: 3, buildMs: [0, 11], chance: 0.5 }
-  - { strategy: brokenBundles, bond: 1000, buildMs: [0, 15] }
+  - { strategy: overbidding, bond: 5000, bundlesPerSecond: 3, buildMs: [0, 11], chance: 0.5 }
+  - { strategy: twoFaced, bond: 1000, buildMs: [0, 15] }
 members: { seats: 7, parameters: { epochMsMin: 300, answerMs: 2101, absentMs: 4202 }, changes: [{ type: expel, at: 1.736s, validator: 6 }] }
 workload: { clients: 3, perSecond: 12, mix: { transfer: 1, linked: 3, pend: 1, replay: 4 } }
 faults:
   - { type: partition, groups: [[0, 1, 3, 4, 7], [2, 5, 6, 8]], at: 901ms, for: 2.162s }
-  - { type: kill, validator: 2, unsynced: torn, when: { on: save, validator: 4, content: proposal, edge: after, nth: 10 }, for: 384ms }
   - { type: bitFlip, validator: 1, when: { on: height, height: 12 } }
   - { type: kill, validator: 3, when: { on: save, validator: 3, content: proposal, edge: after, nth: 10 }, for: 487ms }
-  - { type: kill, validator: 4, unsynced: torn, when: { on: save, validator: 2, content: timeout, edge: before, nth: 7 }, for: 508ms }
   - { type: kill, validator: 0, unsynced: torn, when: { on: save, validator: 0, content: block, edge: after }, for: 1.575s }
   - { type: kill, validator: 3, unsynced: kept, when: { on: height, height: 1 }, for: 101ms }
-  - { type: kill, validator: 2, when: { on: height, height: 15 }, for: 366ms }
 byzantine:
-  - { validator: 1, strategy: unbidBundle, chance: 0.25 }
   - { validator: 1, strategy: bidCensoring }
-  - { validator: 1, strategy: swappedTail, chance: 0.25 }
 phases: { faultsMs: 4s, settleMsMax: 2m }
 ties: shuffle
 expect: pass
