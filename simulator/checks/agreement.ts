@@ -16,19 +16,20 @@ interface Progress {
   lastingHeight: number;
   shownHeight: number;
   isWiped: boolean;
+  isDown: boolean;
 }
 
 const reportViolation = reporterOf("agreement", "safety");
 
 export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, claims: FinalClaims): Checker {
-  const progress = weights.map((): Progress => ({ savedHeight: 0, lastingHeight: 0, shownHeight: 0, isWiped: false }));
+  const progress = weights.map((): Progress => ({ savedHeight: 0, lastingHeight: 0, shownHeight: 0, isWiped: false, isDown: false }));
   const hashOf = createHeaderHasher();
   const progressOf = (validator: number): Progress => progress[validator] as Progress;
 
   function onStarted({ atUs, validator, finalHeight, life }: TraceEventOf<"started">): Violation | undefined {
     const own = progressOf(validator);
     const before = own.isWiped ? 0 : own.lastingHeight;
-    own.isWiped = false;
+    own.isWiped = own.isDown = false;
     own.savedHeight = own.lastingHeight = own.shownHeight = finalHeight;
     if (finalHeight >= before) return undefined;
     const detail = `Validator ${validator} began life ${life} at final height ${finalHeight} after it had synced height ${before} as final.`;
@@ -48,7 +49,8 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
       const isProof = isFinalityKind && ballot.height >= height && (ballot.height > height || ballot.blockHash === blockHash);
       if (!isProof) return refuse("with a certificate that is no CC of it or of a descendant");
     }
-    if (outlastsPowerCut(durable)) own.lastingHeight = own.savedHeight;
+    // A real validator reports at its next start what is left of an interrupted save. That save synced nothing.
+    if (!own.isDown && outlastsPowerCut(durable)) own.lastingHeight = own.savedHeight;
     return undefined;
   }
 
@@ -75,6 +77,7 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
       const wiped = wipedBy(event);
       if (wiped !== undefined) progressOf(wiped).isWiped = true;
       if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      if (event.type === "stopped") progressOf(event.validator).isDown = true;
       switch (event.type) {
         case "started":
           return onStarted(event);

@@ -110,6 +110,7 @@ t.test(
       firstViolation(agreementOf(setup), [...before, stores(0, second), stopped(0), again(0)])?.detail,
       /began life 2 at final height 0 after it had synced height 1/,
     );
+    t.equal(firstViolation(agreementOf(setup), [...before, stopped(0), stores(0, second), again(0)]), undefined, "an interrupted save");
     t.equal(firstViolation(agreementOf(setup), [...before, stopped(0, "wipe"), again(0), ...finalizes(0, first)]), undefined);
   },
 );
