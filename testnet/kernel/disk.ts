@@ -77,6 +77,8 @@ function writesOf(device: string): string | undefined {
 const deviceOf = (directory: string): string => basename(runTool(["findmnt", "-n", "-o", "SOURCE", "--mountpoint", directory]).trim());
 
 async function digestsOf(directory: string): Promise<ReadonlyMap<string, string>> {
+  // The ballast of an earlier full disk is no write of the node, and its removal may be among what is lost.
+  emptyDisk(directory);
   const digests = new Map<string, string>();
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;

@@ -65,7 +65,12 @@ export function createKernelNetwork(nodeCount: number, scratch: string): KernelN
       return socketsIn(runTool(inside(from, ["ss", "-Htn", ...flags, "state", "established", `( ${filter} )`])));
     });
   }
-  const destroy = (pairs: readonly Pair[]): number => countConnections(visitSockets(pairs, ["--kill"]));
+
+  /** KN8: counts only the connections that are gone afterwards. */
+  function destroy(pairs: readonly Pair[]): number {
+    const hit = new Set(visitSockets(pairs, ["--kill"]).map(connectionOf));
+    return hit.difference(new Set(visitSockets(pairs, []).map(connectionOf))).size;
+  }
 
   return {
     commandLineOf(node, { command, args, env }) {
@@ -78,7 +83,7 @@ export function createKernelNetwork(nodeCount: number, scratch: string): KernelN
       const draw = chance < 1 ? ` numgen random mod ${CHANCE_STEPS} < ${Math.round(chance * CHANCE_STEPS)}` : "";
       return addRule(`ip saddr . ip daddr { ${ways.join(", ")} }${draw}`);
     },
-    reset: (pairs) => destroy(pairs),
+    reset: destroy,
     halfOpen(pairs) {
       const sockets = visitSockets(pairs, []);
       if (sockets.length === 0) return 0;
@@ -130,5 +135,4 @@ interface Socket {
 const socketsIn = (text: string): readonly Socket[] =>
   [...text.matchAll(/([\d.]+:\d+) +([\d.]+:\d+)/g)].map(([, local = "", peer = ""]) => ({ local, peer }));
 
-const countConnections = (sockets: readonly Socket[]): number =>
-  new Set(sockets.map(({ local, peer }) => [local, peer].sort().join())).size;
+const connectionOf = ({ local, peer }: Socket): string => [local, peer].sort().join();

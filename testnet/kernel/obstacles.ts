@@ -1,6 +1,7 @@
 /** TN10: what `--kernel` cannot do, beyond what no real process can. */
 
 import type { Fault, FaultType, Scenario } from "../../simulator/scenario/manifest.ts";
+import { unfoldFaults } from "../../simulator/scenario/unfold.ts";
 import { kindOf } from "../chaos/kinds/all.ts";
 import { obstacleIf } from "../chaos/parts/part.ts";
 
@@ -12,24 +13,25 @@ export function kernelObstacles(scenario: Scenario): readonly string[] {
 const restarts = (type: FaultType): boolean => kindOf(type)?.takesProcess === true && type !== "pause";
 
 /** A validator refuses to start on a disk that is really full, which would count as a crash. */
-function startsOnFullDisk({ faults, phases }: Scenario): readonly string[] {
+function startsOnFullDisk(given: Scenario): readonly string[] {
+  const { scenario, origins } = unfoldFaults(given);
+  const { faults, phases } = scenario;
+  /** The leader can be any validator. */
+  const mayShareValidator = (left: Fault, right: Fault): boolean =>
+    (left.targets ?? right.targets) !== undefined ||
+    ("validator" in left.action && "validator" in right.action && left.action.validator === right.action.validator);
   /** A trigger can come at any time. */
   function spanOf({ when, action, forMs = kindOf(action.type)?.lastsMs ?? phases.faultsMs }: Fault) {
     if (when.on !== "time") return { beginMs: 0, endMsMin: 0, endMsMax: phases.faultsMs };
     const endMs = Math.min(phases.faultsMs, when.atMs + forMs);
     return { beginMs: when.atMs, endMsMin: endMs, endMsMax: endMs };
   }
-  return faults.flatMap((fault, index) => {
-    const { action } = fault;
-    if (!("validator" in action) || !restarts(action.type)) return [];
+  const lines = faults.flatMap((fault, index) => {
+    if (!restarts(fault.action.type) || fault.isPermanent === true) return [];
     const { endMsMin, endMsMax } = spanOf(fault);
-    const full = faults.findIndex(
-      (other) =>
-        other.action.type === "diskFull" &&
-        other.action.validator === action.validator &&
-        spanOf(other).beginMs <= endMsMax &&
-        endMsMin <= spanOf(other).endMsMax,
-    );
-    return obstacleIf(full >= 0, `faults[${index}]: validator ${action.validator} cannot start while faults[${full}] may fill its disk`);
+    const meets = (other: Fault): boolean => spanOf(other).beginMs <= endMsMax && endMsMin <= spanOf(other).endMsMax;
+    const full = faults.findIndex((other) => other.action.type === "diskFull" && mayShareValidator(fault, other) && meets(other));
+    return obstacleIf(full >= 0, `faults[${origins[index]}]: its validator cannot start while faults[${origins[full]}] may fill the disk`);
   });
+  return [...new Set(lines)];
 }

@@ -35,7 +35,7 @@ export function findMissing(machine = THIS_MACHINE): readonly string[] {
   const canTry = absent.every(([name]) => name !== "unshare" && name !== "ip");
   const rights = "the right to create namespaces: run it as root, and a container with --privileged";
   return [
-    ...absent.map(([name, debian]) => `the program ${name}: install the package ${debian}`),
+    ...absent.map(([name, debian]) => `the program ${name}, which is not installed: its package is ${debian}`),
     ...(canTry ? unless(machine.tryNamespaces, rights) : []),
     ...unless(machine.tryLoopDevices, "loop devices: run it as root, on a kernel that has them"),
   ];

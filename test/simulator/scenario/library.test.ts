@@ -1,6 +1,7 @@
 /** Scenarios by name. */
 
 import t from "tap";
+import { findUnsimulated } from "../../../simulator/scenario/kernel_faults.ts";
 import { findScenario, listLibrary, runScenario } from "../../support/simulator.ts";
 
 /** Only real processes need a long measurement. Five seconds are the stricter test, since no calm time makes up for a stall. */
@@ -34,6 +35,7 @@ t.test("chaos scenarios: in the simulator, each comes to what it expects", async
     const read = findScenario(name);
     // Their modules' cluster.test.ts runs these, and also counts what happens in them.
     if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump"].includes(name)) continue;
+    if (read.ok && findUnsimulated(read.scenario) !== undefined) continue;
     t.equal(read.ok ? runScenario(measuredBriefly(read.scenario)).violation : read, undefined, name);
   }
 });
