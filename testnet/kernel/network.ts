@@ -69,7 +69,8 @@ export function createKernelNetwork(nodeCount: number, scratch: string): KernelN
   /** KN8: counts only the connections that are gone afterwards. */
   function destroy(pairs: readonly Pair[]): number {
     const hit = new Set(visitSockets(pairs, ["--kill"]).map(connectionOf));
-    return hit.difference(new Set(visitSockets(pairs, []).map(connectionOf))).size;
+    for (const left of visitSockets(pairs, [])) hit.delete(connectionOf(left));
+    return hit.size;
   }
 
   return {
