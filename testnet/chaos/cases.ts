@@ -71,8 +71,10 @@ const findScripted = (name: string, known: readonly ProcessScenario[]): ProcessS
 
 /** Undefined if no process scenario has this name. */
 function scriptedCase(name: string, options: ChaosRunOptions, known: readonly ProcessScenario[]): Case | undefined {
-  const scripted = findScripted(name, known);
-  if (scripted === undefined) return undefined;
+  const found = findScripted(name, known);
+  if (found === undefined) return undefined;
+  const { mixesRuntimes: _, ...unmixed } = found;
+  const scripted: ProcessScenario = options.namesRuntime === true ? unmixed : found;
   const { driver } = options;
   const checkout = scripted.takesCheckout ? options.checkout : undefined;
   if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
@@ -152,7 +154,12 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
 /** The command that repeats a run. Simulated runs repeat exactly; real ones get the same faults at the same times. */
 function commandOf(words: readonly string[], seed: number | undefined, options: ChaosRunOptions): string {
   const { driver, runtime } = options;
-  const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
+  const own =
+    driver === "simulated"
+      ? ["--driver simulated"]
+      : runtime === OWN_RUNTIME && options.namesRuntime !== true
+        ? []
+        : [`--runtime ${runtime}`];
   if (options.isKernel === true) own.push("--kernel");
   if (options.finality === "fast") own.push("--finality fast");
   if (options.revision !== undefined) own.push(`--revision ${options.revision}`);

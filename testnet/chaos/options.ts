@@ -32,6 +32,8 @@ export interface ChaosOptions extends InconclusiveChoice, ModuleOptions, Finalit
   /** Overrides the scenario's seed. */
   readonly seed: number | undefined;
   readonly runtime: RuntimeChoice;
+  /** The command line has `--runtime`. */
+  readonly namesRuntime?: true;
   readonly junitFile: string | undefined;
   readonly reportFile: string | undefined;
   readonly json: boolean;
@@ -119,16 +121,11 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   chooseFormat(values);
   const json = values.json === true;
   const { scenario: scenarios = [] } = values;
+  requireAlone(values);
   if (values.kernel === true && (values.list === true || values.schema === true || values.driver === "simulated"))
     throw usage("--kernel goes with a run on real processes: not with --list, --schema or --driver simulated");
-  if (values.schema === true) {
-    if (scenarios.length > 0 || values.list === true || values.soak === true) throw usage("--schema only prints the schema: give it alone");
-    return { type: "schema" };
-  }
-  if (values.list === true) {
-    if (scenarios.length > 0) throw usage("--list and --scenario exclude each other");
-    return { type: "list", json, all: values.all === true };
-  }
+  if (values.schema === true) return { type: "schema" };
+  if (values.list === true) return { type: "list", json, all: values.all === true };
   if (values.all === true) throw usage("--all goes with --list");
   const soak = soakOf(values);
   if (scenarios.length === 0 && soak === undefined) throw usage("--scenario is needed: give a file, or a name that --list shows");
@@ -146,6 +143,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...moduleOptionsOf(values),
     ...finalityChoiceOf(values),
     ...revision,
+    ...(values.runtime !== undefined && { namesRuntime: true as const }),
     ...regionsOf(values),
     ...(values.kernel === true && { isKernel: true as const }),
     ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
@@ -153,6 +151,15 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     reportFile: values.report,
   };
   return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...chosen, json } };
+}
+
+/** `--schema` and `--list` run nothing, so they refuse the options of a run. `--kernel` has its own message. */
+function requireAlone(values: Values): void {
+  const others = (allowed: readonly string[]): readonly string[] =>
+    Object.entries(values).flatMap(([name, value]) => (value === undefined || [...allowed, "json", "kernel"].includes(name) ? [] : name));
+  if (values.schema === true && others(["schema"]).length > 0) throw usage("--schema only prints the schema: give it alone");
+  const [other] = others(["list", "all", "text"]);
+  if (values.list === true && other !== undefined) throw usage(`--list and --${other} exclude each other`);
 }
 
 function soakOf({ soak, minutes, validators, scenario }: Values): ChaosOptions["soak"] {

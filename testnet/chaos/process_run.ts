@@ -33,6 +33,7 @@ import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
 import { readMemberNodes } from "./member_nodes.ts";
+import { createPacedClock } from "./paced_clock.ts";
 import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
 import { createPresentSet, type PresentSet } from "./present_set.ts";
@@ -316,6 +317,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
   const { plan, audit, present, recovery, output, signal } = context;
   const cut = createPartitionCheck(plan.graceMs);
   const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
+  const paced = createPacedClock(LOOK_INTERVAL_MS);
   let isOver = false;
   let isStalled = false;
   const found: Finding[] = [];
@@ -323,8 +325,8 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
   async function look(): Promise<void> {
     const status = (await testnet.perform({ type: "status" })) as LiveStatus;
     const { finalHeight, canDecide, why, validators } = status;
-    const nowMs = performance.now();
-    recovery.observe(finalHeight, nowMs);
+    recovery.observe(finalHeight, performance.now());
+    const nowMs = paced(performance.now());
     cut.observe(status, nowMs);
     goOn.observe(
       {

@@ -28,6 +28,10 @@ t.test("readCases: scenarios and process scenarios, each with the command that r
     checkout: undefined,
     replayCommand: /one_key_twice( --runtime node)? --seed 3$/,
   });
+  const mixing = processScenarios.find(({ mixesRuntimes }) => mixesRuntimes)?.name ?? "";
+  t.match(casesOf("--scenario", mixing, "--runtime", "node"), [
+    { scripted: { mixesRuntimes: undefined }, replayCommand: /--runtime node/ },
+  ]);
   t.match(casesOf("--soak", "--minutes", "1", "--seed", "5"), [
     { name: "soak, seed 5", replayCommand: /--soak --minutes 1m --validators 4.* --seed 5$/ },
   ]);

@@ -1,6 +1,7 @@
 /** Deadlines that follow progress. Time is a number that the test sets. */
 
 import t, { type Test } from "tap";
+import { createPacedClock } from "../../../testnet/chaos/paced_clock.ts";
 import { createProgressDeadline } from "../../../testnet/chaos/progress_deadline.ts";
 import { settle } from "../../../testnet/chaos/settling.ts";
 import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
@@ -43,4 +44,8 @@ t.test("PF6: createGoOnCheck: a quorum is not stalled while one of its validator
     return check.findings.length;
   };
   t.same([observe(0, 8, 1), observe(1, 9, 1), observe(900, 9, 2), observe(1_800, 9, 2), observe(2_000, 9, 2)], [0, 0, 0, 0, 1]);
+});
+
+t.test("PF9: createPacedClock: prompt polls count in full, slow ones less, and never less than a fifth", async (t) => {
+  t.same([1_000, 1_110, 1_510, 3_510].map(createPacedClock(100)), [0, 110, 230, 630]);
 });

@@ -58,6 +58,8 @@ t.test("parseChaosOptions: mistakes, each with what is allowed", async (t) => {
     [["--scenario", "halves", "--minutes", "2"], /--minutes goes with --soak/],
     [["--soak", "--minutes", "0"], /--minutes must be a duration from 1m to 1h/],
     [["--all"], /--all goes with --list/],
+    [["--list", "--seed", "3"], /--list and --seed exclude each other/],
+    [["--schema", "--report", "run.html"], /give it alone/],
     [["--schema", "--scenario", "halves"], /give it alone/],
     [["--soak", "--scenario", "halves", "--validators", "7"], /--validators goes with drawn faults/],
   ];

@@ -24,7 +24,7 @@ export interface ProcessScenario {
   readonly traffic?: Readonly<Record<string, string | boolean>>;
   /** With `traffic`: plain transfers a second beside it. Left out: 20, which is about as many blocks. */
   readonly load?: number;
-  /** With `traffic`: its validators alternate between Node and Deno wherever both are installed, whatever `--runtime` says. */
+  /** With `traffic`: its validators alternate between Node and Deno wherever both are installed, unless `--runtime` is given. */
   readonly mixesRuntimes?: true;
   /** Returns the testnet's settings, and the script to run after the start. */
   prepare(checkout: string | undefined): {
