@@ -1,4 +1,5 @@
 # One fault of each type that the simulator has, and one strategy. Each planted bug of patches/faults.patch leaves one without effect.
+# The partition leaves every validator a quorum, and the wiped store is empty, or a checker would notice the missing fault first.
 # yaml-language-server: $schema=../scenario/scenario.schema.json
 version: 1
 name: every_fault
@@ -12,6 +13,7 @@ byzantine:
   - { validator: 3, strategy: delayedReplay }
 faults:
   - { type: lateStart, validator: 4, for: 100ms }
+  - { type: wipe, validator: 4, at: 10ms, for: 10ms }
   - { type: message, message: { from: 0, to: 1, kind: status }, delaysMs: [20] }
   - { type: wrongResult, validator: 5, height: 2, for: 500ms }
   - { type: clockSkew, validator: 0, by: 100ms, at: 100ms, for: 200ms }
@@ -23,13 +25,12 @@ faults:
   - { type: stall, from: all, to: 7, at: 300ms, for: 200ms }
   - { type: freeze, from: all, to: 4, at: 300ms, for: 200ms }
   - { type: reset, from: 0, to: 1, at: 550ms }
-  - { type: partition, groups: [[0, 1, 2, 3, 4, 5, 6]], at: 600ms, for: 200ms }
+  - { type: partition, groups: [[0, 1, 2, 3, 4, 5, 6], [0, 1, 2, 7]], at: 600ms, for: 200ms }
   - { type: kill, validator: 4, at: 600ms, for: 50ms }
   - { type: pause, validator: 6, at: 600ms, for: 50ms }
   - { type: restart, validator: 4, at: 800ms, for: 50ms }
   - { type: diskFull, validator: 6, at: 800ms, for: 500ms }
   - { type: halfOpen, from: 7, to: 0, at: 1s }
-  - { type: wipe, validator: 4, at: 1500ms }
   - { type: bitFlip, validator: 5, at: 1500ms }
   - { type: truncate, validator: 6, at: 1500ms }
   - { type: rollback, validator: 7, at: 1500ms }

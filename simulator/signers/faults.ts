@@ -51,7 +51,7 @@ export function beginSignerFaults(cluster: SimulatedCluster): SignerFaults {
       for (const end of endings) end();
       endings.clear();
     },
-    effects: () => faults.map((_, index) => meters.get(index)?.read() ?? { count: 0, reason: NO_EFFECT.late }),
+    effects: () => faults.map((_, index) => meters.get(index)?.read() ?? { count: 0, reason: isOver ? NO_EFFECT.late : NO_EFFECT.ended }),
   };
 }
 

@@ -32,6 +32,7 @@ export interface EffectCounts {
 export const NO_EFFECT = {
   unreached: "its trigger was not reached within the fault phase",
   late: "it would have begun after the fault phase",
+  ended: "the run ended before it began",
   down: "its validator was not running",
   unwritten: "its validator wrote nothing meanwhile",
   unlinked: "none of its connections was open",

@@ -1,7 +1,7 @@
 /** Combined attacks that once slowed the chain beyond the limits of UA3. Each scenario's opening comment explains it. */
 
 import t from "tap";
-import { readCorpusScenario, runScenario } from "../support/simulator.ts";
+import { missedFaults, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 t.setTimeout(600_000);
 
@@ -12,8 +12,8 @@ for (const [rule, name] of [
   ["O6", "late_opener"],
 ]) {
   t.test(`${rule}: ${name} keeps the chain within the limits`, async (t) => {
-    const { violation, speed } = runScenario(readCorpusScenario(name).scenario);
-    t.equal(violation, undefined);
-    t.ok(speed.ratios.blocks < 0.9, "the attack has an effect");
+    const result = runScenario(readCorpusScenario(name).scenario);
+    t.same([result.violation, missedFaults(result)], [undefined, []]);
+    t.ok(result.speed.ratios.blocks < 0.9, "the attack has an effect");
   });
 }

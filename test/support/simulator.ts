@@ -9,12 +9,15 @@ import * as corpus from "../../simulator/scenario/corpus.ts";
 import * as library from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Observer } from "../../simulator/trace/events.ts";
+import { gapsOf } from "../../simulator/verdict/verdict.ts";
 import { MODULES } from "./modules.ts";
 
 export const modules = await loadModules(MODULES);
 
 export const runScenario = (scenario: Scenario, options: Omit<run.RunOptions, "modules"> = {}) =>
   run.runScenario(scenario, { ...options, modules });
+/** VD2: one sentence for each written fault or strategy that had no effect. */
+export const missedFaults = ({ faults }: run.RunResult) => gapsOf({ checks: [], faults });
 export const createFixture = (scenario: Scenario, tier: fixture.SignatureTier, change?: fixture.FixtureOptions["change"]) =>
   fixture.createFixture(scenario, { modules, tier, change });
 export const playEpochScenario = (scenario: EpochScenario, observers?: readonly Observer[]) =>

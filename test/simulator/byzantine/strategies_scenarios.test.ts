@@ -3,7 +3,7 @@
 
 import t from "tap";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { listCorpus, readCorpusScenario, runScenario } from "../../support/simulator.ts";
+import { listCorpus, missedFaults, readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 /** Beginnings of the notes that must be among the acts, or parts of them. */
 const ACTS: Readonly<Record<string, readonly RegExp[]>> = {
@@ -48,8 +48,8 @@ for (const [name, acts] of Object.entries(ACTS)) {
     const note = (event: TraceEvent): void => {
       if (event.type === "byzantineAct") notes.push(event.what);
     };
-    const { violation } = runScenario(readCorpusScenario(`strategy_${name}`).scenario, { observers: [note] });
-    t.equal(violation, undefined);
+    const result = runScenario(readCorpusScenario(`strategy_${name}`).scenario, { observers: [note] });
+    t.same([result.violation, missedFaults(result)], [undefined, []]);
     for (const act of acts)
       t.ok(
         notes.some((what) => act.test(what)),

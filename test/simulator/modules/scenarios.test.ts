@@ -6,16 +6,17 @@ import { createTally } from "../../../simulator/modules/tally.ts";
 import { readScenario } from "../../../simulator/scenario/read.ts";
 import { writeScenario } from "../../../simulator/scenario/write.ts";
 import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
-import { readCorpusScenario, runScenario } from "../../support/simulator.ts";
+import { missedFaults, readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(300_000);
 
 function run(name: string) {
   const tally = createTally();
   const events: TraceEvent[] = [];
-  const { violation } = runScenario(readCorpusScenario(name).scenario, { tally, observers: [(event) => void events.push(event)] });
+  const result = runScenario(readCorpusScenario(name).scenario, { tally, observers: [(event) => void events.push(event)] });
+  if (missedFaults(result).length > 0) throw new Error(missedFaults(result).join("\n"));
   const factsOf = <Type extends TraceEvent["type"]>(type: Type) => events.filter((event) => event.type === type) as TraceEventOf<Type>[];
-  return { violation, factsOf, ...tally.summary() };
+  return { violation: result.violation, factsOf, ...tally.summary() };
 }
 
 const PLANS = "(plan submitted)";

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { findUnsimulated } from "../../../simulator/scenario/kernel_faults.ts";
-import { findScenario, listLibrary, runScenario } from "../../support/simulator.ts";
+import { findScenario, listLibrary, missedFaults, runScenario } from "../../support/simulator.ts";
 
 /** Only real processes need a long measurement. Five seconds are the stricter test, since no calm time makes up for a stall. */
 function measuredBriefly(scenario) {
@@ -29,13 +29,14 @@ t.test("findScenario: a name, a file, and neither", async (t) => {
   t.match(findScenario("nope.yaml"), { ok: false, mistakes: [/cannot be read/] });
 });
 
-t.test("chaos scenarios: in the simulator, each comes to what it expects", async (t) => {
+t.test("chaos scenarios: in the simulator, each comes to what it expects, and each fault has an effect (EF2)", async (t) => {
   for (const { name, file } of listLibrary()) {
     if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
     // Their modules' cluster.test.ts runs these, and also counts what happens in them.
     if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump"].includes(name)) continue;
     if (read.ok && findUnsimulated(read.scenario) !== undefined) continue;
-    t.equal(read.ok ? runScenario(measuredBriefly(read.scenario)).violation : read, undefined, name);
+    const result = runScenario(measuredBriefly(read.scenario));
+    t.same([result.violation, missedFaults(result)], [undefined, []], name);
   }
 });

@@ -1,15 +1,15 @@
 /** The corpus scenarios with remote signers. Their checkers are those of simulator/checks/signers.ts and takeover.ts. */
 
 import t from "tap";
-import { listCorpus, readCorpusScenario, runScenario } from "../../support/simulator.ts";
+import { listCorpus, missedFaults, readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 for (const name of listCorpus().filter((each) => each.startsWith("signer_"))) {
   t.test(`SIM10, RS2, RS3, RS8, RS10, RS11, RS13, RS14: ${name}: all invariants hold, and its faults strike`, async (t) => {
     const { scenario } = readCorpusScenario(name);
     const seen: string[] = [];
-    const { violation } = runScenario(scenario, { observers: [(event) => event.type === "signer" && seen.push(event.what.type)] });
+    const result = runScenario(scenario, { observers: [(event) => event.type === "signer" && seen.push(event.what.type)] });
     const faults = scenario.signers.faults.map(({ type }) => type);
-    t.equal(violation, undefined);
+    t.same([result.violation, missedFaults(result)], [undefined, []]);
     t.equal(seen.filter((type) => type === "fault").length, faults.length);
     t.equal(seen.filter((type) => type === "died").length, faults.filter((type) => /signer/i.test(type)).length);
   });
