@@ -19,6 +19,7 @@ import { describeTraceEvent } from "../simulator/report/describe_event.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
 import { type RunResult, runScenario, ScenarioError } from "../simulator/run.ts";
+import { timingWarnings } from "../simulator/scenario/check_timing.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { seedWithDistance } from "../simulator/scenario/distance.ts";
@@ -158,7 +159,10 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
 
 function readScenarioOrFail(file: string, modules: readonly SimulatedModule[]): ReturnType<typeof expandSeed> {
   const read = findScenario(file, modules);
-  if (read.ok) return read.scenario;
+  if (read.ok) {
+    for (const warning of timingWarnings(read.scenario)) process.stderr.write(`warning: ${warning}\n`);
+    return read.scenario;
+  }
   throw new CommandFailure("usage", `${file} is no scenario:\n${read.mistakes.map((mistake) => `  ${mistake}`).join("\n")}`);
 }
 

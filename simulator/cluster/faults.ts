@@ -242,7 +242,8 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     taken,
     effects: () =>
       scenario.faults.map(
-        ({ when }, index) => meters.get(index)?.read() ?? { count: 0, reason: NO_EFFECT[isOver ? (when.on === "time" ? "late" : "unreached") : "ended"] },
+        ({ when }, index) =>
+          meters.get(index)?.read() ?? { count: 0, reason: NO_EFFECT[isOver ? (when.on === "time" ? "late" : "unreached") : "ended"] },
       ),
   };
 }

@@ -6,6 +6,7 @@ import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import { describeTally } from "../../simulator/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
+import { timingWarnings } from "../../simulator/scenario/check_timing.ts";
 import { describeTotals, describeVerdict, OUTCOME_WORDS, withoutViolations } from "../../simulator/verdict/describe.ts";
 import { exitCodeOfVerdicts } from "../../simulator/verdict/verdict.ts";
 import { readCases } from "./cases.ts";
@@ -39,6 +40,8 @@ export async function runChaos(
   const junit: JunitCase[] = [];
   for (const each of cases) {
     output.say(`${each.name}, ${driver}`);
+    if (each.type === "scenario" && options.soak === undefined)
+      for (const warning of timingWarnings(each.scenario)) process.stderr.write(`warning: ${warning}\n`);
     const startedMs = performance.now();
     const { result, records: own } = await runCase(each, options, { output, ...endings });
     results.push(result);
