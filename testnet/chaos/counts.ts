@@ -2,8 +2,8 @@
 
 import { dirname } from "node:path";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
-import { type EffectCount, effectsOf, NO_EFFECT } from "../../simulator/verdict/effects.ts";
-import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
+import { type EffectCount, type EffectCounts, effectsOf, NO_EFFECT } from "../../simulator/verdict/effects.ts";
+import { type FaultEffects, gapsOf } from "../../simulator/verdict/verdict.ts";
 import { factsOf } from "../cluster.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { readEffectCount } from "../faults/effect_counts.ts";
@@ -35,15 +35,10 @@ export async function countEffects(
   { seen, missed }: { readonly seen: ReadonlyMap<number, Seen>; readonly missed: ReadonlyMap<number, Miss> },
 ): Promise<readonly FaultEffects[]> {
   const { scenario, origins } = plan.written;
-  const nodes = directoriesOf(testnet, plan);
   const countFault = async ({ index, unit }: PlannedFault): Promise<EffectCount> => {
     const own = seen.get(index);
     return own === undefined ? { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] } : countSeen(testnet, plan, own);
   };
-  const idsOf = ({ validator, strategy }: ByzantineRole): readonly number[] =>
-    testnet.inForce.flatMap(({ id, action }) =>
-      action.type === "byzantine" && action.validator === validator && action.strategy === strategy ? [id] : [],
-    );
   // PF2: a fault that an early heal kept from beginning is not missing.
   const excused = scenario.faults.map((fault, index) =>
     missed.get(index) === "cancelled" ? { ...fault, isOptional: true as const } : fault,
@@ -53,10 +48,26 @@ export async function countEffects(
     {
       faults: await Promise.all(plan.faults.map(countFault)),
       origins,
-      byzantine: scenario.byzantine.map((role) => ({ count: sumIn(nodes, idsOf(role)) })),
-      builders: nodes.slice(scenario.weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
+      ...countStrategies(testnet, plan),
     },
   );
+}
+
+/** Whether a strategy that is not optional has had no effect yet. */
+export const awaitsStrategy = (testnet: CountedTestnet, plan: CountedPlan): boolean =>
+  gapsOf({ checks: [], faults: effectsOf({ ...plan.scenario, faults: [] }, { faults: [], ...countStrategies(testnet, plan) }) }).length > 0;
+
+function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<EffectCounts, "byzantine" | "builders"> {
+  const { byzantine, weights } = plan.scenario;
+  const nodes = directoriesOf(testnet, plan);
+  const idsOf = ({ validator, strategy }: ByzantineRole): readonly number[] =>
+    testnet.inForce.flatMap(({ id, action }) =>
+      action.type === "byzantine" && action.validator === validator && action.strategy === strategy ? [id] : [],
+    );
+  return {
+    byzantine: byzantine.map((role) => ({ count: sumIn(nodes, idsOf(role)) })),
+    builders: nodes.slice(weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
+  };
 }
 
 /** The effects so far of a fault that has begun. */

@@ -25,8 +25,10 @@ export type Miss = "unreached" | "late" | "down" | "cancelled";
 export interface ScheduleParts {
   readonly faults: readonly PlannedFault[];
   readonly healMs: number;
-  /** How long after `healMs` a fault with a trigger may still begin and last. */
+  /** How long after `healMs` a fault with a trigger may still begin and last, or a strategy have its first effect. */
   readonly overtimeMs: number;
+  /** Whether a strategy that is not optional has had no effect yet. */
+  readonly awaitsStrategy: () => boolean;
   /** Names the validators of a fault that still has a role. */
   readonly aim: (fault: PlannedFault) => PlannedFault;
   /** Each resolves when its step is complete, as a restart is once the validator serves. Neither rejects. */
@@ -41,6 +43,8 @@ export interface ScheduleParts {
   /** Aborting this signal heals at once. */
   readonly healNow?: AbortSignal | undefined;
 }
+
+const LOOK_INTERVAL_MS = 100;
 
 export function createFaultSchedule(parts: ScheduleParts): FaultSchedule {
   const missed = new Map<number, Miss>();
@@ -68,7 +72,6 @@ class Run {
   readonly #clock: ScenarioClock;
   /** The faults that wait for their trigger, by index. */
   readonly #waiting: Map<number, PlannedFault>;
-  readonly #allTriggered = Promise.withResolvers<void>();
   /** By validator: resolves when the fault that holds its process is over. */
   readonly #taken = new Map<number, Promise<void>>();
   readonly #underWay: Promise<void>[] = [];
@@ -81,7 +84,6 @@ class Run {
     this.#missed = missed;
     this.#clock = createScenarioClock(parts);
     this.#waiting = new Map(parts.faults.filter(({ when }) => when.on !== "time").map((fault) => [fault.index, fault]));
-    this.#noteTriggers();
     this.#healed = this.#awaitHeal();
   }
 
@@ -103,7 +105,6 @@ class Run {
     // Its only failure is the abort, which `finish` reports.
     underWay.catch(() => undefined);
     this.#underWay.push(underWay);
-    this.#noteTriggers();
     return true;
   }
 
@@ -124,16 +125,15 @@ class Run {
     for (const fault of this.#waiting.values()) this.#miss(fault, "unreached");
   }
 
-  /** A slow chain reaches a trigger later, so the heal waits for those of faults that are not optional. */
+  /** A slow chain reaches a trigger or a Byzantine node's turn later, so the heal waits for those that are not optional. */
   async #awaitHeal(): Promise<void> {
-    const { healMs, overtimeMs } = this.#parts;
-    await this.#clock.until(healMs);
-    await Promise.race([this.#allTriggered.promise, this.#clock.until(healMs + overtimeMs)]);
+    const { healMs, overtimeMs, awaitsStrategy, healNow } = this.#parts;
+    const isAwaiting = (): boolean => [...this.#waiting.values()].some(({ fault }) => fault.isOptional !== true) || awaitsStrategy();
+    for (let atMs = healMs; atMs <= healMs + overtimeMs; atMs += LOOK_INTERVAL_MS) {
+      await this.#clock.until(atMs);
+      if (healNow?.aborted === true || !isAwaiting()) break;
+    }
     this.#isHealing = true;
-  }
-
-  #noteTriggers(): void {
-    if ([...this.#waiting.values()].every(({ fault }) => fault.isOptional === true)) this.#allTriggered.resolve();
   }
 
   #miss(fault: PlannedFault, why: Miss): void {

@@ -30,6 +30,7 @@ import { prepareAcross } from "./across.ts";
 import { type Audit, createAudit, describeGuilty } from "./audit.ts";
 import { awaitParticipation } from "./await_participation.ts";
 import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
+import { awaitsStrategy } from "./counts.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
 import { readMemberNodes } from "./member_nodes.ts";
@@ -223,6 +224,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       assert(leader !== undefined, "the first final block had a leader");
       return plan.aim(fault, leader);
     },
+    awaitsStrategy: () => awaitsStrategy(testnet, plan),
     inject: injector.inject,
     lift: injector.lift,
     prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),

@@ -20,6 +20,7 @@ function scheduleOf(faults: readonly PlannedFault[], more: Partial<ScheduleParts
     faults,
     healMs: 100,
     overtimeMs: 0,
+    awaitsStrategy: () => false,
     signal: new AbortController().signal,
     aim: (fault) => ({ ...fault, process: 3 }),
     inject: async ({ process }) => void told.push(`kill ${process}`),
@@ -92,6 +93,17 @@ t.test("PF4: the heal waits for a trigger, unless its fault is optional", async 
   const optional = scheduleOf([{ ...triggered, fault: { ...triggered.fault, isOptional: true } }], { healMs: 1, overtimeMs: 600_000 });
   await optional.schedule.run();
   t.same(optional.told, ["1 missed"]);
+});
+
+t.test("PF4: the heal waits for the first effect of a strategy, up to its limit", async (t) => {
+  for (const [overtimeMs, expected] of [
+    [600_000, 3],
+    [100, 2],
+  ]) {
+    let looks = 0;
+    await scheduleOf([], { healMs: 1, overtimeMs, awaitsStrategy: () => ++looks < 3 }).schedule.run();
+    t.equal(looks, expected);
+  }
 });
 
 t.test("PF2: an early heal ends the faults in force and cancels the others; an abort rejects", async (t) => {
