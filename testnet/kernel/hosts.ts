@@ -20,7 +20,7 @@ export type KernelAction =
 
 type Links = Pick<Extract<FaultAction, { type: "partition" }>, "groups"> | Pick<Extract<FaultAction, { type: "cut" }>, "from" | "to">;
 
-/** Begins the action under this name. Without an action it ends that fault. */
+/** Begins the action under this name. Without an action it ends all of that name. */
 export interface KernelCommand {
   readonly type: "kernel";
   readonly slot: string;
@@ -83,9 +83,9 @@ export async function openHosts(nodeCount: number): Promise<Hosts> {
       for (const disk of disks.splice(0)) disk.close();
     },
     async perform({ slot, action }) {
-      if (action === undefined) return made.get(slot)?.at(-1)?.end();
-      const begun = await make(action);
-      made.set(slot, [...(made.get(slot) ?? []), begun]);
+      const earlier = made.get(slot) ?? [];
+      if (action !== undefined) made.set(slot, [...earlier, await make(action)]);
+      else for (const each of earlier) each.end();
     },
     count: (slot) => (made.get(slot) ?? []).reduce((sum, each) => sum + each.count(), 0),
     async close() {

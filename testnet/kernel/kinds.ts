@@ -15,6 +15,11 @@ export function kernelKindOf(action: FaultAction): FaultKind | undefined {
   return isPowerCut(action) ? (powerCutKind as FaultKind) : undefined;
 }
 
+export type LossAction = ActionOf<"partition" | "cut" | "freeze" | "link">;
+
+export const dropOf = (slot: string, action: LossAction): KernelCommand =>
+  begin(slot, { type: "drop", links: action, chance: action.type === "link" ? action.loss : 1 });
+
 const begin = (slot: string, action: KernelAction): KernelCommand => ({ type: "kernel", slot, action });
 const end = (slot: string): KernelCommand => ({ type: "kernel", slot });
 
@@ -23,14 +28,13 @@ const counting = (slot: string, { unit, reason }: Readonly<Record<"unit" | "reas
   count: ({ inKernel }) => ({ count: inKernel(slot), reason }),
 });
 
-const lossKind: FaultKind<ActionOf<"partition" | "cut" | "freeze" | "link">> = {
+const lossKind: FaultKind<LossAction> = {
   plan(action, { slot, label }) {
-    const dropped = begin(slot, { type: "drop", links: action, chance: action.type === "link" ? action.loss : 1 });
     // TCP keeps a connection whose packets are dropped, so a freeze is a cut.
     const known = action.type === "freeze" ? ({ ...action, type: "cut" } as const) : action;
     return {
       // The checks learn of the fault from the testnet, and only while it is in force.
-      begin: [dropped, { type: "fault", slot, label, actions: [known] }],
+      begin: [dropOf(slot, action), { type: "fault", slot, label, actions: [known] }],
       end: [{ type: "fault", slot, label, actions: [] }, end(slot)],
       ...counting(slot, { unit: "packets dropped", reason: "no packet matched it" }),
     };

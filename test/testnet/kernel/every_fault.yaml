@@ -3,7 +3,7 @@
 version: 1
 seed: 7
 validators: 4
-protocol: { deltaMsMin: 100, deltaMsMax: 4000 }
+protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
 workload: { perSecond: 20, mix: { transfer: 1 } }
 faults:
   - { type: reset, from: 0, to: all, at: 500ms }
