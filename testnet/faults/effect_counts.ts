@@ -29,8 +29,9 @@ export function createEffectCounter(directory: string): EffectCounter {
       const own = open.get(name) ?? openCount(name);
       open.set(name, own);
       own.count += more;
-      // A count never gets shorter, so one write replaces it.
-      writeSync(own.file, String(own.count), 0);
+      // A count never gets shorter, so one write replaces it. Deno ignores the position of a string, so these are bytes.
+      const digits = new TextEncoder().encode(String(own.count));
+      writeSync(own.file, digits, 0, digits.length, 0);
     },
     close() {
       for (const { file } of open.values()) closeSync(file);

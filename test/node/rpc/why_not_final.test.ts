@@ -103,12 +103,6 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
       /no proposal of leader v1 has reached this node; weight 2 of the 3 needed gave up the view, not yet v1, v3\. If this lasts, those are down/,
     ],
     [
-      "timeouts after a proposal",
-      view({ waitingFor: "timeouts", awaitedVotes: { kind: "timeout", view: View.of(17), from: [], hasProposal: true } }),
-      /^view 17: v1 proposed, but the view timed out; weight 0/,
-    ],
-    ["timeouts of the own view", view({ waitingFor: "timeouts" }, { self: 1 }), /^view 17: this node leads it and has not proposed;/],
-    [
       "commit votes",
       view({ waitingFor: "votes", awaitedVotes: observed("commit", 0, 2) }),
       /^view 17: weight 2 of the 3 needed made the certified block of view 16 final, not yet v1, v3$/,
@@ -140,6 +134,12 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
     if (expected === null) t.equal(message, null, name);
     else t.match(message, expected, name);
   }
+});
+
+t.test("whyNotFinal: a view has timed out, says whether this node has seen a proposal", async (t) => {
+  const awaitedVotes = { kind: "timeout", view: View.of(17), from: [], hasProposal: true } as const;
+  t.match(whyNotFinal(view({ waitingFor: "timeouts", awaitedVotes })), /^view 17: v1 proposed, but the view timed out; weight 0/);
+  t.match(whyNotFinal(view({ waitingFor: "timeouts" }, { self: 1 })), /^view 17: this node leads it and has not proposed;/);
 });
 
 t.test("whyNotFinal: clocks or genesis time off, says whose and by how much", async (t) => {
