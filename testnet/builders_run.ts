@@ -54,22 +54,27 @@ export async function withBids(context: Pick<BuildersContext, "cluster" | "clien
 }
 
 /** Runs half of the time with builders and half without. Under load, a half with too few blocks is extended. */
-export async function killBuildersHalfway(context: BuildersContext, run: BuildersRun, durationMs: number): Promise<BuildersRun> {
+export async function killBuildersHalfway(
+  context: BuildersContext,
+  run: BuildersRun,
+  { durationMs, onKilled }: { readonly durationMs: number; readonly onKilled: (run: BuildersRun, count: number) => void },
+): Promise<void> {
   const { options, cluster, monitor, output, pause } = context;
   await pause(durationMs / 2);
   const hasBuilt = (counts: BuiltCounts): boolean =>
     builtBy(counts) >= HALF_BLOCKS_MIN && (options.bundles === 0 || counts.bundleTransactions > 0);
   if (!options.noBids) await prolong(context, hasBuilt);
   const counted = await withBids(context, run);
+  const count = cluster.builders().length;
   await cluster.killBuilders();
   await monitor.takeBlocks();
   const { height, lostViews, bySelf } = monitor.built;
   const built = builtBy(monitor.built);
+  onKilled({ ...counted, killedAt: { height, lostViews, built, blocks: built + bySelf } }, count);
   output.say(`killed all builders at height ${height}`);
   output.event({ type: "buildersKilled", height });
   await pause(durationMs / 2);
   await prolong(context, (counts) => counts.height >= height + HALF_BLOCKS_MIN);
-  return { ...counted, killedAt: { height, lostViews, built, blocks: built + bySelf } };
 }
 
 async function prolong({ options, monitor, nowMs, pause }: BuildersContext, isEnough: (counts: BuiltCounts) => boolean): Promise<void> {

@@ -61,7 +61,7 @@ export interface LoadOptions {
   /** The number of transactions known to be final. */
   readonly finalized: () => number;
   /** How long a batch is kept for resubmission. Defaults to a few seconds. */
-  readonly rememberMs?: number;
+  readonly rememberMs?: number | undefined;
 }
 
 /** Short enough to keep arrivals even, long enough that requests cost little. */

@@ -1,7 +1,9 @@
 /** What a module adds to a testnet: command-line options, traffic on real validators, and a check at the end of a run.
  *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its workload runs. */
 
+import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
+import type { Check } from "../simulator/verdict/verdict.ts";
 import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -111,11 +113,13 @@ export interface RunningChain {
   readonly targets: () => readonly { readonly validator: number; readonly rpc: string }[];
   readonly finalHeight: () => number;
   readonly nowMs: () => number;
-  /** Rejects when the testnet ends. */
+  /** TV6: rejects when the testnet shuts down. A Ctrl-C interrupts it only while the workloads start, since their checks still need it. */
   readonly pause: (ms: number) => Promise<void>;
   readonly say: (text: string) => void;
   /** False on a testnet that stays up, where nobody calls `conclude`. */
   readonly isMeasured: boolean;
+  /** The network was kept by an earlier run, whose users the workload does not know. */
+  readonly isResumed?: boolean;
   /** Set if other clusters run beside this one. */
   readonly group?: ClusterGroup | undefined;
   /** In a measured run, for traffic that shows what happens while this chain is down. It must resume what it has paused. */
@@ -147,23 +151,29 @@ export interface ModuleReport {
   readonly field?: string;
   /** The line in the summary for people. */
   readonly text: string;
+  /** TV4: they are part of the run's verdict. */
+  readonly checks?: readonly Check[];
   /** Further fields of the summary, by their names. */
   readonly others?: Readonly<Record<string, ModuleReport>>;
 }
 
 /** The part of an entry of the module list that the testnet needs. */
-export interface TestnetModuleEntry extends VenueModuleEntry {
+export interface TestnetModuleEntry extends VenueModuleEntry, ExecutingParts {
   readonly testnet?: () => Promise<{ readonly testnet: Partial<ModuleTestnet> }>;
 }
 
-export type TestnetModule = Partial<ModuleTestnet> & VenueModuleEntry & { readonly name: string };
+/** The parts of an entry with which the testnet executes blocks itself (TV5). */
+type ExecutingParts = Partial<Omit<NodeModuleEntry, "api">>;
+
+export type TestnetModule = Partial<ModuleTestnet> & VenueModuleEntry & { readonly name: string; readonly executing?: ExecutingParts };
 
 export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
   return Promise.all(
-    entries.map(async ({ api, testnet, commands, section }) => ({
+    entries.map(async ({ api, testnet, commands, section, state, node }) => ({
       ...(await testnet?.())?.testnet,
       ...(commands && { commands }),
       ...(section && { section }),
+      ...(state && { executing: { state, ...(node && { node }) } }),
       name: api.name,
       api,
     })),

@@ -1,8 +1,8 @@
 /** TN1 Agreement: at every height that two validators have, block hash and state root are equal.
  *  TN2 Progress: while a quorum is up, blocks become final, since even an idle chain makes one per heartbeat. */
 
-import { CommandFailure } from "../node/command/failure.ts";
 import type { BlockSummary } from "./rpc_shapes.ts";
+import { CheckFailure } from "./verdict/failures.ts";
 
 /** Two validators disagree about one height. */
 export interface Divergence {
@@ -135,7 +135,8 @@ export function requireAgreement(check: AgreementCheck): void {
   if (divergences.length === 0) return;
   const shown = divergences.slice(0, 5).map(describeDivergence);
   const hidden = divergences.length > shown.length ? [`and ${divergences.length - shown.length} more`] : [];
-  throw new CommandFailure("safety", ["validators disagree about what is final:", ...shown, ...hidden].join("\n  "));
+  const name = divergences.some(({ kind }) => kind === "block") ? "agreement" : "stateRoots";
+  throw new CheckFailure(name, "safety", ["validators disagree about what is final:", ...shown, ...hidden].join("\n  "));
 }
 
 /** Watches that something becomes final while a quorum is up. Times in ms of one monotonic clock. */

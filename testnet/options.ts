@@ -7,6 +7,7 @@ import { choiceOf, integerOf, type OptionValues, readOptions } from "../node/com
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
+import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../simulator/verdict/verdict.ts";
 import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/options.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
@@ -19,7 +20,13 @@ import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "./regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
-export interface TestnetOptions extends SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice, RegionsChoice {
+export interface TestnetOptions
+  extends SignaturesChoice,
+    FinalityChoice,
+    RevisionChoice,
+    ClustersChoice,
+    RegionsChoice,
+    InconclusiveChoice {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -138,6 +145,7 @@ const RUN_OPTIONS = {
     about: "validators ignore bids, so that builders only follow the chain; needs --builders",
   },
   "kill-builders": { type: "boolean", about: "kill all builders half-way; needs --duration and --builders" },
+  ...INCONCLUSIVE_OPTION,
   json: { type: "boolean", about: "print events and the summary as JSON lines, and text on stderr" },
   keep: { type: "boolean", about: "keep the keys, stores and logs, and print their directory" },
   data: {
@@ -214,12 +222,14 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
     killOne: values["kill-one"] === true,
     noBids: values["no-bids"] === true,
     killBuilders: values["kill-builders"] === true,
+    ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
     json: values.json === true,
     keep: values.keep === true,
     dataDirectory: values.data,
   };
   if (kept !== undefined) requireKept(options, kept);
   requireValidCombination(options, values);
+  requireLoadFor(options, values);
   return options;
 }
 
@@ -252,6 +262,13 @@ function requireKept(options: TestnetOptions, kept: KeptNetwork): void {
   if (contradictions.length === 0) return;
   const what = `${contradictions.join(" and ")} ${contradictions.length === 1 ? "contradicts" : "contradict"} the network that ${dataDirectory} keeps`;
   throw new CommandFailure("usage", `${what}; leave that out to go on with it, or name a new directory`);
+}
+
+/** TV7: refuses options that shape a load which the run does not have. */
+function requireLoadFor({ load, sealed }: TestnetOptions, values: Values): void {
+  const unused = (["operations-per-transaction", "payload-bytes"] as const).find((name) => values[name] !== undefined);
+  if (unused !== undefined && load + sealed === 0)
+    throw new CommandFailure("usage", `--${unused} needs a load, and this run has none: give --load N`);
 }
 
 /** Refuses combinations of options that make no sense together. */

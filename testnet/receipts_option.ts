@@ -3,6 +3,7 @@
 import { CommandFailure } from "../node/command/failure.ts";
 import type { OptionValues } from "../node/command/options.ts";
 import { type REVISION_OPTION, revisionChoiceOf } from "../node/command/revision_option.ts";
+import { isApplicationFile } from "../node/modules/application_option.ts";
 import type { PlannedNetwork } from "./module_testnet.ts";
 
 export const RECEIPTS_OPTIONS = {
@@ -12,9 +13,14 @@ export const RECEIPTS_OPTIONS = {
 
 /** Throws CommandFailure "usage". */
 export function receiptsOf(
-  values: OptionValues<typeof RECEIPTS_OPTIONS & typeof REVISION_OPTION>,
+  values: OptionValues<typeof RECEIPTS_OPTIONS & typeof REVISION_OPTION> & Readonly<Partial<Record<"module" | "application", string>>>,
   { application, kept }: PlannedNetwork,
 ): boolean {
+  if (values["no-receipts"] === true && (values.module !== undefined || isApplicationFile(values.application ?? "")))
+    throw new CommandFailure(
+      "usage",
+      "--no-receipts goes without --module and --application FILE: a chain with modules always certifies results",
+    );
   if (values["no-receipts"] === true && application === "ledger" && (revisionChoiceOf(values).revision ?? 0) > 0)
     throw new CommandFailure("usage", "--no-receipts needs --revision 0: a ledger of a later revision always certifies results");
   if (values.receipts !== true) return values["no-receipts"] !== true && (kept?.hasReceipts ?? application === "ledger");

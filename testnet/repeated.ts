@@ -1,17 +1,17 @@
 /** Checks that no transaction is in two final blocks. It runs when more transactions are final than the testnet submitted, which may
  *  also mean that somebody else submitted some. */
 
-import { CommandFailure } from "../node/command/failure.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchHashes } from "./rpc_shapes.ts";
+import { CheckFailure } from "./verdict/failures.ts";
 
 /** Only this many of the latest heights are checked. */
 const HEIGHTS_MAX = 4_096;
 const SHOWN_MAX = 5;
 const BLOCK_DEADLINE_MS = 5_000;
 
-/** Throws CommandFailure "safety" when a transaction is in two blocks up to `height`. */
-export async function requireNoneRepeated(client: RpcClient, base: string, height: number): Promise<void> {
+/** Returns how many transactions it has seen. Throws CommandFailure "safety" when a transaction is in two blocks up to `height`. */
+export async function requireNoneRepeated(client: RpcClient, base: string, height: number): Promise<number> {
   const heightOf = new Map<string, number>();
   const repeated: string[] = [];
   for (let at = Math.max(1, height - HEIGHTS_MAX + 1); at <= height; at++) {
@@ -21,7 +21,7 @@ export async function requireNoneRepeated(client: RpcClient, base: string, heigh
       heightOf.set(hash, at);
     }
   }
-  if (repeated.length === 0) return;
+  if (repeated.length === 0) return heightOf.size;
   const hidden = repeated.length > SHOWN_MAX ? [`and ${repeated.length - SHOWN_MAX} more`] : [];
-  throw new CommandFailure("safety", [...repeated.slice(0, SHOWN_MAX), ...hidden].join("\n  "));
+  throw new CheckFailure("executedOnce", "safety", [...repeated.slice(0, SHOWN_MAX), ...hidden].join("\n  "));
 }

@@ -5,8 +5,9 @@ import { builderRoute } from "../types/rpc/bundles.ts";
 import { accountRoute, blockRoute, blocksRoute, LIST_BLOCKS_MAX } from "../types/rpc/chain.ts";
 import { urlOf } from "../types/rpc/route.ts";
 import { statusRoute } from "../types/rpc/status.ts";
+import { latestViewsRoute } from "../types/rpc/views.ts";
 import { Mismatch, type Schema, select } from "../types/schema/index.ts";
-import { type RpcClient, RpcUnreachable } from "./rpc_client.ts";
+import { type RpcClient, type RpcResponse, RpcUnreachable } from "./rpc_client.ts";
 
 export type ValidatorStatus = Awaited<ReturnType<typeof fetchStatus>>;
 export type BlockSummary = Awaited<ReturnType<typeof fetchBlocks>>[number];
@@ -19,6 +20,7 @@ export class RpcMalformed extends Error {
   override readonly name = "RpcMalformed";
 }
 
+const VOTED_VIEWS = 32;
 const HISTOGRAM = ["histogram"] as const;
 const STATUS = [
   "chainId",
@@ -47,6 +49,9 @@ const status = select(statusRoute.response, [
 ]);
 const COUNTS = ["transactionCount", "sealedCount", "keygenCount", "sealedFailed", "bundleTransactions"] as const;
 const blocks = select(blocksRoute.response, [{ blocks: ["height", "hash", "stateRoot", "view", "builder?", "paid", ...COUNTS] }]);
+const proposers = select(blocksRoute.response, [{ blocks: ["height", "view", "proposer"] }]);
+const votes = select(latestViewsRoute.response, [{ views: ["votesMs", "commitVotesMs"] }]);
+const ownIndex = select(statusRoute.response, ["validator"]);
 const builder = select(builderRoute.response, ["account", { registered: [] }, "links", "bids"]);
 const setSize = select(statusRoute.response, ["validators"]);
 const nonces = select(accountRoute.response, ["nonces"]);
@@ -88,6 +93,32 @@ export async function fetchBlocks(client: RpcClient, base: string, from: number,
   }));
 }
 
+/** Who has proposed the final blocks from `from` on. */
+export async function fetchProposers(client: RpcClient, base: string, from: number, deadlineMs: number) {
+  const path = urlOf(blocksRoute, { from: from as Height, count: BLOCKS_PER_REQUEST_MAX });
+  return (await fetchAs(proposers, { client, base, path, deadlineMs })).blocks;
+}
+
+/** Whose votes the node has of its latest views, from `from` on. Undefined if its release does not show that. */
+export async function fetchVoters(
+  client: RpcClient,
+  base: string,
+  from: number,
+  deadlineMs: number,
+): Promise<readonly number[] | undefined> {
+  const path = urlOf(latestViewsRoute, { from, count: VOTED_VIEWS });
+  const response = await client.get(base, path, deadlineMs);
+  if (response.status === 404) return undefined;
+  return readAs(votes, path, response).views.flatMap(({ votesMs, commitVotesMs }) =>
+    Object.keys({ ...votesMs, ...commitVotesMs }).map(Number),
+  );
+}
+
+/** The node's index in the current validator set, or null. */
+export async function fetchOwnIndex(client: RpcClient, base: string, deadlineMs: number): Promise<number | null> {
+  return (await fetchAs(ownIndex, { client, base, path: statusRoute.path, deadlineMs })).validator;
+}
+
 export async function fetchBuilder(client: RpcClient, base: string, deadlineMs: number) {
   const { registered, ...rest } = await fetchAs(builder, { client, base, path: builderRoute.path, deadlineMs });
   return { ...rest, isRegistered: registered !== null };
@@ -124,7 +155,10 @@ interface Request {
 }
 
 async function fetchAs<T>(schema: Schema<T>, { client, base, path, deadlineMs }: Request): Promise<T> {
-  const response = await client.get(base, path, deadlineMs);
+  return readAs(schema, path, await client.get(base, path, deadlineMs));
+}
+
+function readAs<T>(schema: Schema<T>, path: string, response: RpcResponse): T {
   if (response.status !== 200) throw new RpcUnreachable(`GET ${path}: status ${response.status}: ${response.text.slice(0, 200)}`);
   let value: T | Mismatch;
   try {

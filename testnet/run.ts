@@ -2,84 +2,37 @@
  *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
-import type { Output } from "../node/command/output.ts";
-import { type BuildersContext, type BuildersRun, beginBuilders, killBuildersHalfway, withBids } from "./builders_run.ts";
+import { beginBuilders } from "./builders_run.ts";
 import { type Cluster, createCluster } from "./cluster.ts";
-import type { ClusterGroup } from "./clusters/group.ts";
 import { labelled } from "./clusters/output.ts";
-import { compareUpTo } from "./compare_heights.ts";
-import { type Dashboard, openDashboard } from "./dashboard/server.ts";
-import { prepareDirectory, type RunDirectory } from "./directory.ts";
-import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
-import type { Load } from "./load.ts";
-import { clusterNeedsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
+import { openDashboard } from "./dashboard/server.ts";
+import { prepareDirectory } from "./directory.ts";
+import { clusterNeedsOf, startModules } from "./module_testnet.ts";
 import { withPlannedWorkload } from "./modules/activation.ts";
-import { concludeModules, eachModule } from "./modules/shutdown.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
-import { requireAgreement } from "./observed_agreement.ts";
-import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
 import { ProcessEnded } from "./processes.ts";
-import { type Connections, createConnections } from "./proxy/connections.ts";
+import { createConnections } from "./proxy/connections.ts";
 import { topologyOf } from "./regions.ts";
-import { requireNoneRepeated } from "./repeated.ts";
 import { announceCluster, announceDashboard, announceEnd, announceStart } from "./report.ts";
-import { createRpcClient, type RpcClient } from "./rpc_client.ts";
+import { createRpcClient } from "./rpc_client.ts";
+import { conclude, finishAudit, stopWorkload } from "./run_conclusion.ts";
+import { buildersContext, type Parts, type RunContext, type Watched } from "./run_parts.ts";
 import { pause, RunEnded, untilEnded } from "./run_pauses.ts";
-import type { SealedWorkload, SealedWorkloadContext } from "./sealed_workload.ts";
-import { settle } from "./settle.ts";
+import { followSchedule } from "./run_schedule.ts";
+import type { SealedWorkloadContext } from "./sealed_workload.ts";
+import { SETTLE_STALLED_MS } from "./settle.ts";
 import { describeSummary, summaryOf } from "./summary.ts";
-import type { FundedAccount, TransactionSource } from "./transactions.ts";
+import { CheckFailure, violationsOf } from "./verdict/failures.ts";
+import { createEvidence } from "./verdict/run_verdict.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
 const FIRST_POLL_INTERVAL_MS = 20;
 const SEALED_AHEAD_INTERVAL_MS = 50;
 
-export interface RunContext {
-  readonly options: TestnetOptions;
-  readonly modules: readonly TestnetModule[];
-  readonly output: Output;
-  /** Aborted when the user asks the run to end, or when it fails. */
-  readonly ending: AbortController;
-  /** Milliseconds since this process started, excluding time in which it was suspended (TN15). */
-  readonly nowMs: () => number;
-  /** Set if other clusters run beside this one. They share `ending`. */
-  readonly group?: ClusterGroup | undefined;
-}
-
-/** What the run has created so far. Shutdown and the exit handler clean up whatever exists. */
-interface Parts {
-  directory: RunDirectory | undefined;
-  cluster: Cluster | undefined;
-  relay?: Connections;
-  client: RpcClient;
-  dashboard: Dashboard | undefined;
-  /** Accounts that the dashboard lends to its users. */
-  idleAccounts: FundedAccount[];
-  monitor: Monitor | undefined;
-  source: TransactionSource | undefined;
-  load: Load | undefined;
-  sealed: SealedWorkload | undefined;
-  builders: BuildersRun | undefined;
-  /** By module name. */
-  readonly moduleRuns: Map<string, ModuleRun>;
-  readonly moduleReports: Map<string, ModuleReport>;
-  keyReadyMs: number | undefined;
-  killOne: KillOneReport | undefined;
-  firstFinalMs: number | undefined;
-  /** The first failure is the one that counts. */
-  failure: CommandFailure | undefined;
-  measuredFrom: { readonly atMs: number; readonly transactions: number; readonly sealed: number } | undefined;
-  measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
-}
-
-interface RunningNetwork {
-  readonly cluster: Cluster;
-  readonly monitor: Monitor;
-  readonly files: NetworkFiles;
-}
+type RunningNetwork = Watched & { readonly files: NetworkFiles };
 
 export interface Run {
   /** Resolves with the exit code when everything is over and cleaned up. */
@@ -102,8 +55,11 @@ export function startRun(context: RunContext): Run {
     builders: undefined,
     moduleRuns: new Map(),
     moduleReports: new Map(),
+    modulesEnding: new AbortController(),
+    evidence: createEvidence(),
     keyReadyMs: undefined,
     killOne: undefined,
+    lostMax: 0,
     firstFinalMs: undefined,
     failure: undefined,
     measuredFrom: undefined,
@@ -126,7 +82,9 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     if (!(error instanceof RunEnded)) fail(context, parts, failureOf(error));
   }
   if (parts.firstFinalMs === undefined && parts.failure === undefined) output.say("ended before the first final block");
-  for (const failure of await stopWorkload(parts)) fail(context, parts, failure);
+  parts.modulesEnding.abort();
+  await stopWorkload(parts);
+  await finishAudit(parts).catch((error: unknown) => fail(context, parts, failureOf(error)));
   parts.client.close();
   parts.dashboard?.close();
   await parts.cluster?.stop();
@@ -146,22 +104,17 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   return summary.exitCode;
 }
 
-/** Stops all traffic but the open load. Returns the failures of modules, so that one of them keeps no other running. */
-async function stopWorkload({ sealed, builders, moduleRuns }: Parts): Promise<readonly CommandFailure[]> {
-  sealed?.stop();
-  builders?.traffic.stop();
-  return eachModule(moduleRuns, (run) => run.stop());
-}
-
-/** Records the failure and ends whatever still waits. */
+/** Records the failure and ends whatever still waits. Later failures may only be its consequences, so they violate no check. */
 function fail({ group, ending }: RunContext, parts: Parts, failure: CommandFailure): void {
+  if (parts.failure === undefined) parts.evidence.violations.push(...violationsOf(failure));
   parts.failure ??= group === undefined ? failure : new CommandFailure(failure.code, labelled(group.index, failure.message));
   ending.abort(parts.failure);
+  parts.modulesEnding.abort();
 }
 
-async function perform(context: RunContext, parts: Parts): Promise<void> {
-  const { options, group, ending } = context;
-  const onFailure = (failure: CommandFailure): void => fail(context, parts, failure);
+/** Returns what lets the dashboard's waiting requests through. */
+async function prepare(context: RunContext, parts: Parts): Promise<Watched & { readonly onStarted: () => void }> {
+  const { options, group } = context;
   const rpcOf = (validator: number) => parts.cluster?.serving().find((each) => each.validator === validator)?.rpc;
   // Scripts take the first printed URL as a sign that the chain runs, so their requests wait until it does.
   const { promise: started, resolve: onStarted } = Promise.withResolvers<void>();
@@ -188,9 +141,11 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
     ...clusterNeedsOf(options.modulePlans, context.modules),
-    onReady: (name, ready, pid) =>
-      context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
-    onCrash: (exit) => onFailure(new ProcessEnded(exit)),
+    onReady(name, ready, pid) {
+      parts.evidence.starts++;
+      context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null });
+    },
+    onCrash: (exit) => fail(context, parts, new ProcessEnded(exit)),
   });
   parts.cluster = cluster;
   const monitor = createMonitor({
@@ -200,6 +155,13 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     nowMs: context.nowMs,
   });
   parts.monitor = monitor;
+  return { cluster, monitor, onStarted };
+}
+
+async function perform(context: RunContext, parts: Parts): Promise<void> {
+  const { options, ending } = context;
+  const onFailure = (failure: CommandFailure): void => fail(context, parts, failure);
+  const { cluster, monitor, onStarted } = await prepare(context, parts);
   let watch: Watch | undefined;
   try {
     const begin = beginWorkload(context, parts, cluster, monitor);
@@ -207,22 +169,48 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     announceCluster(context, { cluster, files, firstFinalMs: parts.firstFinalMs ?? 0 });
     onStarted();
     watch = watchCluster({ ...context, cluster, monitor, counters: () => parts.load?.counters, fail: onFailure });
+    if ((options.applicationFile ?? options.activated) !== undefined) await beginAudit(context, parts, { cluster, monitor, files });
     if (options.builders > 0) parts.builders = await beginBuilders(buildersContext(context, parts, { cluster, monitor }), files);
     if (options.sealed > 0) await beginSealed(context, parts, { cluster, monitor, files });
     if (options.modulePlans.length > 0) await untilEnded(context, beginModules(context, parts, { cluster, monitor, files }));
     await startMeasuring(context, parts, monitor);
-    await followSchedule(context, parts, cluster, monitor);
+    await followSchedule(context, parts, { cluster, monitor });
   } catch (error) {
     if (!(error instanceof RunEnded)) throw error;
+    parts.evidence.isInterrupted = !(ending.signal.reason instanceof CommandFailure);
   } finally {
     watch?.stop();
     // A failed start must end the wait for the first block, and vice versa.
     if (parts.firstFinalMs === undefined) context.ending.abort();
+    // TV6: only a workload that has not begun to be measured is interrupted.
+    if (parts.measuredFrom === undefined) parts.modulesEnding.abort();
   }
   // TN33: another cluster's failure is this one's too.
   if (ending.signal.reason instanceof CommandFailure) parts.failure ??= ending.signal.reason;
-  if (parts.failure === undefined && parts.firstFinalMs !== undefined) await conclude(context, parts, cluster, monitor);
+  if (parts.failure === undefined && parts.firstFinalMs !== undefined) await conclude(context, parts, { cluster, monitor });
 }
+
+/** TV5: a violation ends the run at once. */
+async function beginAudit(context: RunContext, parts: Parts, { cluster, files }: RunningNetwork): Promise<void> {
+  const { options, modules } = context;
+  const { startApplicationAudit } = await import("./verdict/application_audit.ts");
+  // Only a ledger with the validators' bug reaches their state roots.
+  for (const { name, plantedBug } of options.modulePlans)
+    if (plantedBug !== undefined) await modules.findLast((module) => module.name === name)?.plantBug?.(plantedBug);
+  parts.audit = await startApplicationAudit({
+    files,
+    modules,
+    targets: () => cluster.serving(),
+    applicationFile: options.applicationFile,
+    moduleName: options.activated?.at(-1)?.name,
+    heightBefore: cluster.heightBefore(),
+    hasLoad: options.load + options.sealed > 0,
+    onViolation: ({ invariant, kind, detail }) => fail(context, parts, new CheckFailure(invariant, kind, detail)),
+  });
+}
+
+/** TN3: whatever the victim of `--kill-one` has accepted and may not have passed on is submitted again. */
+const rememberMsOf = ({ options }: RunContext): number | undefined => (options.killOne ? SETTLE_STALLED_MS : undefined);
 
 /** Starts all validators, and the load as soon as they are connected, so that the first final block holds a transfer. */
 async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<NetworkFiles> {
@@ -232,10 +220,18 @@ async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster
   const files = isKept
     ? await (await import("./kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
     : started;
+  if (isKept) await (await import("./modules/kept_modules.ts")).requireActive(options, cluster.serving());
   if (options.load === 0 || context.ending.signal.aborted) return files;
   const { createWorkload } = await import("./run_workload.ts");
   const finalized = (): number => monitor.agreement.transactions;
-  const { source, load } = await createWorkload({ options, files, client: parts.client, targets: () => cluster.serving(), finalized });
+  const { source, load } = await createWorkload({
+    options,
+    files,
+    client: parts.client,
+    targets: () => cluster.serving(),
+    finalized,
+    rememberMs: rememberMsOf(context),
+  });
   parts.source = source;
   parts.load = load;
   await untilLinked(context, parts, monitor);
@@ -267,8 +263,20 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
   // A validator that is still catching up would leave the workload without results.
   const isBehind = (validator: number): boolean => parts.killOne?.validator === validator && parts.killOne.caughtUpMs === undefined;
   const targets = () => cluster.serving().filter(({ validator }) => !isBehind(validator));
-  const chain = { ...sealedContext(context, parts, network), targets, say: output.say, isMeasured: true, group, cluster };
-  for await (const [name, run] of startModules(modules, options.modulePlans, chain)) parts.moduleRuns.set(name, run);
+  const chain = {
+    ...sealedContext(context, parts, network),
+    pause: (ms: number) => pause({ ending: parts.modulesEnding }, ms),
+    targets,
+    say: output.say,
+    isMeasured: true,
+    isResumed: parts.directory?.kept !== undefined,
+    group,
+    cluster,
+  };
+  for await (const [name, run] of startModules(modules, options.modulePlans, chain)) {
+    if (parts.modulesEnding.signal.aborted) return run.stop();
+    parts.moduleRuns.set(name, run);
+  }
 }
 
 function sealedContext(context: RunContext, { client }: Parts, { cluster, monitor, files }: RunningNetwork): SealedWorkloadContext {
@@ -281,15 +289,8 @@ function sealedContext(context: RunContext, { client }: Parts, { cluster, monito
     finalized: () => monitor.sealed.executed,
     finalHeight: () => monitor.agreement.height,
     pause: (ms) => pause(context, ms),
+    rememberMs: rememberMsOf(context),
   };
-}
-
-function buildersContext(
-  context: RunContext,
-  { client }: Parts,
-  parts: { readonly cluster: Cluster; readonly monitor: Monitor },
-): BuildersContext {
-  return { ...context, ...parts, client, pause: (ms) => pause(context, ms) };
 }
 
 /** Waits until every validator has a link with every other one, or blocks become final all the same. */
@@ -333,67 +334,3 @@ async function startMeasuring(context: RunContext, parts: Parts, monitor: Monito
   monitor.resetMeasures();
   parts.measuredFrom = { atMs: context.nowMs(), transactions: monitor.agreement.transactions, sealed: monitor.sealed.executed };
 }
-
-/** Waits until the run's end, and kills a validator or the builders if asked. Rejects with RunEnded when the user ends the run. */
-async function followSchedule(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<void> {
-  const { options, output } = context;
-  if (options.durationMs === undefined) return pause(context, undefined);
-  if (options.killBuilders && parts.builders !== undefined) {
-    parts.builders = await killBuildersHalfway(buildersContext(context, parts, { cluster, monitor }), parts.builders, options.durationMs);
-    return;
-  }
-  if (!options.killOne) return pause(context, options.durationMs);
-  const third = options.durationMs / 3;
-  const chaosRun = { cluster, monitor, nowMs: context.nowMs, sleep: (ms: number) => pause(context, ms) };
-  await pause(context, third);
-  const report = await killOne(chaosRun);
-  parts.killOne = report;
-  parts.load?.resubmit(report.validator);
-  parts.sealed?.load.resubmit(report.validator);
-  output.say(`killed validator ${report.validator} at height ${report.heightAtKill}`);
-  output.event({ type: "killed", validator: report.validator, height: report.heightAtKill });
-  await pause(context, third);
-  const restartAtMs = context.nowMs();
-  output.say(`restarting validator ${report.validator}`);
-  await restartKilled(chaosRun, report);
-  const { catchUp, ...rest } = report;
-  output.say(`validator ${report.validator} caught up ${report.caughtUpMs} ms after its restart`);
-  output.event({ type: "caughtUp", ...rest, catchUp });
-  await pause(context, Math.max(0, third - (context.nowMs() - restartAtMs)));
-}
-
-/** Stops the load, waits for accepted transactions, and compares all validators at every height. */
-async function conclude(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<void> {
-  if (parts.measuredFrom !== undefined) {
-    const { atMs, transactions, sealed } = parts.measuredFrom;
-    const ms = context.nowMs() - atMs;
-    await monitor.takeBlocks();
-    parts.measured = { ms, transactions: monitor.agreement.transactions - transactions, sealed: monitor.sealed.executed - sealed };
-  }
-  const failures = [...(await stopWorkload(parts))];
-  if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
-  await settle({
-    loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),
-    monitor,
-    executed: () => monitor.agreement.transactions - otherOpenOf(parts) + monitor.sealed.executed,
-    heightSeen: () => monitor.agreement.height,
-    mayLose: parts.killOne !== undefined,
-    hasFailed: () => parts.failure !== undefined,
-    nowMs: context.nowMs,
-    sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
-  });
-  failures.push(...(await concludeModules(parts.moduleRuns, parts.moduleReports)));
-  const { finalHeight } = await monitor.sample();
-  await compareUpTo(context, cluster, monitor, finalHeight);
-  requireAgreement(monitor.agreement);
-  const [witness] = cluster.serving();
-  const taken = (load: Load | undefined): number => (load?.counters.submitted ?? 0) - (load?.counters.refused ?? 0);
-  const isMoreFinal =
-    monitor.agreement.transactions - otherOpenOf(parts) > taken(parts.load) || monitor.sealed.ordered > taken(parts.sealed?.load);
-  if (witness !== undefined && isMoreFinal) await requireNoneRepeated(parts.client, witness.rpc, finalHeight);
-  if (failures[0] !== undefined) throw failures[0];
-}
-
-/** Open transactions that do not belong to the load. */
-const otherOpenOf = ({ builders, moduleRuns }: Parts): number =>
-  [...moduleRuns.values()].reduce((sum, run) => sum + run.openTransactions(), builders?.registrations ?? 0);

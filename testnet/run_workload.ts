@@ -33,7 +33,7 @@ export interface WorkloadContext {
   readonly client: RpcClient;
   readonly targets: () => readonly LoadTarget[];
   readonly finalized: () => number;
-  readonly rememberMs?: number;
+  readonly rememberMs?: number | undefined;
 }
 
 /** Nothing is submitted before `load.start()`. */
@@ -41,8 +41,7 @@ export async function createWorkload(context: WorkloadContext): Promise<RunWorkl
   const { options } = context;
   const source = await createSource(context);
   const { client, targets, finalized, rememberMs } = context;
-  const memory = rememberMs === undefined ? {} : { rememberMs };
-  return { source, load: createLoad({ source, client, rate: options.load, lanes: options.validators, targets, finalized, ...memory }) };
+  return { source, load: createLoad({ source, client, rate: options.load, lanes: options.validators, targets, finalized, rememberMs }) };
 }
 
 async function createSource({ options, files: { genesis, accounts: all } }: WorkloadContext): Promise<TransactionSource> {

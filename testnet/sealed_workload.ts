@@ -34,6 +34,7 @@ export interface SealedWorkloadContext {
   readonly finalHeight: () => number;
   readonly nowMs: () => number;
   readonly pause: (ms: number) => Promise<void>;
+  readonly rememberMs?: number | undefined;
 }
 
 const KEY_DEADLINE_MS = 60_000;
@@ -104,6 +105,14 @@ export async function createSealedWorkload(context: SealedWorkloadContext, key: 
     nowMs,
   });
   const timer = setInterval(() => source.sealAhead(SLICE_MS), SLICE_PAUSE_MS);
-  const load = createLoad({ source, client, rate: options.sealed, lanes: options.validators, targets, finalized });
+  const load = createLoad({
+    source,
+    client,
+    rate: options.sealed,
+    lanes: options.validators,
+    targets,
+    finalized,
+    rememberMs: context.rememberMs,
+  });
   return { source, load, stop: () => clearInterval(timer) };
 }

@@ -1,9 +1,9 @@
 /** Waits at the end of a run until everything submitted is final (TN3, TN6), and resubmits what was not answered. A busy machine may be
  *  slow, so a transaction counts as lost only when the cluster is idle or stalled. */
 
-import { CommandFailure } from "../node/command/failure.ts";
 import type { Load } from "./load.ts";
 import { type ClusterSample, describeWaiting, type Monitor } from "./monitor.ts";
+import { CheckFailure } from "./verdict/failures.ts";
 
 export interface SettleOptions {
   readonly loads: readonly Pick<Load, "stop" | "counters">[];
@@ -12,8 +12,8 @@ export interface SettleOptions {
   readonly executed: () => number;
   /** The highest height whose blocks were seen. */
   readonly heightSeen: () => number;
-  /** A validator was killed, so transactions that it had not gossiped may be lost. */
-  readonly mayLose: boolean;
+  /** So many transactions may be missing, because a killed validator had not passed them on. */
+  readonly lostMax: number;
   readonly hasFailed: () => boolean;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
@@ -43,7 +43,7 @@ export async function settle(options: SettleOptions): Promise<void> {
 }
 
 async function untilFinal(options: SettleOptions, answeredAtMs: () => number): Promise<void> {
-  const { monitor, executed, heightSeen, mayLose, nowMs } = options;
+  const { monitor, executed, heightSeen, lostMax, nowMs } = options;
   const unfinished = (): number =>
     options.loads.reduce((total, { counters }) => total + counters.submitted - counters.refused, 0) - executed();
   const fromMs = nowMs();
@@ -56,11 +56,11 @@ async function untilFinal(options: SettleOptions, answeredAtMs: () => number): P
     const isOver = quietMs >= SETTLE_STALLED_MS || nowMs() - fromMs >= SETTLE_MS_MAX;
     const isQuiet = Math.min(quietMs, nowMs() - answeredAtMs()) >= SETTLE_QUIET_MS;
     if (!isQuiet && !isOver) continue;
-    if (mayLose && heightSeen() > last.height) return;
+    if (unfinished() <= lostMax && heightSeen() > last.height) return;
     const sample = await monitor.sample();
     if (!isOver && !isIdle(sample, heightSeen())) continue;
     const head = `${unfinished()} submitted transactions did not become final`;
-    throw new CommandFailure("liveness", [head, ...describeWaiting(sample)].join("\n  "));
+    throw new CheckFailure("everyTransactionAnswered", "liveness", [head, ...describeWaiting(sample)].join("\n  "));
   }
 }
 

@@ -1,24 +1,30 @@
 /** The summary of a run, which is its last line with --json. Fields may be added, but never change their meaning. */
 
-import { type CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
+import { EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
+import { describeTally, type TallySummary } from "../simulator/modules/tally.ts";
+import { describeVerdict } from "../simulator/verdict/describe.ts";
+import { gapsOf, type Verdict } from "../simulator/verdict/verdict.ts";
 import type { FinalityMode } from "../types/modules/fast_finality.ts";
 import type { BundleCounters } from "./builders.ts";
 import { type Histogram, percentile } from "./histogram.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";
-import type { LoadCounters } from "./load.ts";
 import { describeMemory, type MemoryTrend } from "./memory_trend.ts";
 import type { ModuleReport } from "./module_testnet.ts";
 import { describeWorkload, type Workload } from "./modules/workload.ts";
 import type { Monitor } from "./monitor.ts";
 import type { AgreementCheck } from "./observed_agreement.ts";
-import type { TestnetOptions } from "./options.ts";
 import type { TransactionSource } from "./transactions.ts";
+import { type EndedRun, outcomeOf } from "./verdict/run_verdict.ts";
 
 export interface Summary {
   readonly type: "summary";
+  /** The exit code is 0. */
   readonly ok: boolean;
   readonly exitCode: number;
-  /** Undefined when ok. */
+  readonly verdict: Verdict;
+  /** With `--application` or `--module`: the results of its operations. */
+  readonly operations: TallySummary | undefined;
+  /** Undefined when ok or inconclusive. */
   readonly failure: { readonly code: FailureCode; readonly message: string } | undefined;
   readonly validators: number;
   readonly runtime: string;
@@ -52,7 +58,8 @@ export interface Summary {
   readonly txPerSecond: number;
   readonly operationsPerSecond: number;
   readonly payloadMBPerSecond: number;
-  readonly stateRootsEqual: boolean;
+  /** Null if no block was compared. */
+  readonly stateRootsEqual: boolean | null;
   readonly conflicts: number;
   readonly restarted: number;
   readonly killOne: Omit<KillOneReport, "catchUp"> | undefined;
@@ -130,27 +137,21 @@ export interface KilledAt {
 }
 
 /** What the run knows when it ends, however it ends. */
-export interface RunResult {
-  readonly options: TestnetOptions;
-  readonly failure: CommandFailure | undefined;
+export interface RunResult extends EndedRun {
+  readonly operations?: TallySummary;
   readonly firstFinalMs: number | undefined;
-  readonly monitor: Monitor | undefined;
   readonly source: TransactionSource | undefined;
-  readonly counters: LoadCounters | undefined;
-  readonly sealedCounters: LoadCounters | undefined;
   readonly keyReadyMs: number | undefined;
   readonly builders: BuildersResult | undefined;
   /** By module name. */
   readonly moduleReports?: ReadonlyMap<string, ModuleReport>;
-  readonly killOne: KillOneReport | undefined;
-  /** When all traffic had started. */
-  readonly measuredFrom?: { readonly atMs: number } | undefined;
   /** The interval over which rates are measured, and the transactions that became final in it. */
   readonly measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
 }
 
 export function summaryOf(result: RunResult): Summary {
-  const { options, failure, monitor } = result;
+  const { options, monitor } = result;
+  const { verdict, exitCode, failure } = outcomeOf(result);
   const agreement = monitor?.agreement;
   const usage = monitor?.usage.validators ?? [];
   const perSecond = result.measured.ms > 0 ? (result.measured.transactions * 1_000) / result.measured.ms : 0;
@@ -159,9 +160,11 @@ export function summaryOf(result: RunResult): Summary {
   const { catchUp, ...killOne } = result.killOne ?? { catchUp: undefined };
   return {
     type: "summary",
-    ok: failure === undefined,
-    exitCode: failure?.exitCode ?? EXIT_CODES.ok,
-    failure: failure === undefined ? undefined : { code: failure.code, message: failure.message },
+    ok: exitCode === EXIT_CODES.ok,
+    exitCode,
+    verdict,
+    operations: result.operations,
+    failure,
     validators: options.validators,
     runtime: options.runtime,
     application: options.application,
@@ -177,7 +180,7 @@ export function summaryOf(result: RunResult): Summary {
     txPerSecond: rounded(perSecond, 1) ?? 0,
     operationsPerSecond: rounded(perSecond * (source?.operationsPerTransaction ?? 0), 1) ?? 0,
     payloadMBPerSecond: rounded((perSecond * (source?.meanBytes?.() ?? source?.transactionBytes ?? 0)) / 1e6, 3) ?? 0,
-    stateRootsEqual: conflicts === 0 && conflictsIn(agreement, "stateRoot") === 0,
+    stateRootsEqual: areRootsEqual(agreement),
     conflicts,
     restarted: result.killOne?.heightAtRestart === undefined ? 0 : 1,
     killOne: result.killOne === undefined ? undefined : (killOne as Omit<KillOneReport, "catchUp">),
@@ -193,12 +196,13 @@ export function summaryOf(result: RunResult): Summary {
 /** The summary for people. */
 export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<string, ModuleReport> = new Map()): string {
   const { transactions } = summary;
-  const verdict = summary.ok ? "OK" : `FAILED (exit code ${summary.exitCode}): ${summary.failure?.message ?? ""}`;
+  const [headline, checked] = [headlineOf(summary), describeVerdict(summary.verdict)];
   // A run that never had a final block has measured nothing.
-  if ((summary.firstFinalMs ?? undefined) === undefined) return verdict;
+  if (summary.firstFinalMs === null) return [headline, ...(summary.failure === undefined ? checked : [])].join("\n");
+  const roots = summary.stateRootsEqual === null ? "not compared" : summary.stateRootsEqual ? "equal" : "DIFFER";
   const lines = [
-    verdict,
-    `  final height ${summary.finalizedHeight}; ${summary.blocks} blocks compared on ${summary.validators} validators (${summary.runtime}), ${summary.conflicts} conflicts, state roots ${summary.stateRootsEqual ? "equal" : "DIFFER"}`,
+    headline,
+    `  final height ${summary.finalizedHeight}; ${summary.blocks} blocks compared on ${summary.validators} validators (${summary.runtime}), ${summary.conflicts} conflicts, state roots ${roots}`,
     `  first final block after ${summary.firstFinalMs} ms`,
     `  transactions: ${transactions.submitted} submitted, ${transactions.finalized} final, ${transactions.refused} refused, ${transactions.unfinished} unfinished, ${transactions.heldBack} held back`,
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
@@ -226,7 +230,18 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
   if (cpu !== "") lines.push(`  CPU of each validator: ${cpu}; memory: ${memory}`);
   for (const [validator, each] of summary.memoryBytes.entries())
     if (workload !== undefined || each.trend !== null) lines.push(`  memory of validator ${validator}: ${describeMemory(each)}`);
-  return lines.join("\n");
+  if (summary.operations !== undefined) lines.push(...describeTally(summary.operations).map((line) => line.replace(/^/gm, "  ")));
+  return [...lines, ...checked].join("\n");
+}
+
+export function headlineOf({ exitCode, failure, verdict }: Pick<Summary, "exitCode" | "failure" | "verdict">): string {
+  if (failure !== undefined) return `FAILED (exit code ${exitCode}): ${failure.message}`;
+  return verdict.outcome === "held" ? "OK" : `INCONCLUSIVE (exit code ${exitCode}): ${gapsOf(verdict)[0]}`;
+}
+
+function areRootsEqual(agreement: AgreementCheck | undefined): boolean | null {
+  if (agreement !== undefined && agreement.divergences.length > 0) return false;
+  return (agreement?.comparedBlocks ?? 0) > 0 ? true : null;
 }
 
 function fastShareOf(monitor: Monitor | undefined): Pick<Summary, "finality" | "fastShare"> {

@@ -6,6 +6,7 @@ import type { Cluster } from "./cluster.ts";
 import type { LoadCounters } from "./load.ts";
 import { type ClusterSample, describeWaiting, type Monitor } from "./monitor.ts";
 import { createProgressCheck, requireAgreement } from "./observed_agreement.ts";
+import { CheckFailure } from "./verdict/failures.ts";
 
 export interface WatchContext {
   readonly cluster: Cluster;
@@ -41,7 +42,7 @@ export function watchCluster(context: WatchContext): Watch {
     if (isStopped) return;
     for (const [validator, status] of sample.statuses) {
       if (status.hasDiverged)
-        throw new CommandFailure("safety", `validator ${validator} says that its state root differs from a certified one`);
+        throw new CheckFailure("stateRoots", "safety", `validator ${validator} says that its state root differs from a certified one`);
     }
     const stillMs = progress.observe(sample.finalHeight, cluster.hasQuorum(), sample.atMs);
     if (stillMs > NO_PROGRESS_MS) {

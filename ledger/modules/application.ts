@@ -84,8 +84,8 @@ export interface ApplicationHandlers<
   readonly activate?: (context: HookContext<T, E> & PreviousVersion<P>) => void;
   readonly beginBlock?: (context: HookContext<T, E>) => void;
   readonly endBlock?: (context: HookContext<T, E>) => void;
-  /** By name, what must hold after every block. Each returns true, or else false or a message. Test chains, the simulator and chaos runs
-   *  check them, without a bound on their work. A validator never does. */
+  /** By name, what must hold after every block. Each returns true, or else false or a message. Test chains, the simulator, chaos and
+   *  measured testnets check them, without a bound on their work. A validator never does. */
   readonly invariants?: Named<(context: QueryContext<T>) => boolean | string>;
   /** All that the application's account must hold, from its tables. It is checked like an invariant, and allows for gifts. */
   readonly liabilities?: (context: Omit<QueryContext<T>, "bank">) => Iterable<Liability>;

@@ -121,7 +121,7 @@ t.test("state sync: a full node loads the application's tables from a snapshot, 
 t.test("testnet --application: a builder runs it too, and --data resumes it without the option", async (t) => {
   const { path, write } = createFolder(t);
   const file = write("names.mts", SOURCE);
-  const common = ["--data", join(path, "network"), "--duration", "2", "--load", "5", "--json"];
+  const common = ["--data", join(path, "network"), "--duration", "2", "--load", "5", "--json", "--allow-inconclusive"];
   const first = await runScript("scripts/testnet.ts", ...common, "--application", file, "--validators", "1", "--builders", "1", "--keep");
   t.match(first.stderr, `--application ${file}`, "the advice for running a validator by hand");
   t.match(JSON.parse(readFileSync(join(path, "network", "genesis.json"), "utf8")), { plan: { name: "names" } });

@@ -4,6 +4,7 @@ import t from "tap";
 import { createMonitor } from "../../testnet/monitor.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
 import { describeSummary, type RunResult, summaryOf } from "../../testnet/summary.ts";
+import { createEvidence } from "../../testnet/verdict/run_verdict.ts";
 import { parseOptions } from "../support/testnet.ts";
 import { chainOf, type FakeValidator, startFakeValidator } from "./fake_validator.ts";
 
@@ -97,6 +98,7 @@ t.test("summaryOf: sealed, what was submitted, ordered, opened and failed, and h
     return {
       options: parsed.options,
       failure: undefined,
+      evidence: createEvidence(),
       firstFinalMs: 100,
       monitor,
       source: undefined,
@@ -158,6 +160,7 @@ t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waite
   const result: RunResult = {
     options: parsed.options,
     failure: undefined,
+    evidence: createEvidence(),
     firstFinalMs: 100,
     monitor,
     source: undefined,

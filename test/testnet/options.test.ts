@@ -113,11 +113,11 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
     { modulePlans: [{ settings: { markets: 1, makers: 4, takers: 20 } }], load: 0 },
     "traders are the load",
   );
-  t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=0"), {
+  t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=3"), {
     application: "null",
     receipts: false,
     payloadBytes: 2048,
-    load: 0,
+    load: 3,
   });
 });
 
@@ -138,6 +138,10 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--application evm", /--application must be one of ledger, null/],
   ["--operations-per-transaction 1025", /from 1 to 1024/],
   ["--application null --payload-bytes 31", /--payload-bytes must be a whole number from 32 to 131072/],
+  ["--no-receipts --module programs", /--no-receipts goes without --module/],
+  ["--no-receipts --application names.ts", /--no-receipts goes without --module and --application/],
+  ["--markets 1 --operations-per-transaction 2", /--operations-per-transaction needs a load/],
+  ["--application null --load 0 --payload-bytes 64", /--payload-bytes needs a load/],
   ["--payload-bytes 512", /--payload-bytes needs --application null/],
   ["--application null --operations-per-transaction 2", /--operations-per-transaction needs --application ledger/],
   ["--sealed 1001", /--sealed must be a whole number from 0 to 1000/],

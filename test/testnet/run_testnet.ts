@@ -23,17 +23,25 @@ export interface Outcome {
   readonly directory: string;
 }
 
+interface RunChoice {
+  /** Through npm or Deno's tasks. */
+  readonly isTyped?: boolean;
+  /** A signal to its process group then acts like a terminal's. */
+  readonly hasOwnGroup?: boolean;
+  readonly script?: string;
+}
+
 /** What people type. */
 const TYPED = {
   node: { command: "npm", args: ["run", "--silent", "testnet", "--"], env: {} },
   deno: { command: process.execPath, args: ["task", "--quiet", "testnet"], env: {} },
 } as const;
 
-/** Runs the testnet with --json; `onEvent` may act on what it says. `isTyped`: through npm or Deno's tasks, in a process group of its own. */
+/** Runs the testnet with --json; `onEvent` may act on what it says. */
 export async function runTestnet(
   args: readonly string[],
   onEvent: (event: Event, testnetPid: number) => void = () => undefined,
-  { isTyped = false, script = "scripts/testnet.ts" }: { readonly isTyped?: boolean; readonly script?: string } = {},
+  { isTyped = false, hasOwnGroup = isTyped, script = "scripts/testnet.ts" }: RunChoice = {},
 ): Promise<Outcome> {
   const direct = commandLineOf(OWN_RUNTIME, script, ["--json", ...args]);
   const line = isTyped ? { ...TYPED[OWN_RUNTIME], args: [...TYPED[OWN_RUNTIME].args, "--json", ...args] } : direct;
@@ -42,7 +50,7 @@ export async function runTestnet(
     cwd: PROJECT_ROOT,
     env: { ...env, ...line.env },
     stdio: ["ignore", "pipe", "pipe"],
-    detached: isTyped,
+    detached: hasOwnGroup,
   });
   const events: Event[] = [];
   let stderr = "";

@@ -11,7 +11,7 @@ interface Plan {
   readonly executedAt: (ms: number) => number;
   readonly answeredAtMs?: number;
   readonly status?: (ms: number) => Partial<ValidatorStatus>;
-  readonly mayLose?: boolean;
+  readonly lostMax?: number;
 }
 
 /** How the wait ended, and when. */
@@ -37,7 +37,7 @@ async function settled(plan: Plan): Promise<{ readonly failure: CommandFailure |
     monitor: { sample, takeBlocks: async () => undefined },
     executed: () => plan.executedAt(ms),
     heightSeen: () => 1 + Math.floor(ms / 1_000),
-    mayLose: plan.mayLose ?? false,
+    lostMax: plan.lostMax ?? 0,
     hasFailed: () => false,
     nowMs: () => ms,
     async sleep(forMs) {
@@ -80,6 +80,7 @@ t.test("TN3: settle: one never becomes final, a failure that counts it", async (
   }
 });
 
-t.test("TN3: settle: a killed validator may have lost one, no failure as long as blocks become final", async (t) => {
-  t.equal((await settled({ executedAt: () => 9, mayLose: true })).failure, undefined);
+t.test("TN3: settle: a killed validator may have lost one, and two are a failure", async (t) => {
+  t.equal((await settled({ executedAt: () => 9, lostMax: 1 })).failure, undefined);
+  t.match((await settled({ executedAt: () => 8, lostMax: 1 })).failure, { check: "everyTransactionAnswered" });
 });

@@ -20,6 +20,7 @@ import { inRegions } from "./in_regions.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
+import { loadedBy } from "./process_scenarios/loading.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 import { findSoakMistakes } from "./soak/mistakes.ts";
 import { soakScenario } from "./soak/soak_scenario.ts";
@@ -87,6 +88,7 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
   if (checkout !== undefined && !existsSync(join(checkout, "testnet", "launcher.ts"))) {
     throw new CommandFailure("usage", `--from ${checkout} is no checkout of this project: it has no testnet/launcher.ts`);
   }
+  loadedBy(scripted, options);
   const words = [`--scenario ${name}`, ...(checkout === undefined ? [] : [`--from ${quoted(checkout)}`])];
   const own = { name, purpose: scripted.purpose, replayCommand: commandOf(words, options.seed, options) };
   return { type: "story", ...own, scripted, checkout: checkout === undefined ? undefined : resolve(checkout) };

@@ -3,11 +3,14 @@
 
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
-import { type Run, type RunContext, startRun } from "../run.ts";
-import type { Summary } from "../summary.ts";
+import { describeVerdict } from "../../simulator/verdict/describe.ts";
+import { mergeChecks, verdictOf } from "../../simulator/verdict/verdict.ts";
+import { type Run, startRun } from "../run.ts";
+import type { RunContext } from "../run_parts.ts";
+import { headlineOf, type Summary } from "../summary.ts";
 import { clusterFolderOf, prepareClustersDirectory } from "./directory.ts";
 import { createClusterGroups } from "./group.ts";
-import { splitOutput } from "./output.ts";
+import { labelled, splitOutput } from "./output.ts";
 
 /** Throws CommandFailure if the directory cannot be used. */
 export function startClustersRun(context: RunContext): Run {
@@ -28,7 +31,8 @@ export function startClustersRun(context: RunContext): Run {
     await Promise.all(runs.map(({ finished }) => finished));
     directory.remove();
     const summary = combinedSummaryOf(summaries);
-    output.say(summary.ok ? `OK: ${summaries.length} clusters` : `FAILED (exit code ${summary.exitCode}): ${summary.failure?.message}`);
+    const headline = headlineOf(summary);
+    output.say([headline === "OK" ? `OK: ${summaries.length} clusters` : headline, ...describeVerdict(summary.verdict)].join("\n"));
     output.event({ ...summary });
     return summary.exitCode;
   }
@@ -42,12 +46,25 @@ export function startClustersRun(context: RunContext): Run {
   };
 }
 
-/** A disagreement outweighs any other failure. */
+/** The gravest first. Any other exit code comes after these. */
+const GRAVITY: readonly number[] = [EXIT_CODES.safety, EXIT_CODES.crash, EXIT_CODES.liveness, EXIT_CODES.environment, EXIT_CODES.usage];
+
 export function combinedSummaryOf(clusters: readonly Summary[]): Summary & { readonly clusters: readonly Summary[] } {
   const first = clusters[0] as Summary;
-  const { ok, exitCode, failure } =
-    clusters.find((each) => each.exitCode === EXIT_CODES.safety) ?? clusters.find((each) => !each.ok) ?? first;
-  const stateRootsEqual = clusters.every((each) => each.stateRootsEqual);
+  const [gravest] = GRAVITY.flatMap((code) => clusters.filter((each) => each.exitCode === code));
+  const { ok, exitCode, failure } = gravest ?? clusters.find((each) => !each.ok) ?? first;
+  const verdict = verdictOf({
+    checks: mergeChecks(
+      clusters.flatMap((each, cluster) =>
+        each.verdict.checks.map((check) => (check.outcome === "held" ? check : { ...check, detail: labelled(cluster, check.detail) })),
+      ),
+    ),
+    faults: clusters.flatMap((each, cluster) =>
+      each.verdict.faults.map((effects) => ({ ...effects, fault: labelled(cluster, effects.fault) })),
+    ),
+  });
+  const roots = clusters.map((each) => each.stateRootsEqual);
+  const stateRootsEqual = !roots.includes(false) && (roots.includes(null) ? null : true);
   const conflicts = clusters.reduce((sum, each) => sum + each.conflicts, 0);
-  return { ...first, ok, exitCode, failure, stateRootsEqual, conflicts, clusters };
+  return { ...first, ok, exitCode, verdict, failure, stateRootsEqual, conflicts, clusters };
 }

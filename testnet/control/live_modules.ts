@@ -13,6 +13,7 @@ import {
   type TestnetModule,
 } from "../module_testnet.ts";
 import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
+import { reportOf } from "../modules/shutdown.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 import type { TestnetVenue } from "../venue/testnet_venue.ts";
@@ -64,7 +65,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
     },
     async conclude() {
       for (const run of runs.values()) await run.stop();
-      return Object.fromEntries(await Promise.all([...runs].map(async ([name, run]) => [name, await run.conclude()] as const)));
+      return Object.fromEntries(await Promise.all([...runs].map(async ([name, run]) => [name, await reportOf(name, run)] as const)));
     },
     custody: () => [...runs.values()].find(({ custody }) => custody !== undefined)?.custody,
     async stop() {

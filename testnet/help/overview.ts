@@ -55,7 +55,8 @@ const EXIT_CODES = section("Exit codes:", [
   ["0", "ok"],
   ["1", "a mistake in the command line"],
   ["2", "a problem of the environment"],
+  ["125", "inconclusive: a fault or a check that the run was asked for did not take place"],
   ["127", "a validator crashed"],
   ["128", "the chain made no progress"],
-  ["129", "validators disagree"],
+  ["129", "validators disagree, or a check of money or of an invariant failed"],
 ]);

@@ -4,6 +4,7 @@
 import { randomInt } from "node:crypto";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { usageFailure } from "../../node/command/failure.ts";
 import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { encodeTransaction } from "../../simulator/workload/transaction_bytes.ts";
@@ -46,7 +47,9 @@ export async function loadApplicationLoad(
   const sizes = Object.values(api.operations).map(({ bytes }) => slotCountOf(bytes));
   if (sizes.length === 0) return undefined;
   const longest = Math.max(...sizes);
-  const count = Math.min(options.operationsPerTransaction, Math.floor(slotCountOf(OPERATION_BYTES_MAX) / longest));
+  const [count, countMax] = [options.operationsPerTransaction, Math.floor(slotCountOf(OPERATION_BYTES_MAX) / longest)];
+  if (count > countMax)
+    throw usageFailure(`--operations-per-transaction must be at most ${countMax} for the operations of "${api.name}", not ${count}`);
   const drawer = createOperationDrawer({
     stream: createStream(randomInt(2 ** 32), "load"),
     accounts: senders.slice(0, NAMED_ACCOUNTS).map(({ account }) => account),

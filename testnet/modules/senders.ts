@@ -1,16 +1,19 @@
 /** The accounts of a module's workload on a testnet. They use the SDK as a user's program does, with failover between the validators. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import type { EventMethod, EventPage, ReadResult, Receipt } from "../../client/modules/interface.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
+import { createRpc } from "../../client/rpc.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pause } from "../../node/command/pause.ts";
 import type { Fields } from "../../types/modules/declaration.ts";
 import type { ModuleContext } from "../module_testnet.ts";
-import { retryAfterStandstill } from "../running_time.ts";
+import { retryAfterStandstill, runningMs } from "../running_time.ts";
 import type { FundedAccount } from "../transactions.ts";
+import { Unreadable } from "./checks.ts";
 import { lightPauseMs } from "./light_pace.ts";
 
 export type Operations = Parameters<Client["send"]>[0];
@@ -23,7 +26,8 @@ export interface Senders {
   clientOf(account: FundedAccount): Client;
   /** Sends an open transaction. Undefined if it has no result within five seconds. */
   send(client: Client, operations: Operations): Promise<Receipt | undefined>;
-  /** For the start. `done` are errors which mean that an earlier run on this network has done it. Throws CommandFailure. */
+  /** For the start. Resolves when every validator that serves has executed it, so that any client reads its effects. `done` are errors
+   *  which mean that an earlier run on this network has done it. Throws CommandFailure. */
   require(client: Client, operations: Operations, done?: readonly string[]): Promise<void>;
   /** Calls `act` again `everyMs` after it has ended, until `stop`. */
   repeat(everyMs: number, act: () => Promise<unknown>): void;
@@ -33,6 +37,8 @@ export interface Senders {
 }
 
 const RESULT_MS_MAX = 5_000;
+const LEVEL_MS_MAX = 30_000;
+const LEVEL_POLL_MS = 20;
 /** Open and unlinked. The node decides which transactions have priority. */
 const OPEN = { urgent: true, prove: false } as const;
 
@@ -91,6 +97,7 @@ export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets
           );
         if (result.results.length === 0 || result.results.some((name) => name !== "ok" && !done.includes(name)))
           throw new CommandFailure("liveness", `the workload cannot begin: ${result.status.codeName}, ${result.results.join(", ")}`);
+        await untilExecuted(targets, result.height);
       }),
     repeat: (everyMs, act) => own(repeat(everyMs, act)),
     own,
@@ -102,10 +109,24 @@ export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets
   };
 }
 
-/** Throws CommandFailure "liveness" for a failed read. */
+/** Waits for the validators that serve. One that stays behind is left to the run's own checks. */
+export async function untilExecuted(targets: ModuleContext["targets"], height: number): Promise<void> {
+  const level = new Set<string>();
+  for (const untilMs = runningMs() + LEVEL_MS_MAX; runningMs() < untilMs; await sleep(LEVEL_POLL_MS)) {
+    const behind = () => targets().filter(({ rpc }) => !level.has(rpc));
+    const asking = behind().map(async ({ rpc: baseUrl }) => {
+      const status = await createRpc({ baseUrl, deadlineMs: RESULT_MS_MAX }).status();
+      if (status.ok && status.value.executedHeight >= height) level.add(baseUrl);
+    });
+    await Promise.all(asking);
+    if (behind().length === 0) return;
+  }
+}
+
+/** Throws Unreadable for a failed read. */
 export function readValue<Value>(result: ReadResult<Value>): Value {
   if (result.ok) return result.value;
-  throw new CommandFailure("liveness", `the chain cannot be read (${result.reason}): ${result.advice}`);
+  throw new Unreadable(`the chain cannot be read (${result.reason}): ${result.advice}`);
 }
 
 /** The events of blocks from this time on, the oldest first. */

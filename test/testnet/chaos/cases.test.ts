@@ -1,11 +1,14 @@
 /** What the command line comes to: scenarios, process scenarios, and what is refused before anything starts. */
 
+import { join } from "node:path";
 import t from "tap";
 import { MODULES } from "../../../modules/index.ts";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
 import { loadProcessScenarios } from "../../../testnet/chaos/process_scenarios/all.ts";
+import { hasOwnLoad, loadedBy } from "../../../testnet/chaos/process_scenarios/loading.ts";
+import { planProcessScenario } from "../../../testnet/chaos/process_scenarios/plan.ts";
 import { listLibrary, modules } from "../../support/simulator.ts";
 
 const processScenarios = await loadProcessScenarios(MODULES);
@@ -35,6 +38,24 @@ t.test("readCases: scenarios and process scenarios, each with the command that r
   t.match(casesOf("--soak", "--minutes", "1", "--seed", "5"), [
     { name: "soak, seed 5", replayCommand: /--soak --minutes 1m --validators 4.* --seed 5$/ },
   ]);
+});
+
+t.test("TN10, TV9: every scripted scenario loads --application and --module, or is refused", async (t) => {
+  const outcomesOf = (options: { readonly applicationFile?: string; readonly moduleName?: string }) =>
+    Object.groupBy(processScenarios, (scripted) => {
+      const choice = { ...options, modules, chosen: ["namespaces"] };
+      if (!hasOwnLoad(scripted)) return planProcessScenario(scripted, choice).scenario.modules === undefined ? "dropped" : "loaded";
+      try {
+        return Object.values(loadedBy(scripted, choice)).includes(Object.values(options)[0]) ? "loaded" : "dropped";
+      } catch (error) {
+        return /does not go with/.test((error as Error).message) ? "refused" : "dropped";
+      }
+    });
+  const refusedOf = (outcomes: ReturnType<typeof outcomesOf>) => [outcomes.dropped, outcomes.refused?.map(({ name }) => name).sort()];
+  t.same(refusedOf(outcomesOf({ applicationFile: join(PROJECT_ROOT, "names.ts") })), [undefined, ["custody_witnesses", "release_upgrade"]]);
+  const withModule = ["bad_blob", "custody_witnesses", "poisoned_forecast", "release_upgrade", "withhold"];
+  t.same(refusedOf(outcomesOf({ moduleName: "namespaces" })), [undefined, withModule]);
+  t.throws(() => casesOf("--scenario", "halves", "--scenario", "custody_witnesses", "--module", "namespaces"), { code: "usage" });
 });
 
 t.test("readCases: mistakes, each with what to do", async (t) => {

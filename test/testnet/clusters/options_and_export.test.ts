@@ -41,9 +41,16 @@ t.test("TN32: --clusters 1 changes no option, and a kept directory decides their
 
 t.test("TN33: the summary has the gravest failure of any cluster", async (t) => {
   const of = (exitCode: number, conflicts = 0) =>
-    ({ ok: exitCode === 0, exitCode, conflicts, stateRootsEqual: conflicts === 0 }) as Summary;
+    ({
+      ok: exitCode === 0,
+      exitCode,
+      conflicts,
+      stateRootsEqual: conflicts === 0,
+      verdict: { checks: [], faults: [] },
+    }) as unknown as Summary;
   t.match(combinedSummaryOf([of(0), of(0)]), { ok: true, exitCode: 0, stateRootsEqual: true, clusters: { length: 2 } });
-  t.match(combinedSummaryOf([of(0), of(128), of(129, 1)]), { ok: false, exitCode: 129, conflicts: 1, stateRootsEqual: false });
+  t.match(combinedSummaryOf([of(0), { ...of(125), stateRootsEqual: null }]), { ok: false, exitCode: 125, stateRootsEqual: null });
+  t.match(combinedSummaryOf([of(125), of(128), of(129, 1)]), { ok: false, exitCode: 129, conflicts: 1, stateRootsEqual: false });
 });
 
 t.test("TN35: traffic between clusters starts, stops and concludes once, and cluster 0 reports it", async (t) => {

@@ -41,3 +41,8 @@ t.test("DM1: a lane's batch holds well-formed operations of the application, fro
 t.test("loadApplicationLoad: without an application there is none", async (t) => {
   t.equal(await loadApplicationLoad({ operationsPerTransaction: 1 }, accounts), undefined);
 });
+
+t.test("TV7: more operations than fit a transaction are refused", async (t) => {
+  const loading = loadApplicationLoad({ applicationFile, operationsPerTransaction: 1_024 }, accounts);
+  await t.rejects(loading, { code: "usage", message: /^--operations-per-transaction must be at most \d+/ });
+});

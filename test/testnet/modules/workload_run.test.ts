@@ -1,5 +1,6 @@
-/** TN38 A short run of all modules on real validators, of which one is killed. */
+/** TN38 A short run of all modules on real validators, of which one is killed. Ctrl-C ends it. */
 
+import process from "node:process";
 import t from "tap";
 import { runTestnet } from "../run_testnet.ts";
 
@@ -29,11 +30,16 @@ const EXPECTED: Readonly<Record<string, readonly [field: string, figure: string,
   hidden: ["hiddenBook", "", { conserved: true, void: 0 }],
 };
 
-t.test("TN38: every module of the workload has traffic, the roots are equal, and no check raises an alarm", async (t) => {
-  const { exitCode, summary, stderr } = await runTestnet(["--workload", "all", "--duration", "30", "--kill-one"]);
+t.test("TN38, TV4, TV6: after Ctrl-C every module reports its traffic, the roots are equal, and no check raises an alarm", async (t) => {
+  const { exitCode, summary, stderr } = await runTestnet(
+    ["--workload", "all", "--duration", "39", "--kill-one"],
+    ({ type }, pid) => type === "caughtUp" && process.kill(-pid, "SIGINT"),
+    { hasOwnGroup: true },
+  );
   t.comment(stderr.slice(stderr.lastIndexOf("  final height")));
   t.equal(exitCode, 0, summary.failure?.message);
   t.match(summary, { stateRootsEqual: true, restarted: 1, reconciled: { invented: 0 }, memoryBytes: { length: 4 } });
+  const held = summary.verdict.checks.flatMap(({ name, outcome }) => (outcome === "held" ? name : []));
   const { running = [], leftOut = {} } = summary.workload ?? {};
   t.strictSame(
     running,
@@ -43,6 +49,7 @@ t.test("TN38: every module of the workload has traffic, the roots are equal, and
     const [field = "", figure = "", checks] = EXPECTED[name] ?? [];
     const found = (summary as unknown as Record<string, Record<string, unknown>>)[field];
     t.has(found, checks, name);
+    if ("conserved" in checks) t.ok(held.includes(`${name}.conserved`), `${name}.conserved is held`);
     if (figure !== "")
       t.ok(
         figure.split(" ").some((each) => above0(found?.[each])),

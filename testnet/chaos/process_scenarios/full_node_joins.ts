@@ -1,9 +1,7 @@
 /** A full node joins a running testnet, as with `add`. */
 
-import { CommandFailure } from "../../../node/command/failure.ts";
 import type { ProcessScenario } from "./scenario.ts";
-
-const FOLLOWS_MS_MAX = 30_000;
+import { until } from "./until.ts";
 
 export const fullNodeJoins: ProcessScenario = {
   name: "full_node_joins",
@@ -17,14 +15,10 @@ export const fullNodeJoins: ProcessScenario = {
       await stage.act("restart V3", [3], { type: "process", act: "restart", validator: 3 });
       await stage.goOn();
       const { finalHeight } = await stage.status();
-      const untilMs = performance.now() + FOLLOWS_MS_MAX;
-      for (;;) {
-        const { guests: [guest] = [] } = await stage.status();
-        const height = guest?.finalHeight ?? 0;
-        if (height >= finalHeight) return;
-        const detail = `the full node is still at height ${height} ${FOLLOWS_MS_MAX / 1_000} s after ${finalHeight} was final`;
-        if (performance.now() > untilMs) throw new CommandFailure("liveness", detail);
-      }
+      await until(
+        `the full node has height ${finalHeight}`,
+        async () => ((await stage.status()).guests?.[0]?.finalHeight ?? 0) >= finalHeight,
+      );
     },
   }),
 };

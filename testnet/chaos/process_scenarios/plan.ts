@@ -13,13 +13,14 @@ import type { ProcessScenario } from "./scenario.ts";
 
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
-  choice: LoadedChoice & FinalityChoice & RevisionChoice & RegionsChoice,
+  choice: LoadedChoice & FinalityChoice & RevisionChoice & RegionsChoice & { readonly seed?: number | undefined },
   chaos: Partial<ChaosRun> = {},
 ): ProcessPlan {
   const plain = scenario(name, {
     validators,
     finality: choice.finality ?? "standard",
     ...(choice.revision !== undefined && { revision: choice.revision }),
+    ...(choice.seed !== undefined && { seed: choice.seed }),
     protocol: { deltaMsMin: 100, deltaMsMax: 2_000 },
     workload: { perSecond: 20, mix: { transfer: 1 } },
     phases: { settleMsMax: 60_000 },

@@ -6,28 +6,39 @@ import { planModules } from "../../module_testnet.ts";
 import type { ProcessScenarioCase } from "../cases.ts";
 import type { ChaosRunOptions } from "../options.ts";
 import { type ProcessRunOptions, runProcesses } from "../process_run.ts";
+import { hasOwnLoad, loadedBy } from "./loading.ts";
 import { LOAD, runMixedReleases, type ScriptedResult } from "./mixed_releases.ts";
 import { planProcessScenario } from "./plan.ts";
+import type { Stage } from "./scenario.ts";
 
 export async function runScripted(
   { scripted, checkout }: ProcessScenarioCase,
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  { loadTestnetModules, finality, revision, regions }: ChaosRunOptions,
+  options: ChaosRunOptions,
 ): Promise<ScriptedResult> {
-  const { validators } = scripted;
+  const { finality, revision, regions, seed } = options;
   const { chaos, tell } = scripted.prepare(checkout);
-  const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision, regions };
+  const common = { onLook: undefined, ...run, validators: scripted.validators, chaos, tell, finality, revision, regions, seed };
+  if (!hasOwnLoad(scripted)) {
+    let used: Stage | undefined;
+    const told = (stage: Stage): Promise<void> => {
+      used = stage;
+      return tell(stage);
+    };
+    const result = await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell: told });
+    return { ...result, checks: [...result.checks, ...(used?.checks ?? [])], faults: [...result.faults, ...(used?.faults ?? [])] };
+  }
+  const modules = (await options.loadTestnetModules?.()) ?? [];
+  const mixed = { ...common, loaded: { ...loadedBy(scripted, options), modules } };
   if (scripted.traffic !== undefined) {
-    const modules = (await loadTestnetModules?.()) ?? [];
     const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
     const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
-    const traffic = { modules, modulePlans, receipts: true, load: scripted.load ?? LOAD };
-    return runMixedReleases({ ...common, runtime: mixes ? "mixed" : run.runtime, traffic });
+    const traffic = { modules, modulePlans, moduleName: mixed.loaded.moduleName, receipts: true, load: scripted.load ?? LOAD };
+    return runMixedReleases({ ...mixed, runtime: mixes ? "mixed" : run.runtime, traffic });
   }
   const loaded = run.modules.findLast(({ name }) => name === scripted.loadedModule);
   const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
-  const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
-  const active = modules?.flatMap(({ name, state, parameters = {} }) => (state === undefined ? [] : { name, api: state.api, parameters }));
-  if ((checkout ?? active) !== undefined) return runMixedReleases({ ...common, active });
-  return runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell });
+  const all = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
+  const active = all?.flatMap(({ name, state, parameters = {} }) => (state === undefined ? [] : { name, api: state.api, parameters }));
+  return runMixedReleases({ ...mixed, active });
 }

@@ -1,6 +1,7 @@
 /** A chaos scenario that no scenario file can express, because it is about which processes exist and which code they run. Each has a file
  *  here and a line in `all.ts`, or stands in the `sim/testnet/chaos.ts` of its module. */
 
+import type { Check, Counted, FaultEffects, Observation } from "../../../simulator/verdict/verdict.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
@@ -36,8 +37,14 @@ export interface ProcessScenario {
 
 export interface Stage {
   readonly files: NetworkFiles;
-  /** Sends commands to the testnet in order, under one label. Returns the last response. */
+  /** TV8: what the script has done to the testnet so far, and the checks that it has made. */
+  readonly faults: readonly FaultEffects[];
+  readonly checks: readonly Check[];
+  /** Sends commands to the testnet in order, as one fault. Returns the last response. Without commands it only announces the label. */
   act(label: string, validators: readonly number[], ...commands: readonly object[]): Promise<unknown>;
+  /** Records a fault that is no command. If its count is 0, the run is inconclusive. */
+  count(label: string, effects: Counted): void;
+  check(observation: Observation): void;
   /** Sets the load without announcing it. Needs `loadedModule`. */
   pace(perSecond: number): Promise<unknown>;
   status(): Promise<LiveStatus>;
@@ -45,9 +52,9 @@ export interface Stage {
   exits(): Promise<readonly string[]>;
   /** SH25: the validator's first shard worker dies in the next block that moves a market. */
   killWorkerInMove(validator: number): Promise<void>;
-  /** Stops the modules' `traffic`, and returns their reports by name. */
+  /** Stops the modules' `traffic`, and returns their reports by name. Their checks become the run's. */
   concludeWorkload(): Promise<Readonly<Record<string, ModuleReport>>>;
-  /** Waits until all validators have the blocks that were final at the call, and a new block is final. Throws CommandFailure "liveness"
-   *  on a timeout. */
+  /** TV3: waits until all validators have the blocks that were final at the call, and each has voted and led a new final block. Throws
+   *  CommandFailure "liveness". */
   goOn(): Promise<void>;
 }

@@ -4,14 +4,20 @@ import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { CommandFailure, type FailureCode, failureOf } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
+import { type Check, checkOf, type FaultEffects } from "../../../simulator/verdict/verdict.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
 import { dyingWorkerFileOf } from "../../faults/dying_worker.ts";
+import { checksIn } from "../../modules/shutdown.ts";
+import { createRpcClient } from "../../rpc_client.ts";
+import { CheckFailure } from "../../verdict/failures.ts";
+import { awaitParticipation, watchActivity } from "../../verdict/participation.ts";
 import { sleepUntil } from "../waiting.ts";
 import type { Stage } from "./scenario.ts";
 
-const GO_ON_MS_MAX = 60_000;
+/** The longest time in which the slowest validator may stay at one height. */
+const STILL_MS_MAX = 120_000;
 const LOOK_INTERVAL_MS = 200;
 
 /** Runs the script and returns its violations. */
@@ -26,6 +32,7 @@ export async function describeScenario(notify: (stage: Stage) => Promise<void>, 
 
 function findingOf(error: unknown): readonly Finding[] {
   const { code, message: detail } = failureOf(error);
+  if (error instanceof CheckFailure) return [{ invariant: "participation", kind: "liveness", validators: [], detail }];
   const kinds: Partial<Record<FailureCode, Finding>> = {
     safety: { invariant: "signedOnce", kind: "safety", validators: [], detail },
     liveness: { invariant: "progress", kind: "liveness", validators: [], detail },
@@ -42,12 +49,26 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
     output.event({ type: "fault", edge: "end", fault: label, validators });
     return result;
   };
+  const [faults, checks] = [new Map<string, FaultEffects>(), [] as Check[]];
+  const count: Stage["count"] = (fault, { count, unit }) => {
+    const known = faults.get(fault) ?? { path: `script[${faults.size}]`, fault, count: 0, unit, isOptional: false };
+    faults.set(fault, { ...known, count: known.count + count });
+  };
   return {
     files: testnet.files,
+    get faults() {
+      return [...faults.values()];
+    },
+    checks,
+    count,
+    check: (observation) => void checks.push(checkOf(observation)),
     act: (label, validators, ...commands) =>
       named(label, validators, async () => {
         let answer: unknown;
-        for (const command of commands) answer = await testnet.perform(command);
+        for (const command of commands) {
+          answer = await testnet.perform(command);
+          count(label, { count: 1, unit: "commands done" });
+        }
         return answer;
       }),
     pace: (perSecond) => testnet.perform({ type: "load", perSecond }),
@@ -57,18 +78,37 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
       named(`a shard worker of validator ${validator} will die in the next move`, [validator], () =>
         writeFile(dyingWorkerFileOf(dirname(testnet.files.validators[validator]?.configPath ?? "")), ""),
       ),
-    concludeWorkload: () => testnet.concludeWorkload(),
+    async concludeWorkload() {
+      const reports = await testnet.concludeWorkload();
+      checks.push(...Object.values(reports).flatMap(checksIn));
+      return reports;
+    },
     async goOn() {
-      const { finalHeight } = await status();
-      const untilMs = performance.now() + GO_ON_MS_MAX;
-      for (;;) {
-        const now = await status();
-        if (now.finalHeight > finalHeight && now.validators.every((row) => (row.finalHeight ?? 0) >= finalHeight)) return;
-        const heights = now.validators.map((row) => `validator ${row.validator}: ${row.finalHeight ?? row.state}`).join(", ");
-        const detail = `not all validators are above height ${finalHeight} after ${GO_ON_MS_MAX / 1_000} s. ${heights}`;
-        if (performance.now() > untilMs) throw new CommandFailure("liveness", detail);
-        await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
-      }
+      const sleep = (ms: number): Promise<void> => sleepUntil(performance.now() + ms, signal);
+      const size = await untilLevel(status, sleep);
+      const client = createRpcClient();
+      const context = { size, look: watchActivity(client, () => testnet.serving), sleep, nowMs: () => performance.now() };
+      await awaitParticipation(
+        Array.from({ length: size }, (_, validator) => validator),
+        context,
+      ).finally(() => client.close());
     },
   };
+}
+
+/** Waits for as long as the slowest validator gains height. Returns the number of validators. */
+async function untilLevel(status: Stage["status"], sleep: (ms: number) => Promise<void>): Promise<number> {
+  const { finalHeight } = await status();
+  for (let best = { height: -1, atMs: 0 }; ; await sleep(LOOK_INTERVAL_MS)) {
+    const { validators } = await status();
+    const height = Math.min(...validators.map((row) => row.finalHeight ?? 0));
+    if (height >= finalHeight) return validators.length;
+    if (height > best.height) best = { height, atMs: performance.now() };
+    if (performance.now() - best.atMs <= STILL_MS_MAX) continue;
+    const heights = validators.map((row) => `validator ${row.validator}: ${row.finalHeight ?? row.state}`).join(", ");
+    throw new CommandFailure(
+      "liveness",
+      `a validator has come no closer to height ${finalHeight} for ${STILL_MS_MAX / 1_000} s. ${heights}`,
+    );
+  }
 }

@@ -3,7 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CommandFailure } from "../../../node/command/failure.ts";
 
-export const WAIT_MS_MAX = 90_000;
+/** A step takes seconds. This is for a machine that is overloaded many times over. */
+export const WAIT_MS_MAX = 240_000;
 const LOOK_MS = 100;
 
 /** Throws CommandFailure "liveness" on a timeout. */

@@ -51,6 +51,7 @@ const badBlob: ProcessScenario = {
   prepare: () =>
     scriptOf(async (stage, { put, expect }) => {
       const [bad, good] = [await put((pieces) => pieces.with(-1, (pieces.at(-1) as number) ^ 1)), await put()];
+      stage.count("a sender encodes a blob badly", { count: 1, unit: "certified blobs" });
       await stage.goOn();
       await expect(bad, { read: "void", sampled: ["passed", "void"] });
       // V3 holds the wrong bit, so no reader sees it from here on.
@@ -97,13 +98,15 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
     },
     async expect(blob, expected) {
       await stage.act(`read and sample blob ${blob.number} at every validator`, []);
-      for (const at of await urlsOf(stage)) {
+      const urls = await urlsOf(stage);
+      for (const at of urls) {
         const [result, sampled] = [await readBlob(code, at, blob), await sampleBlob(at, blob)];
         const read = typeof result === "string" ? result : bytesEqual(result, blob.data) ? "same" : "other data";
         if (read === expected.read && expected.sampled.includes(sampled)) continue;
         const detail = `DA11: at ${at}, reading blob ${blob.number} gives "${read}" and sampling "${sampled}"`;
         throw new CommandFailure("liveness", `${detail}; expected are "${expected.read}" and "${expected.sampled.join('" or "')}"`);
       }
+      stage.check({ name: "blobs.readings", count: urls.length, unit: "readings", isRequired: true });
     },
   };
 }
@@ -113,7 +116,9 @@ async function loseChunks(stage: Stage, validator: number): Promise<void> {
   const data = join(dirname(stage.files.validators[validator]?.configPath ?? ""), "data");
   const folder = readdirSync(data).find((name) => name.startsWith("blobs-"));
   assert(folder !== undefined, "a validator with blobs has a directory for them");
-  for (const name of readdirSync(join(data, folder))) rmSync(join(data, folder, name));
+  const names = readdirSync(join(data, folder));
+  for (const name of names) rmSync(join(data, folder, name));
+  stage.count(`V${validator} loses its pieces`, { count: names.length, unit: "files removed" });
 }
 
 export const chaos: readonly ProcessScenario[] = [withhold, badBlob];

@@ -6,6 +6,7 @@ import { ClientError } from "../../../../client/modules/errors.ts";
 import { useHashPairs } from "../../../../crypto/hashes.ts";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
@@ -118,11 +119,12 @@ async function storedShareAt(url: string): Promise<readonly number[]> {
 
 async function summarize(run: Run, durationMs: number): Promise<ModuleReport> {
   const { certified, errors } = run;
-  let [rebuilt, voids] = [0, 0];
+  let [rebuilt, voids, others] = [0, 0, 0];
   for (const { blob, count } of certified) {
     const result = await readBlob(run.code, urlAt(run, count + 1), blob);
     if (result === "void") voids++;
     else if (typeof result !== "string" && bytesEqual(result, dataOf(run, count))) rebuilt++;
+    else if (typeof result !== "string") others++;
   }
   const shares = (await Promise.all(run.context.targets().map(({ rpc }) => storedShareAt(rpc)))).flat();
   const storedShare = shares.length === 0 ? null : Number(Math.max(...shares).toFixed(3));
@@ -134,5 +136,12 @@ async function summarize(run: Run, durationMs: number): Promise<ModuleReport> {
     ...[...errors].map(([error, count]) => `${count} not certified (${error})`),
     ...(storedShare === null ? [] : [`a validator stores ${storedShare} of each`]),
   ];
-  return { summary, text: words.join(", ") };
+  const check = moduleCheckOf(
+    { name: "blobs.rebuilt", count: rebuilt, unit: "certified blobs" },
+    {
+      error: voids + others === 0 ? undefined : `${voids} certified blobs are void, and ${others} give other data`,
+      unread: rebuilt === certified.length ? undefined : `${certified.length - rebuilt} certified blobs could not be read`,
+    },
+  );
+  return { summary, text: words.join(", "), checks: [check] };
 }

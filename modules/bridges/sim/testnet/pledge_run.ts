@@ -3,6 +3,7 @@
 
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -62,10 +63,11 @@ export async function startPledgeRun(
     for (const validator of validators) home.cluster?.resume(validator);
   }
   return async () => {
-    const error = await findImbalance(await pledgedOf(pledger));
-    const summary: PledgesSummary = { ...counts, backed: error === undefined };
-    const backing = error === undefined ? "all vouchers are backed" : `NOT BACKED: ${error}`;
-    return { summary, text: `${counts.seized} seized while home was down, ${counts.released} released; ${backing}` };
+    const subject = { name: "bridges.backed", count, unit: "pledges" };
+    const check = await checkBooks(subject, async () => findImbalance(await pledgedOf(pledger)));
+    const summary: PledgesSummary = { ...counts, backed: isHeld(check) };
+    const backing = check.outcome === "held" ? "all vouchers are backed" : `NOT SHOWN TO BE BACKED: ${check.detail}`;
+    return { summary, text: `${counts.seized} seized while home was down, ${counts.released} released; ${backing}`, checks: [check] };
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld, Unreadable } from "../../../../testnet/modules/checks.ts";
 import { createSenders, quantileOf, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
@@ -38,7 +39,8 @@ interface Started {
   readonly link: links.Link;
   /** Starts the payments, and returns the list of their milliseconds. */
   readonly begin: () => readonly number[];
-  readonly findImbalance: () => Promise<string | undefined>;
+  /** Undefined without payments. */
+  readonly findImbalance: (() => Promise<string | undefined>) | undefined;
 }
 
 const nameOf = (at: number): string => (at === 0 ? "venue" : `venue-${at + 1}`);
@@ -112,7 +114,7 @@ async function startBridge(given: {
   await senders[1].send(venues[1], [naming]);
   await links.requireSoon("the bridge has no relay", () => links.isOpen(link), senders[0].signal);
   contexts[0].say(`bridge "${link.bridge}" to cluster ${at + 1} is open, with a relayer`);
-  if (packets === 0) return { link, begin: () => [], findImbalance: async () => undefined };
+  if (packets === 0) return { link, begin: () => [], findImbalance: undefined };
   await links.fundOnPeer(link, { from: contexts[1].accounts[2 * at + 1] as FundedAccount, account: own.account });
   await links.openRoute(link, PAYMENTS, [own.account]);
   const payer = { link, route: PAYMENTS, clients: links.both((side) => senders[side].clientOf(own)) };
@@ -125,18 +127,21 @@ async function summarize(
   started: readonly Started[],
   { fromMs, untilMs, delays }: { readonly fromMs: number; readonly untilMs: number; readonly delays: readonly (readonly number[])[] },
 ): Promise<ModuleReport> {
-  const errors = await Promise.all(
-    started.map(async ({ link, findImbalance }) =>
-      (await links.isSoWithin(DRAIN_MS_MAX, () => links.isDrained(link))) ? findImbalance() : "packets still wait for their results",
-    ),
-  );
-  const error = errors.find((each) => each !== undefined);
+  const paying = started.filter(({ findImbalance }) => findImbalance !== undefined);
+  const check = await checkBooks({ name: "bridges.conserved", count: paying.length, unit: "bridges with payments" }, async () => {
+    const errors = started.map(async ({ link, findImbalance }) => {
+      if (await links.isSoWithin(DRAIN_MS_MAX, () => links.isDrained(link))) return findImbalance?.();
+      throw new Unreadable("packets still wait for their results");
+    });
+    return (await Promise.all(errors)).find((each) => each !== undefined);
+  });
+  const isIdle = paying.length === 0 && check.outcome === "unchecked" && !check.isRequired;
   const counts = await Promise.all(started.map(({ link }) => links.countResults(link, fromMs)));
   const sumOf = (field: "delivered" | "refunded"): number => counts.reduce((sum, each) => sum + each[field], 0);
   const [delivered, refunded] = [sumOf("delivered"), sumOf("refunded")];
   const medianMs = quantileOf(delays.flat(), 0.5);
   const perSecond = Math.round((10_000 * delivered) / Math.max(1, untilMs - fromMs)) / 10;
-  const summary: BridgesSummary = { delivered, refunded, medianMs, perSecond, conserved: error === undefined };
-  const money = error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`;
-  return { summary, text: `${delivered} delivered (${perSecond} a second), ${refunded} refunded, median ${medianMs ?? "–"} ms; ${money}` };
+  const summary: BridgesSummary = { delivered, refunded, medianMs, perSecond, conserved: isIdle || isHeld(check) };
+  const text = `${delivered} delivered (${perSecond} a second), ${refunded} refunded, median ${medianMs ?? "–"} ms`;
+  return isIdle ? { summary, text } : { summary, text: `${text}; ${describeMoney(check)}`, checks: [check] };
 }

@@ -2,7 +2,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "../../../../client/modules/client.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
 import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
 import { channels } from "../../api.ts";
@@ -31,8 +30,8 @@ const staleClose: ProcessScenario = {
       await stage.act(`validators ${KILLED.join(" and ")} start again`, KILLED, ...commandsOf("restart"));
       await stage.goOn();
       const { summary, text = "" } = (await stage.concludeWorkload()).channels ?? {};
-      const { overruled, conserved } = (summary ?? {}) as { readonly overruled?: number; readonly conserved?: boolean };
-      if (overruled !== 1 || conserved !== true) throw new CommandFailure("crash", `a party of a channel has lost money: ${text}`);
+      const { overruled = 0 } = (summary ?? {}) as { readonly overruled?: number };
+      stage.count("a channel is closed at an old state", { count: overruled, unit: "overruled states" });
       await stage.act(text, []);
     },
   }),

@@ -7,7 +7,9 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
+import type { Check } from "../../../../simulator/verdict/verdict.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -112,10 +114,12 @@ export async function startChannels({ updates, staleClose }: ChannelSettings, co
     async conclude() {
       const durationMs = await (stopping ?? stop());
       const again = await startVenue(maker, directory);
-      const errors = await closeAll(traders, { maker, makerBefore, connection: again.connection }).finally(() => again.stop());
-      const { overruled, errors: staleErrors } = await stale;
+      const closed = await closeAll(traders, { maker, makerBefore, connection: again.connection }).finally(() => again.stop());
+      const { overruled, errors, unfinished }: StaleClose = await stale;
       rmSync(directory, { recursive: true, force: true });
-      return summarize(tally, { overruled, errors: [...errors, ...staleErrors] }, durationMs);
+      const subject = { name: "channels.conserved", count: traders.length + overruled, unit: "closed channels" };
+      const check = moduleCheckOf(subject, { error: closed.error ?? errors[0], unread: closed.unread ?? unfinished });
+      return summarize(tally, { overruled, check }, durationMs);
     },
   };
 }
@@ -164,13 +168,14 @@ async function trade(trader: Trader, tally: Tally, { everyMs, signal }: { readon
   }
 }
 
-/** Returns what is not conserved. */
-async function closeAll(
+/** Returns what is not conserved, and why a channel could not be closed or read. */
+export async function closeAll(
   traders: readonly Trader[],
   given: { readonly maker: Client; readonly makerBefore: ChannelAmounts; readonly connection: Parameters<ChannelsClient["connect"]>[1] },
-): Promise<readonly string[]> {
+): Promise<Readonly<Record<"error" | "unread", string | undefined>>> {
   const { maker, makerBefore, connection } = given;
   const errors: string[] = [];
+  const unread: string[] = [];
   let [paid, height] = [[0n, 0n] as ChannelAmounts, 0];
   const close = async ({ client, channel, before, net, unconfirmed }: Trader): Promise<void> => {
     await (await client.channels.connect(channel.number, connection)).close({ signal: AbortSignal.timeout(CLOSE_MS_MAX) });
@@ -184,16 +189,22 @@ async function closeAll(
     if (![net, addAmounts(net, unconfirmed ?? [0n, 0n])].some((each) => `${each}` === `${lost}`))
       errors.push(`the client of channel ${channel.number} has paid ${lost} in place of ${net}`);
   };
-  await Promise.all(traders.map((trader) => close(trader).catch((error: unknown) => errors.push(expectClientError(error).message))));
+  await Promise.all(traders.map((trader) => close(trader).catch((error: unknown) => unread.push(expectClientError(error).message))));
+  // Without all clients, the provider's gain is not known.
+  if (unread.length + errors.length > 0) return { error: errors[0], unread: unread[0] };
   const [expected, found] = [addAmounts(makerBefore, paid), await balancesOf(maker, height)];
-  return `${expected}` === `${found}` ? errors : [...errors, `the provider has ${found} in place of ${expected}`];
+  const error = `${expected}` === `${found}` ? undefined : `the provider has ${found} in place of ${expected}`;
+  return { error, unread: undefined };
 }
 
-function summarize({ updates, trades, tradeMs: samples }: Tally, { overruled, errors }: StaleClose, durationMs: number): ModuleReport {
+function summarize(
+  { updates, trades, tradeMs: samples }: Tally,
+  { overruled, check }: { readonly overruled: number; readonly check: Check },
+  durationMs: number,
+): ModuleReport {
   const [median, updatesPerSecond] = [quantileOf(samples, 0.5), Math.round((1_000 * updates) / Math.max(1, durationMs))];
   const tradeMs = median === null ? null : Number(median.toFixed(1));
-  const summary: ChannelsSummary = { updates, updatesPerSecond, trades, tradeMs, overruled, conserved: errors.length === 0 };
-  const result = summary.conserved ? "conserved" : `NOT conserved (${errors[0]})`;
+  const summary: ChannelsSummary = { updates, updatesPerSecond, trades, tradeMs, overruled, conserved: isHeld(check) };
   const counts = `${updates} updates (${updatesPerSecond} a second), of which ${trades} trades${tradeMs === null ? "" : ` in ${tradeMs} ms`}`;
-  return { summary, text: `${counts}; ${overruled} old states overruled; ${result}` };
+  return { summary, text: `${counts}; ${overruled} old states overruled; ${describeMoney(check)}`, checks: [check] };
 }

@@ -24,6 +24,8 @@ import { openChannelStore } from "../../node/file_store.ts";
 export interface StaleClose {
   readonly overruled: number;
   readonly errors: readonly string[];
+  /** Why the dispute did not reach its end. */
+  readonly unfinished?: string;
 }
 
 export interface StaleParties {
@@ -56,7 +58,8 @@ export async function closeStale(parties: StaleParties, context: ModuleContext):
     const flags = [...nodes, "--port", "0", "--json", "--store", join(parties.directory, `${role}.sqlite`)];
     const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", ["channel", ...args, ...flags]);
     const env = { ...process.env, ...line.env, SEALSTONE_SEED: toHex(parties[role].seed) };
-    const child = spawn(line.command, line.args, { env, stdio: ["ignore", "pipe", "inherit"] });
+    // In a group of its own, since a terminal's SIGINT is for the testnet, which ends it.
+    const child = spawn(line.command, line.args, { env, stdio: ["ignore", "pipe", "inherit"], detached: true });
     children.push(child);
     const closed = once(child, "close");
     const first = await Promise.race([once(createInterface({ input: child.stdout }), "line"), closed.then(() => undefined)]);
@@ -68,7 +71,7 @@ export async function closeStale(parties: StaleParties, context: ModuleContext):
   try {
     return await cheat({ ...parties, store, start, say: context.say });
   } catch (error) {
-    return { overruled: 0, errors: [messageOf(error)] };
+    return { overruled: 0, errors: [], unfinished: messageOf(error) };
   } finally {
     process.off("exit", killAll);
     killAll();

@@ -31,7 +31,7 @@ const custodyWitnesses: ProcessScenario = {
       await moneyMoves();
       await act("validator 2 and its witness come back", "restart", 2);
       await stage.goOn();
-      // It throws unless the books agree and every withdrawal is paid or refunded.
+      // Its checks say whether the books agree, and every withdrawal is paid or refunded.
       await stage.concludeWorkload();
     },
   }),

@@ -4,9 +4,10 @@
 import { randomBytes, randomInt } from "node:crypto";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
+import { checkOf } from "../../../../simulator/verdict/verdict.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { type EvmProvider, readContract } from "../../client/contract.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import { custodyWallet } from "../../client/wallet.ts";
@@ -17,8 +18,8 @@ export type ClientOf = (seed: Uint8Array | undefined, urls?: readonly string[]) 
 
 export interface Customers {
   start(): void;
-  /** Stops them, and waits for what is under way. The result makes the report, or throws CommandFailure. */
-  finish(witnessStops: () => number): Promise<() => ModuleReport>;
+  /** Stops them, and waits for what is under way. */
+  finish(witnessStops: () => number): Promise<ModuleReport>;
 }
 
 interface Setting {
@@ -90,11 +91,15 @@ export async function prepareCustomers(count: number, setting: Setting): Promise
       // No block may pay between the two reads.
       await evm.request({ method: "evm_setIntervalMining", params: [0] });
       const [{ balance }, paid] = [await readContract(evm, side).summary(), await wallet.balanceOf(recipient)];
-      const [withdrawn, due] = [Number(paid / one), sums.withdrawn];
-      if (balance !== funded + BigInt(sums.deposited) * one - paid) problems.add("The contract's balance is not deposits less payments.");
-      if (withdrawn > due + sums.uncertain || (end === "settled" && withdrawn < due))
-        problems.add(`Customers have withdrawn ${due}, and were paid ${withdrawn}.`);
+      const withdrawn = Number(paid / one);
+      const error = findImbalance({ ...sums, one, gained: balance - funded, paid, isSettled: end === "settled" });
+      if (error !== undefined) problems.add(error);
       const { deposited, deposits, withdrawals, refunds } = sums;
+      const subject = { name: "custody.conserved", count: deposits + withdrawals, unit: "deposits and withdrawals" };
+      const unread = end === "ended" ? "the testnet ended while money was under way" : undefined;
+      const conserved = moduleCheckOf(subject, { error: problems.size === 0 ? undefined : [...problems].join(" "), unread });
+      const stuck = { kind: "liveness", detail: `money is still under way after ${SETTLE_MS_MAX / 1_000} s` } as const;
+      const settled = checkOf({ ...subject, name: "custody.settled", violation: end === "stuck" ? stuck : undefined, incomplete: unread });
       const summary = {
         deposited,
         withdrawn,
@@ -104,13 +109,23 @@ export async function prepareCustomers(count: number, setting: Setting): Promise
         refunds,
         witnessStops: witnessStops(),
       };
-      return () => {
-        if (problems.size > 0) throw new CommandFailure("safety", `custody: ${[...problems].join(" ")}`);
-        if (end === "stuck") throw new CommandFailure("liveness", `custody: money is still under way after ${SETTLE_MS_MAX / 1_000} s`);
-        return { summary, text: `${deposited} deposited in ${deposits}, ${withdrawn} withdrawn in ${withdrawals}; the books agree` };
-      };
+      const books = problems.size === 0 ? "the books agree" : "the books DO NOT AGREE";
+      const text = `${deposited} deposited in ${deposits}, ${withdrawn} withdrawn in ${withdrawals}; ${books}`;
+      return { summary, text, checks: [conserved, settled] };
     },
   };
+}
+
+/** `deposited`, `withdrawn` and `uncertain` are the customers' sums in whole units. `gained` and `paid` are tokens on the other chain. */
+export function findImbalance(
+  books: Readonly<
+    Record<"deposited" | "withdrawn" | "uncertain", number> & Record<"one" | "gained" | "paid", bigint> & { isSettled: boolean }
+  >,
+): string | undefined {
+  const { deposited, withdrawn: due, uncertain, one, gained, paid, isSettled } = books;
+  if (gained !== BigInt(deposited) * one - paid) return "The contract's balance is not deposits less payments.";
+  const whole = Number(paid / one);
+  return whole > due + uncertain || (isSettled && whole < due) ? `Customers have withdrawn ${due}, and were paid ${whole}.` : undefined;
 }
 
 async function settle(isSettled: () => Promise<boolean>, { nowMs, pause: wait }: ModuleContext): Promise<"settled" | "stuck" | "ended"> {

@@ -76,7 +76,7 @@ export async function startCustody(settings: CustodySettings, context: ModuleCon
     await end();
     throw error;
   }
-  let stopped: Promise<(() => ModuleReport) | undefined> | undefined;
+  let stopped: Promise<ModuleReport | undefined> | undefined;
   const stop = () => (stopped ??= Promise.resolve(customers?.finish(() => programs.witnessStops)).finally(end));
   const { unlock: _, deposit: __, blacklist: ___, ...access } = side;
   return {
@@ -85,7 +85,7 @@ export async function startCustody(settings: CustodySettings, context: ModuleCon
     openTransactions: () => 0,
     // Only the first call reports a failure, so that the testnet's shutdown goes on.
     stop: async () => void (await (stopped === undefined ? stop() : Promise.allSettled([stopped]))),
-    conclude: async () => (await stop())?.() ?? { summary: undefined, text: "" },
+    conclude: async () => (await stop()) ?? { summary: undefined, text: "" },
   };
 }
 

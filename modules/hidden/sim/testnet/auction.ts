@@ -5,6 +5,7 @@ import { formatPrice, formatSize } from "../../../../client/catalog.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import { pause } from "../../../../node/command/pause.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -171,7 +172,12 @@ function sampleLimits(prices: readonly number[], index: number): PlainLimit[] {
 }
 
 async function conclude({ traffic, pool, traders, totals, settleMs }: Run): Promise<ModuleReport> {
-  const error = await audit(traffic, pool, traders);
+  const check = await checkBooks({ name: "hidden.conserved", count: traders.length, unit: "wallets" }, () => audit(traffic, pool, traders));
+  const differing = totals.compared - totals.equal;
+  const plain = moduleCheckOf(
+    { name: "hidden.equalsPlain", count: totals.compared, unit: "auctions to compare" },
+    { error: differing === 0 ? undefined : `the fills of ${differing} auctions differ from those of a plain auction` },
+  );
   const { market } = await traffic.venue.secrets.read(pool);
   const summary: HiddenAuctionSummary = {
     auctions: totals.auctions,
@@ -179,7 +185,7 @@ async function conclude({ traffic, pool, traders, totals, settleMs }: Run): Prom
     volume: Number(formatSize(market, totals.lots)),
     sumsOpened: totals.sums,
     equalsPlain: totals.compared === 0 ? null : totals.equal === totals.compared,
-    conserved: error === undefined,
+    conserved: isHeld(check),
     settleMs: delaysOf(settleMs),
   };
   const words = [
@@ -187,8 +193,8 @@ async function conclude({ traffic, pool, traders, totals, settleMs }: Run): Prom
     ...(summary.settleMs.p50 === null ? [] : [`settled ${summary.settleMs.p50} ms after their close (median)`]),
     ...(totals.void === 0 ? [] : [`${totals.void} void`]),
     ...(summary.equalsPlain === null ? [] : [summary.equalsPlain ? "fills as in a plain auction" : "fills DIFFER from a plain auction"]),
-    error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`,
+    describeMoney(check),
     ...traffic.failures(),
   ];
-  return { summary, text: words.join(", ") };
+  return { summary, text: words.join(", "), checks: [check, plain] };
 }

@@ -4,6 +4,7 @@
 import { formatSize } from "../../../../client/catalog.ts";
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -165,7 +166,8 @@ function startKeeper({ traffic, pool, takeovers }: Run, user: User, take: boolea
 }
 
 async function conclude({ traffic, pool, times, takeovers }: Run, users: readonly User[]): Promise<ModuleReport> {
-  const error = await audit(traffic, pool, users);
+  const subject = { name: "hidden.marginConserved", count: users.length, unit: "wallets" };
+  const check = await checkBooks(subject, () => audit(traffic, pool, users));
   const { events } = traffic.venue.hidden.module;
   const dealt = await eventsSince(events.dealt, times.beganMs);
   const lapses = await eventsSince(events.lapsed, times.beganMs);
@@ -183,15 +185,15 @@ async function conclude({ traffic, pool, times, takeovers }: Run, users: readonl
     lapsed: lapses.length,
     liquidated: (await eventsSince(events.takenOver, times.beganMs)).length,
     woundUp: !(await traffic.venue.secrets.read(pool)).stored.isLive,
-    conserved: error === undefined,
+    conserved: isHeld(check),
     takeoverMs: delaysOf(delays),
   };
   const words = [
     `${summary.deals} deals (${summary.dealsPerSecond} a second), ${summary.renewed} renewals, ${summary.lapsed} lapsed`,
     `${summary.liquidated} taken over${summary.takeoverMs.p50 === null ? "" : ` (median ${summary.takeoverMs.p50} ms after the lapse)`}`,
     ...(summary.woundUp ? ["the pool was wound up"] : []),
-    error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`,
+    describeMoney(check),
     ...traffic.failures(),
   ];
-  return { summary, text: words.join(", ") };
+  return { summary, text: words.join(", "), checks: [check] };
 }

@@ -48,7 +48,6 @@ export type Delays = Readonly<Record<"p50" | "max", number | null>>;
 
 const WAIT_MS_MAX = 60_000;
 const POLL_MS = 100;
-const AUDITS_MAX = 5;
 const secrets: ClientExtension<"secrets", HiddenContext> = {
   name: "secrets",
   extend: (client, session) => new HiddenContext(client, session),
@@ -122,19 +121,6 @@ export async function openPool(
 
 /** Says what does not hold of the pool, whose accounts must all be those of `users`. */
 export async function audit({ venue }: WalletWorkload, pool: number, users: readonly User[]): Promise<string | undefined> {
-  let error: string | undefined;
-  // An auction may settle, or a pool be wound up, between two readings.
-  for (let attempt = 0; attempt < AUDITS_MAX; attempt++) {
-    error = await findError(venue, pool, users).catch((failure: unknown) => {
-      if (failure instanceof ClientError) return failure.message;
-      throw failure;
-    });
-    if (error === undefined) break;
-  }
-  return error;
-}
-
-async function findError(venue: User, pool: number, users: readonly User[]): Promise<string | undefined> {
   const states = await Promise.all(users.map((user) => user.secrets.readOwn(pool)));
   const { stored } = await venue.secrets.read(pool);
   // HO37: the pool still has what it charged its debtors.

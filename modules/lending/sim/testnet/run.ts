@@ -3,11 +3,11 @@
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import { MarketsContext } from "../../../../client/markets/context.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import { ClientError } from "../../../../client/modules/errors.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -79,7 +79,11 @@ export async function startLending({ lenders: count, asset }: LendingSettings, c
   for (const lender of lenders) senders.repeat(2_000, () => turnOver(senders, lender));
   feeds.release();
   context.say(`${count} lenders supply a pool, and ${count} debtors borrow against ${feeds.feeds[0].symbol}`);
-  return { openTransactions: () => senders.executed, stop: () => senders.stop(), conclude: () => conclude(venue, spot, before) };
+  return {
+    openTransactions: () => senders.executed,
+    stop: () => senders.stop(),
+    conclude: () => conclude(venue, spot, { before, users: others.length }),
+  };
 }
 
 /** Opens a spot market in which a lot is worth 10 to 100 units, lists its asset, and waits for its first value. */
@@ -131,39 +135,36 @@ async function poolOf(reader: User) {
   return pool;
 }
 
-async function conclude(reader: User, spot: Spot, before: Awaited<ReturnType<typeof poolOf>>): Promise<ModuleReport> {
-  const error = await findError(reader, spot).catch((failure: unknown) => {
-    if (failure instanceof ClientError) return failure.message;
-    throw failure;
-  });
+async function conclude(
+  reader: User,
+  spot: Spot,
+  { before, users }: { readonly before: Awaited<ReturnType<typeof poolOf>>; readonly users: number },
+): Promise<ModuleReport> {
+  const check = await checkBooks({ name: "lending.conserved", count: users, unit: "lenders and debtors" }, () => findError(reader, spot));
   const pool = await poolOf(reader);
   const added = (total: "interest" | "sold" | "seized"): number => (pool[total] - before[total]) / UNIT;
   const summary: LendingSummary = {
     interest: added("interest"),
     sold: added("sold"),
     seized: added("seized"),
-    conserved: error === undefined,
+    conserved: isHeld(check),
   };
   const text =
     `interest ${summary.interest}, collateral sold for ${Math.round(summary.sold)} and seized for ${Math.round(summary.seized)}; ` +
-    (error === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${error}`);
-  return { summary, text };
+    describeMoney(check);
+  return { summary, text, checks: [check] };
 }
 
-async function findError(reader: User, { market, asset, lot }: Spot): Promise<string | undefined> {
+export async function findError(reader: User, { market, asset, lot }: Spot): Promise<string | undefined> {
   const balanceOf = async (module: number, of: number) => (await reader.balance({ account: moduleAccountOf(module), asset: of })).units;
   const imbalance = await findImbalance(reader.margin, FEE_ASSET, () => balanceOf(margin.id, FEE_ASSET));
-  let error = imbalance;
-  // Sales and payments go on after the traders have stopped, so the readings of one attempt may be of two states.
-  for (let attempt = 0; attempt < 5 && imbalance === undefined; attempt++) {
-    const holdings = (await entriesOf(reader.lending.holdings)).filter(({ key }) => key.market === market);
-    const owed = holdings.reduce((sum, { value }) => sum + BigInt(value.lots) * BigInt(lot), 0n);
-    const rows = [...(await entriesOf(reader.lending.shares)), ...(await entriesOf(reader.lending.redemptions))];
-    const owned = rows.reduce((sum, { key, value }) => (key.asset === FEE_ASSET ? sum + value.shares : sum), BigInt(UNIT));
-    const { shares } = await poolOf(reader);
-    const held = await balanceOf(lending.id, asset);
-    if (held >= owed && owned === shares) return undefined;
-    error = `the module has ${held} grains of collateral for ${owed}, and ${shares} shares for ${owned}`;
-  }
-  return error;
+  if (imbalance !== undefined) return imbalance;
+  const holdings = (await entriesOf(reader.lending.holdings)).filter(({ key }) => key.market === market);
+  const owed = holdings.reduce((sum, { value }) => sum + BigInt(value.lots) * BigInt(lot), 0n);
+  const rows = [...(await entriesOf(reader.lending.shares)), ...(await entriesOf(reader.lending.redemptions))];
+  const owned = rows.reduce((sum, { key, value }) => (key.asset === FEE_ASSET ? sum + value.shares : sum), BigInt(UNIT));
+  const { shares } = await poolOf(reader);
+  const held = await balanceOf(lending.id, asset);
+  if (held >= owed && owned === shares) return undefined;
+  return `the module has ${held} grains of collateral for ${owed}, and ${shares} shares for ${owned}`;
 }

@@ -1,6 +1,7 @@
 /** Checks MC1, MC4 and MC5 on a running chain, from the module's tables as a validator reports them, and from its proven balance. */
 
 import type { ModuleClient, TableClient, TablePage } from "../../../../client/modules/interface.ts";
+import { Unreadable } from "../../../../testnet/modules/checks.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
 import type { TableApi } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
@@ -11,7 +12,7 @@ const ATTEMPTS = 40;
 const PAUSE_MS = 250;
 
 /** Says what does not hold for the money in one asset; undefined if all does. `balance` reads the scaled base units in the module's
- *  account. */
+ *  account. Throws Unreadable. */
 export async function findImbalance(reader: Reader, asset: number, balance: () => Promise<bigint>): Promise<string | undefined> {
   let last: string | undefined;
   // Forced orders go on after the traders have stopped. Two equal readings in a row are of one state.
@@ -22,7 +23,7 @@ export async function findImbalance(reader: Reader, asset: number, balance: () =
     last = text;
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
-  return "the accounts did not stop changing";
+  throw new Unreadable("the accounts did not stop changing");
 }
 
 type Books = Awaited<ReturnType<typeof readBooks>>;

@@ -1,10 +1,10 @@
 /** Opens the perpetuals of a testnet, starts their traders, and sums up what became of them. */
 
 import { admitAsset, cancelAllOrders, openSubaccount } from "../../../../client/market_operations.ts";
-import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -81,7 +81,7 @@ export async function startPerps({ perps: count }: parameters.PerpSettings, cont
   return {
     openTransactions: () => senders.executed,
     stop: () => senders.stop(),
-    conclude: () => conclude(venue, { before, takeovers, fills }),
+    conclude: () => conclude(venue, { before, takeovers, fills, accounts: all.length }),
   };
 }
 
@@ -178,14 +178,13 @@ interface Traded {
   readonly before: { readonly totals: Awaited<ReturnType<typeof totalsOf>>; readonly timeMs: number };
   readonly takeovers: readonly traders.Takeover[];
   readonly fills: Fills;
+  readonly accounts: number;
 }
 
-async function conclude(reader: traders.Trader, { before, takeovers, fills }: Traded): Promise<ModuleReport> {
+async function conclude(reader: traders.Trader, { before, takeovers, fills, accounts }: Traded): Promise<ModuleReport> {
   const balance = async (): Promise<bigint> => (await reader.balance({ account: moduleAccountOf(margin.id), asset: FEE_ASSET })).units;
-  const imbalance = await findImbalance(reader.margin, FEE_ASSET, balance).catch((error: unknown) => {
-    if (error instanceof ClientError) return error.message;
-    throw error;
-  });
+  const subject = { name: "margin.conserved", count: accounts, unit: "traders" };
+  const check = await checkBooks(subject, () => findImbalance(reader.margin, FEE_ASSET, balance));
   const totals = await totalsOf(reader);
   const added = (name: "liquidated" | "takenOver" | "fundPaid" | "deleveraged"): number => totals[name] - before.totals[name];
   const indexed = await eventsSince(reader.use(oracles).oracles.events.indexed, before.timeMs);
@@ -198,7 +197,7 @@ async function conclude(reader: traders.Trader, { before, takeovers, fills }: Tr
     takenOver: added("takenOver"),
     fundPaid: added("fundPaid") / UNIT,
     deleveraged: added("deleveraged"),
-    conserved: imbalance === undefined,
+    conserved: isHeld(check),
     liquidationMs,
     takeoverMs,
     takeoverFinalMs: quantilesOf(takeovers.map(({ sentMs, doneMs }) => doneMs - sentMs)),
@@ -207,6 +206,6 @@ async function conclude(reader: traders.Trader, { before, takeovers, fills }: Tr
   const text =
     `${fills.count} fills, ${summary.liquidated} liquidated${delayText(liquidationMs)}, ${summary.takenOver} taken over${delayText(takeoverMs)}, ` +
     `fund paid ${formatUnits(added("fundPaid"), 6)}, ${summary.deleveraged} deleveraged; ` +
-    (imbalance === undefined ? "money conserved" : `money NOT SHOWN TO BE CONSERVED: ${imbalance}`);
-  return { summary, text };
+    describeMoney(check);
+  return { summary, text, checks: [check] };
 }

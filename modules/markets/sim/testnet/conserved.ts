@@ -6,41 +6,52 @@ import type { Answer } from "../../../../client/http.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
 import type { TrustOf } from "../../../../testnet/chain_trust.ts";
+import { Unreadable } from "../../../../testnet/modules/checks.ts";
 import { MARKETS_ACCOUNT, type SubaccountId } from "../../../../types/markets/markets.ts";
 
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;
 
-/** `subaccounts` are all that may exist. A node that hides a subaccount can only make the check fail. In
- *  `assets` a scaled base unit must be the smallest unit. Also returns false if the proofs cannot be had for one state. */
-export async function isConserved(
-  rpc: Pick<Rpc, "subaccount" | "account">,
-  {
-    subaccounts,
-    assets,
-    trustOf,
-  }: { readonly subaccounts: readonly SubaccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
-): Promise<boolean> {
+export interface MarketBooks {
+  readonly subaccounts: readonly SubaccountId[];
+  /** A scaled base unit of each must be its smallest unit. */
+  readonly assets: readonly number[];
+  readonly trustOf: TrustOf;
+}
+
+export interface AssetSums {
+  readonly asset: number;
+  /** By the subaccounts. */
+  readonly held: bigint;
+  readonly vault: bigint;
+}
+
+/** A node that hides a subaccount can only lower `held`. Throws Unreadable if the proofs cannot be had for one state. */
+export async function proveSums(rpc: Pick<Rpc, "subaccount" | "account">, books: MarketBooks): Promise<readonly AssetSums[]> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const sums = await readSums(rpc, { subaccounts, assets, trustOf });
-    if (sums !== undefined) return sums.every(({ held, vault }) => held === vault);
+    const sums = await readSums(rpc, books);
+    if (sums !== undefined) return sums;
     // The chain advanced during the reads, and all proofs must be of one state.
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
-  return false;
+  throw new Unreadable("the holdings could not be proven against one state");
+}
+
+/** Throws Unreadable if subaccounts that the run does not know may hold what is missing. */
+export function findImbalance(sums: readonly AssetSums[], { knowsAll }: { readonly knowsAll: boolean }): string | undefined {
+  const wrong = sums.find(({ held, vault }) => held > vault) ?? sums.find(({ held, vault }) => held < vault);
+  if (wrong === undefined) return undefined;
+  const error = `the run's subaccounts hold ${wrong.held} of asset ${wrong.asset}, and the vault has ${wrong.vault}`;
+  if (wrong.held > wrong.vault || knowsAll) return error;
+  throw new Unreadable(`${error}; subaccounts of an earlier run may hold the rest`);
 }
 
 const isMissing = (answer: Answer<unknown>): boolean =>
   !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound";
 
-interface AssetSums {
-  readonly held: bigint;
-  readonly vault: bigint;
-}
-
 async function readSums(
   rpc: Pick<Rpc, "subaccount" | "account">,
-  { subaccounts, assets, trustOf }: Parameters<typeof isConserved>[1],
+  { subaccounts, assets, trustOf }: MarketBooks,
 ): Promise<readonly AssetSums[] | undefined> {
   const [shown, vaults] = await Promise.all([
     Promise.all(subaccounts.map((id) => rpc.subaccount(id))),
@@ -66,7 +77,7 @@ async function readSums(
     const proven = verifyAccount({ account: MARKETS_ACCOUNT, asset, certified: answer.ok ? answer.value.certified : undefined }, trust);
     if (!proven.ok || proven.available === undefined) return undefined;
     heights.add(proven.header.executedHeight);
-    sums.push({ held: held.get(asset) ?? 0n, vault: proven.available });
+    sums.push({ asset, held: held.get(asset) ?? 0n, vault: proven.available });
   }
   return heights.size === 1 ? sums : undefined;
 }

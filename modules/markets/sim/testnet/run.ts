@@ -4,10 +4,11 @@ import { createRpc } from "../../../../client/rpc.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import { createTrustOf } from "../../../../testnet/chain_trust.ts";
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld, Unreadable } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { waitForSealingKey } from "../../../../testnet/sealed_workload.ts";
-import { isConserved } from "./conserved.ts";
+import { findImbalance, proveSums } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
 import type { MarketsSummary } from "./tally.ts";
@@ -38,11 +39,14 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
     openTransactions: () => workload.tally.counters.open,
     stop: () => workload.stop(),
     async conclude() {
-      const [witness] = targets();
-      const rpc = witness && createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
-      const conserved =
-        rpc !== undefined && (await isConserved(rpc, { subaccounts, assets, trustOf: await createTrustOf(rpc, files.genesis) }));
-      const summary: MarketsSummary = { ...workload.tally.summary(), ...workload.incidents.summary(), conserved };
+      const check = await checkBooks({ name: "markets.conserved", count: assets.length, unit: "assets" }, async () => {
+        const [witness] = targets();
+        if (witness === undefined) throw new Unreadable("no validator serves");
+        const rpc = createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
+        const sums = await proveSums(rpc, { subaccounts, assets, trustOf: await createTrustOf(rpc, files.genesis) });
+        return findImbalance(sums, { knowsAll: context.isResumed !== true });
+      });
+      const summary: MarketsSummary = { ...workload.tally.summary(), ...workload.incidents.summary(), conserved: isHeld(check) };
       const { orders, fills, volume, shutOut, auctions, halted } = summary;
       const incidents = [
         duster !== undefined || shutOut > 0 ? `; ${shutOut} orders shut out` : "",
@@ -51,7 +55,8 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
       ].join("");
       return {
         summary,
-        text: `${orders} orders, ${fills} fills, volume ${volume}; money ${conserved ? "conserved" : "NOT SHOWN TO BE CONSERVED"}${incidents}`,
+        text: `${orders} orders, ${fills} fills, volume ${volume}; ${describeMoney(check)}${incidents}`,
+        checks: [check],
       };
     },
   };

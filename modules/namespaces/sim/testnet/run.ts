@@ -4,6 +4,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { ANYBODY, namespaces } from "../../api.ts";
 import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../client/index.ts";
@@ -33,6 +34,8 @@ interface Run {
   /** Undefined on a testnet that stays up, where it would grow without end. */
   readonly tally: BundleTally | undefined;
   readonly errors: string[];
+  /** Why a follower could not read to the end. */
+  readonly unread: string[];
   /** The last block with a receipt or a verified entry. */
   height: number;
 }
@@ -52,7 +55,7 @@ export async function startNamespaces({ count, entries }: NamespaceSettings, con
   const names = Array.from({ length: count }, (_, at) => `rollup-${at}`);
   const openings = names.map((name) => owner.namespaces.operations.open({ name, writer: ANYBODY }));
   await senders.require(owner, openings, ["nameTaken"]);
-  const run: Run = { names, senders, tally: context.isMeasured ? new BundleTally() : undefined, errors: [], height: 0 };
+  const run: Run = { names, senders, tally: context.isMeasured ? new BundleTally() : undefined, errors: [], unread: [], height: 0 };
   const followers: ReturnType<typeof createFollower>[] = [];
   for (const [at, name] of context.isMeasured ? names.entries() : []) {
     const { value, height } = await owner.namespaces.logs.get({ name }).then((read) => ({ height: 0, ...read, value: readValue(read) }));
@@ -97,7 +100,7 @@ function createFollower(
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       // What a live follower has missed is read again at the end.
-      if (options.isLive === false) run.errors.push(error.message);
+      if (options.isLive === false) run.unread.push(error.message);
     }
   };
 }
@@ -130,11 +133,17 @@ function startWriter(run: Run, writer: Writer, perSecond: number): void {
   senders.repeat(EVERY_MS, () => Promise.resolve(inFlight < IN_FLIGHT_MAX && senders.own(send())));
 }
 
-function summarize({ tally = new BundleTally(), errors }: Run, durationMs: number): ModuleReport {
+function summarize({ tally = new BundleTally(), errors, unread }: Run, durationMs: number): ModuleReport {
   const { entries, missing, split: bundlesSplit, failedButSeen } = tally;
-  const complete = errors.length === 0 && missing === 0 && failedButSeen === 0;
+  const complete = errors.length + unread.length === 0 && missing === 0 && failedButSeen === 0;
   const entriesPerSecond = Math.round((1_000 * entries) / Math.max(1, durationMs));
   const summary: NamespacesSummary = { entries, entriesPerSecond, complete, bundlesSplit };
-  const result = complete ? "complete" : `NOT complete (${errors[0] ?? `${missing} bundles missing, ${failedButSeen} failed but seen`})`;
-  return { summary, text: `${entries} entries verified (${entriesPerSecond} a second), ${result}, ${bundlesSplit} bundles split` };
+  const result = complete
+    ? "complete"
+    : `NOT complete (${errors[0] ?? unread[0] ?? `${missing} bundles missing, ${failedButSeen} failed but seen`})`;
+  const text = `${entries} entries verified (${entriesPerSecond} a second), ${result}, ${bundlesSplit} bundles split`;
+  // A follower that could not read to the end misses entries.
+  const isWrong = errors.length + failedButSeen > 0 || (unread.length === 0 && missing + bundlesSplit > 0);
+  const subject = { name: "namespaces.complete", count: entries, unit: "entries" };
+  return { summary, text, checks: [moduleCheckOf(subject, { error: isWrong ? text : undefined, unread: unread[0] })] };
 }

@@ -12,7 +12,6 @@ const KILLED = 1;
 
 interface Summary {
   readonly calls?: number;
-  readonly conserved?: boolean;
   readonly hostile?: { readonly trapped: number; readonly unexpected: number };
 }
 
@@ -37,9 +36,10 @@ const hostilePrograms: ProcessScenario = {
       await untilDeployed(HOSTILE_PROGRAMS - 1);
       await stage.goOn();
       const { summary, text = "" } = (await stage.concludeWorkload()).programs ?? {};
-      const { calls = 0, conserved, hostile } = (summary ?? {}) as Summary;
-      if (conserved !== true || hostile?.unexpected !== 0 || hostile.trapped === 0 || calls === 0)
-        throw new CommandFailure("crash", `VM14: ${text}`);
+      const { calls = 0, hostile } = (summary ?? {}) as Summary;
+      if ((hostile?.unexpected ?? 0) > 0) throw new CommandFailure("crash", `VM14: ${text}`);
+      stage.count("hostile programs run", { count: hostile?.trapped ?? 0, unit: "trapped calls" });
+      stage.check({ name: "programs.vaultServes", count: calls, unit: "calls of the vault", isRequired: true });
       await stage.act(text, []);
     },
   }),

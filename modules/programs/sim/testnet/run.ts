@@ -3,7 +3,9 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient, TableClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
+import type { Check } from "../../../../simulator/verdict/verdict.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
@@ -81,10 +83,11 @@ export async function startPrograms({ perSecond, isHostile }: ProgramSettings, c
     },
     async conclude() {
       run.height = Math.max(run.height, context.finalHeight());
-      const error = await findError(run, heldBefore);
+      const subject = { name: "programs.conserved", count: depositors.length, unit: "depositors" };
+      const check = await checkBooks(subject, () => findError(run, heldBefore));
       const timers = (await eventsSince(first.programs.events.timerRan, span.fromMs)).filter(({ fields }) => fields.isOk).length;
       const callsPerSecond = Math.round((1_000 * span.calls) / Math.max(1, span.untilMs - span.fromMs));
-      return reportOf({ calls: run.calls, callsPerSecond, failed: run.failed, timers, conserved: error === undefined, ...hostile }, error);
+      return reportOf({ calls: run.calls, callsPerSecond, failed: run.failed, timers, conserved: isHeld(check), ...hostile }, check);
     },
   };
 }
@@ -136,7 +139,7 @@ async function balanceOf(client: Client, account: AccountId, { feeAsset: asset, 
   return (await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }), { minHeight })).available ?? 0n;
 }
 
-async function findError(run: Run, heldBefore: bigint): Promise<string | undefined> {
+export async function findError(run: Run, heldBefore: bigint): Promise<string | undefined> {
   const [reader] = run.depositors as [Depositor];
   const options = { minHeight: run.height };
   const held = await balanceOf(reader, programIdOf(VAULT), run);
@@ -158,13 +161,13 @@ async function findError(run: Run, heldBefore: bigint): Promise<string | undefin
   return locked === 0n ? undefined : `the module holds ${locked} units more than its deposits`;
 }
 
-function reportOf(summary: ProgramsSummary, error: string | undefined): ModuleReport {
+function reportOf(summary: ProgramsSummary, check: Check): ModuleReport {
   const { calls, callsPerSecond, failed, timers, hostile } = summary;
   const attacks =
     hostile && `; hostile: ${hostile.trapped} calls trapped, ${hostile.refused} codes refused, ${hostile.unexpected} unexpected results`;
-  const result = error === undefined ? "conserved" : `NOT conserved (${error})`;
   return {
     summary,
-    text: `${calls} vault calls (${callsPerSecond} a second, ${failed} failed), ${timers} timers, ${result}${attacks ?? ""}`,
+    text: `${calls} vault calls (${callsPerSecond} a second, ${failed} failed), ${timers} timers, ${describeMoney(check)}${attacks ?? ""}`,
+    checks: [check],
   };
 }

@@ -7,9 +7,9 @@ import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { type RentClient, rent } from "../../../../client/rent/index.ts";
 import { ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { toHex } from "../../../../types/bytes.ts";
@@ -114,7 +114,7 @@ async function comeBack({ senders, keeper, sleeping, owners, returned }: Dormant
   returned.push(owner.account);
 }
 
-async function conclude({ keeper, sleeping, returned }: Dormant): Promise<ModuleReport> {
+export async function conclude({ keeper, sleeping, returned }: Dormant): Promise<ModuleReport> {
   const { feePerTransaction, feePerOperation } = (await keeper.chain()).genesis.parameters;
   const { hasDynamicFees, executedHeight: minHeight } = await keeper.read((rpc) => rpc.status());
   const { evicted, revived, rentPerDay, today, hot, slots } = await keeper.use(rent).rent.status({ minHeight });
@@ -124,17 +124,21 @@ async function conclude({ keeper, sleeping, returned }: Dormant): Promise<Module
     const { units, cold } = await keeper.balance({ account, minHeight });
     return units + (cold?.units ?? 0n);
   }
-  const sleepers = await Promise.all([...sleeping].slice(0, CHECKED_MAX).map(ownedBy));
-  const losses = (await Promise.all(returned.slice(0, CHECKED_MAX).map(ownedBy))).map((owned) => AMOUNT - 1n - owned);
-  const conserved =
-    (await ownedBy(COLD_ACCOUNT)) === AMOUNT * BigInt(evicted - revived) &&
-    sleepers.every((owned) => owned === AMOUNT) &&
-    losses.every((loss) => loss >= 0n && loss <= lossMax);
-  if (!conserved) throw new CommandFailure("safety", `hot and cold money do not add up after ${evicted} evictions and ${revived} revivals`);
-  const summary: ColdSummary = { evicted, revived, conserved };
+  const [sleepers, back] = [[...sleeping].slice(0, CHECKED_MAX), returned.slice(0, CHECKED_MAX)];
+  const check = await checkBooks({ name: "rent.conserved", count: 1 + sleepers.length + back.length, unit: "accounts" }, async () => {
+    const now = await keeper.use(rent).rent.status({ minHeight });
+    const losses = (await Promise.all(back.map(ownedBy))).map((owned) => AMOUNT - 1n - owned);
+    const addsUp =
+      (await ownedBy(COLD_ACCOUNT)) === AMOUNT * BigInt(now.evicted - now.revived) &&
+      (await Promise.all(sleepers.map(ownedBy))).every((owned) => owned === AMOUNT) &&
+      losses.every((loss) => loss >= 0n && loss <= lossMax);
+    return addsUp ? undefined : `hot and cold money do not add up after ${now.evicted} evictions and ${now.revived} revivals`;
+  });
+  const summary: ColdSummary = { evicted, revived, conserved: isHeld(check) };
   return {
     summary: { days: today, hot, slots },
     text: `${today} days, ${hot} open accounts in ${slots} slots`,
-    others: { cold: { summary, text: `${evicted} accounts evicted, ${revived} revived, money conserved` } },
+    others: { cold: { summary, text: `${evicted} accounts evicted, ${revived} revived, ${describeMoney(check)}` } },
+    checks: [check],
   };
 }

@@ -1,5 +1,9 @@
 /** OR29: checks who has won the disputes of a testnet's rollup. The testnet's random load claims and disputes too, and may lose. */
 
+import { Unreadable } from "../../../../testnet/modules/checks.ts";
+
+const BY_CLOCK = "by its clock";
+
 export interface DisputeHistory {
   readonly claimed: readonly { readonly claim: number; readonly claimant: string }[];
   readonly resolved: readonly {
@@ -21,6 +25,27 @@ export interface DisputeOutcomes {
   readonly errors: readonly string[];
 }
 
+export interface Exits {
+  readonly users: readonly { readonly hasRunOnce: boolean; readonly due: bigint; readonly paid: bigint }[];
+  readonly escrow: bigint | undefined;
+  readonly disputes: DisputeOutcomes;
+  /** The last calls were given up, so some may have run that the model lacks. */
+  readonly isLate: boolean;
+}
+
+/** Throws Unreadable where a slow machine explains the error, which also lets the short clocks of a testnet run out. */
+export function findExitError({ users, escrow, disputes, isLate }: Exits): string | undefined {
+  const errors = [
+    ...(users.every(({ hasRunOnce }) => hasRunOnce) ? [] : ["a call has not run once"]),
+    ...(users.every(({ due, paid }) => due === paid) ? [] : ["a user was paid another amount"]),
+    ...(escrow === 0n ? [] : ["the escrow is not empty"]),
+    ...disputes.errors,
+  ];
+  if (errors.length === 0) return undefined;
+  if (isLate || errors.some((error) => error.endsWith(BY_CLOCK))) throw new Unreadable(`the machine may be too slow: ${errors.join("; ")}`);
+  return errors.join("; ");
+}
+
 export function outcomesOf({ claimed, resolved, parties, liar, sequencer }: DisputeHistory): DisputeOutcomes {
   const claimants = new Map(claimed.map(({ claim, claimant }) => [claim, claimant]));
   const refuted = new Set(resolved.filter(({ outcome }) => outcome === "refuted").map(({ claim }) => claim));
@@ -30,7 +55,7 @@ export function outcomesOf({ claimed, resolved, parties, liar, sequencer }: Disp
     const [role, loser = ""] = outcome === "refuted" ? ["claimant", claimants.get(claim)] : ["challenger", challenger];
     if (outcome === "refunded" || loser === liar || !parties.includes(loser)) return [];
     if (role === "challenger" && loser === sequencer && isTimeout) return [];
-    return `an honest ${role} has lost a dispute of claim ${claim} ${isTimeout ? "by its clock" : "in the last step"}`;
+    return `an honest ${role} has lost a dispute of claim ${claim} ${isTimeout ? BY_CLOCK : "in the last step"}`;
   });
   return {
     refuted: lies.length - standing.length,

@@ -7,6 +7,7 @@ import { pause } from "../../../../client/events.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -21,7 +22,7 @@ import { Exit } from "../../node/offchain/exit.ts";
 import { Verifier } from "../../node/offchain/verifier.ts";
 import { ROLLUP_DEFAULTS } from "../../wire/terms.ts";
 import { FalseClaimant } from "./false_claimant.ts";
-import { type DisputeOutcomes, outcomesOf } from "./outcomes.ts";
+import { type DisputeOutcomes, findExitError, outcomesOf } from "./outcomes.ts";
 import { SequencerProcess } from "./sequencer_process.ts";
 import { FUEL, type RollupSettings, TIMES } from "./settings.ts";
 import { DEPOSIT, User } from "./users.ts";
@@ -138,20 +139,23 @@ class RollupRun implements ModuleRun {
     const isDone = await until(() => players.isDone() && this.#liar?.isInvolved !== true, EXITS_MS_MAX);
     await players.stop().finally(() => replica.close());
     if (!isDone) throw new CommandFailure("liveness", `the rollup's users have not got out; the last error: ${this.#lastError}`);
-    // Each client has sent its own exit, and reads no earlier state.
-    const ends = clients.map((client) => client.use(rollups).rollups.stateOf({ rollup: replica.follower.replica.machine.rollup }));
-    const states = (await Promise.all(ends)).map((read) => readValue(read));
-    const state = states.toSorted((left, right) => (right?.exits ?? 0) - (left?.exits ?? 0))[0];
-    const after = await Promise.all(clients.map((client) => balanceOf(client, asset)));
+    const readState = async () => {
+      // Each client has sent its own exit, and reads no earlier state.
+      const ends = clients.map((client) => client.use(rollups).rollups.stateOf({ rollup: replica.follower.replica.machine.rollup }));
+      const states = (await Promise.all(ends)).map((read) => readValue(read));
+      return states.toSorted((left, right) => (right?.exits ?? 0) - (left?.exits ?? 0))[0];
+    };
     const { refutations = [] } = this.#liar ?? {};
     const { tree } = replica.follower.replica.last;
-    const disputes = await this.#readDisputes();
-    const checks = {
-      "a call has not run once": this.#users.every(({ account, nonce, failed }) => failed === 0 && nonceOf(tree, account) === nonce),
-      "a user was paid another amount": this.#users.every(({ units }, at) => after[at] === (before[at] ?? 0n) + units),
-      "the escrow is not empty": state?.escrows.find((escrow) => escrow.asset === asset)?.held === 0n,
-    };
-    const errors = [...Object.entries(checks).flatMap(([error, holds]) => (holds ? [] : error)), ...disputes.errors];
+    const [state, disputes] = [await readState(), await this.#readDisputes()];
+    const check = await checkBooks({ name: "rollups.conserved", count: clients.length, unit: "users" }, async () => {
+      const after = await Promise.all(clients.map((client) => balanceOf(client, asset)));
+      const users = this.#users.map(({ account, nonce, failed, units }, at) => {
+        return { hasRunOnce: failed === 0 && nonceOf(tree, account) === nonce, due: units, paid: (after[at] ?? 0n) - (before[at] ?? 0n) };
+      });
+      const escrow = (await readState())?.escrows.find((each) => each.asset === asset)?.held;
+      return findExitError({ users, escrow, disputes, isLate: this.#deadline.signal.aborted });
+    });
     const summary: RollupRunSummary = {
       ...this.#rate,
       final: state?.finalSteps ?? 0,
@@ -160,11 +164,11 @@ class RollupRun implements ModuleRun {
       refutedStepsMax: Math.max(0, ...refutations.map(({ steps }) => steps)),
       restarts: this.#restarts,
       forcedExits: this.#hasWithdrawn ? 0 : exits.filter(({ result }) => result.paid.length > 0).length,
-      conserved: errors.length === 0,
+      conserved: isHeld(check),
     };
     const others = (state?.refuted ?? 0) - disputes.refuted;
     const notes = others > 0 ? [`${others} other claims refuted`] : [];
-    return { field: "rollup", summary, text: [textOf(summary), ...notes, ...errors].join("; ") };
+    return { field: "rollup", summary, text: [textOf(summary), ...notes, describeMoney(check)].join("; "), checks: [check] };
   }
 
   /** The claimant misses a claim whose transaction gave no result, so the chain's events count them. Its node has seen the last one end. */
@@ -264,17 +268,8 @@ async function until(isSo: () => boolean, limitMs: number): Promise<boolean> {
   return true;
 }
 
-function textOf({
-  calls,
-  callsPerSecond,
-  final,
-  refuted,
-  refutedMsMax,
-  refutedStepsMax,
-  forcedExits,
-  conserved,
-}: RollupRunSummary): string {
+function textOf({ calls, callsPerSecond, final, refuted, refutedMsMax, refutedStepsMax, forcedExits }: RollupRunSummary): string {
   const slowest = refuted === 0 ? "" : ` (up to ${refutedStepsMax} steps, within ${refutedMsMax} ms)`;
-  const outcome = `${refuted} false claims refuted${slowest}, ${forcedExits} forced exits, money ${conserved ? "conserved" : "NOT conserved"}`;
+  const outcome = `${refuted} false claims refuted${slowest}, ${forcedExits} forced exits`;
   return `${calls} calls (${callsPerSecond} a second), ${final} steps final, ${outcome}`;
 }

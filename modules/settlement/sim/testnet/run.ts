@@ -3,7 +3,9 @@
 import { admitAsset, deposit, openSubaccount } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
+import type { Check } from "../../../../simulator/verdict/verdict.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -116,14 +118,20 @@ export async function countsOf(reader: Dealer, pairs: readonly Pair[]) {
   }
 }
 
-async function summarize(
-  reader: Dealer,
-  run: Readonly<Record<"before" | "after", Awaited<ReturnType<typeof countsOf>>>> & Readonly<Record<"fromMs" | "untilMs", number>>,
-): Promise<ModuleReport> {
-  const { before, after, fromMs, untilMs } = run;
-  const swapped = after.swapped - before.swapped;
+type Counts = Readonly<Record<"before" | "after", Awaited<ReturnType<typeof countsOf>>>>;
+
+/** All four balances of a pair must have moved by the same number of swaps. */
+export function checkSwaps({ before, after }: Counts): { readonly halfDone: number; readonly check: Check } {
   const moved = after.legs.map((legs, pair) => legs.map((count, leg) => count - (before.legs[pair]?.[leg] ?? 0)));
   const halfDone = moved.reduce((sum, legs) => sum + Math.max(...legs) - Math.min(...legs), 0);
+  const error = halfDone === 0 ? undefined : `${halfDone} swaps have moved only some of their legs`;
+  return { halfDone, check: moduleCheckOf({ name: "settlement.atomic", count: after.swapped - before.swapped, unit: "swaps" }, { error }) };
+}
+
+async function summarize(reader: Dealer, run: Counts & Readonly<Record<"fromMs" | "untilMs", number>>): Promise<ModuleReport> {
+  const { before, after, fromMs, untilMs } = run;
+  const swapped = after.swapped - before.swapped;
+  const { halfDone, check } = checkSwaps(run);
   const ended = await eventsSince(reader.settlement.events.dividendEnded, fromMs);
   const paid = Number(ended.reduce((sum, { fields }) => sum + fields.paid, 0n)) / UNIT;
   const swapsPerSecond = Math.round((10_000 * swapped) / Math.max(1, untilMs - fromMs)) / 10;
@@ -131,5 +139,6 @@ async function summarize(
   return {
     summary,
     text: `${swapped} swaps (${swapsPerSecond} a second), ${halfDone} half done; ${ended.length} dividends paid ${paid} units`,
+    checks: [check],
   };
 }

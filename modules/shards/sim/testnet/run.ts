@@ -4,7 +4,9 @@ import { admitAsset, deposit, openMarket, openSubaccount, placeOrder } from "../
 import type { Client } from "../../../../client/modules/client.ts";
 import { createRpc } from "../../../../client/rpc.ts";
 import { shards } from "../../../../client/shards/index.ts";
+import type { Check } from "../../../../simulator/verdict/verdict.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -76,9 +78,17 @@ export async function startShards({ count, hasHotMarket }: ShardsSettings, conte
       const ended = after.flatMap(({ orders }, maker) =>
         (open[maker] ?? []).flat().filter((id) => !orders.some((order) => order.id === id)),
       );
-      const money = moneyOf(after);
-      const conserved = ASSETS.every((asset) => money.get(asset) === BigInt(DEPOSIT) * BigInt(makers.length));
-      return reportOf(context, { ordersLost: countLostOrders({ before, after }) + ended.length + tally.missed, conserved }, tally);
+      const ordersLost = countLostOrders({ before, after }) + ended.length + tally.missed;
+      const kept = moduleCheckOf(
+        { name: "shards.ordersKept", count: before.reduce((sum, { orders }) => sum + orders.length, tally.cancels), unit: "orders" },
+        { error: ordersLost === 0 ? undefined : `${ordersLost} orders have ended, changed or lost their priority` },
+      );
+      const money = await checkBooks({ name: "shards.conserved", count: ASSETS.length, unit: "assets" }, async () => {
+        const [sums, due] = [moneyOf(await subaccountsOf([...makers, venue])), BigInt(DEPOSIT) * BigInt(makers.length)];
+        const asset = ASSETS.find((each) => sums.get(each) !== due);
+        return asset === undefined ? undefined : `the makers and the venue hold ${sums.get(asset) ?? 0} of asset ${asset}, and not ${due}`;
+      });
+      return { ...(await reportOf(context, { ordersLost, money }, tally)), checks: [money, kept] };
     },
   };
 }
@@ -115,7 +125,7 @@ async function subaccountsOf(clients: readonly Client[]) {
 
 async function reportOf(
   { targets }: ModuleContext,
-  checks: Pick<ShardsSummary, "ordersLost" | "conserved">,
+  { ordersLost, money }: { readonly ordersLost: number; readonly money: Check },
   { cancels, unfunded }: MakerTally,
 ): Promise<ModuleReport> {
   const responses = await Promise.all(
@@ -124,8 +134,13 @@ async function reportOf(
   const loads = responses.flatMap((response) => (response.ok ? [response.value] : []));
   const pauses = loads.flatMap(({ moveMsMax }) => moveMsMax ?? []);
   const moves = Math.max(0, ...loads.map((load) => load.moves));
-  const summary: ShardsSummary = { moves, pauseMs: pauses.length === 0 ? null : Math.ceil(Math.max(...pauses)), ...checks };
+  const summary: ShardsSummary = {
+    moves,
+    pauseMs: pauses.length === 0 ? null : Math.ceil(Math.max(...pauses)),
+    ordersLost,
+    conserved: isHeld(money),
+  };
   const pause = summary.pauseMs === null ? "" : `, the longest in ${summary.pauseMs} ms`;
-  const orders = `${checks.ordersLost} orders lost beside ${cancels} cancels, ${unfunded} refused for lack of money`;
-  return { summary, text: `${moves} moves${pause}; ${orders}; money ${checks.conserved ? "conserved" : "NOT CONSERVED"}` };
+  const orders = `${ordersLost} orders lost beside ${cancels} cancels, ${unfunded} refused for lack of money`;
+  return { summary, text: `${moves} moves${pause}; ${orders}; ${describeMoney(money)}` };
 }

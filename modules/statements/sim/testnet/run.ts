@@ -10,6 +10,7 @@ import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { moduleCheckOf, Unreadable } from "../../../../testnet/modules/checks.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { deriveAccounts } from "../../../../testnet/network_files.ts";
@@ -96,13 +97,15 @@ async function compareBooks(
     const report = await reconcile(reader, { account: run.account, with: file, ...coverageOf(run.timeMs) });
     const ms = Math.round(performance.now() - startMs);
     const { chain, outside } = report.books;
-    if (report.status === "unknown") throw new CommandFailure("liveness", `nothing was reconciled: ${chain.reason ?? outside.reason}`);
+    if (report.status === "unknown") throw new Unreadable(`nothing was reconciled: ${chain.reason ?? outside.reason}`);
     const { planted, found, invented } = tally(report, run.books.planted);
     const text = `${found} of ${planted} planted breaks found and ${invented} invented, in ${ms} ms`;
+    const subject = { name: "statements.reconciled", count: chain.entries ?? 0, unit: "movements" };
     return {
       summary: { proven: chain.entries, outside: outside.entries },
       text: `${chain.entries} movements proven, and ${outside.entries} entries in the outside book`,
       others: { reconciled: { summary: { planted, found, invented, ms }, text } },
+      checks: [moduleCheckOf(subject, { error: found === planted && invented === 0 ? undefined : text })],
     };
   } finally {
     rmSync(directory, { recursive: true });

@@ -21,7 +21,12 @@ const EVENT_MS_MAX = 300_000;
 
 export function startOperatorProcess(seed: Uint8Array, words: readonly string[]): OperatorProcess {
   const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", ["private", "operate", "--json", ...words]);
-  const child = spawn(command, args, { env: { ...process.env, ...env, SEALSTONE_SEED: toHex(seed) }, stdio: ["ignore", "pipe", "pipe"] });
+  // In a group of its own, since a terminal's SIGINT is for the testnet, which ends it.
+  const child = spawn(command, args, {
+    env: { ...process.env, ...env, SEALSTONE_SEED: toHex(seed) },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: true,
+  });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const ended = new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   const kill = (): boolean => child.kill("SIGKILL");

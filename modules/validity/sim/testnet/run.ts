@@ -11,6 +11,7 @@ import { messageOf } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { quantileOf, readValue } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -208,21 +209,28 @@ async function killAndExit(run: Run): Promise<void> {
   totals.keysShown = exits.filter(({ showsKey }) => showsKey).length;
 }
 
-async function summarize({ context, owners, rollup, totals }: Run): Promise<ModuleReport> {
-  const { transfers, proofs, exits, keysShown } = totals;
+async function summarize(run: Run): Promise<ModuleReport> {
+  const { transfers, proofs, exits, keysShown, proveMs } = run.totals;
+  const check = await checkBooks({ name: "validity.conserved", count: run.owners.length, unit: "owners" }, () => findError(run));
+  const summary: ValiditySummary = { transfers, proofs, proveMs: quantileOf(proveMs, 0.5), exits, keysShown, conserved: isHeld(check) };
+  const text = `${transfers} transfers in ${proofs} proofs of ${summary.proveMs} ms, ${exits} exits, ${describeMoney(check)}`;
+  return { summary, text, checks: [check] };
+}
+
+export async function findError({ context, owners, rollup, totals }: Run): Promise<string | undefined> {
   const minHeight = context.finalHeight();
   // A resumed network may have version 1.
   const api = (await owners[0]?.client.private.rollups())?.[0]?.version === 1 ? validityV1 : validity;
   const held = await Promise.all(
-    owners.map(async ({ client, units }) => {
+    owners.map(async ({ client, id, units }) => {
       const record = readValue(await client.use(api).validity.rollups.get({ rollup }, { minHeight }));
-      const inside = exits > 0 ? 0n : (await client.private.balance({ rollup })).units;
-      return { inside, escrow: record?.escrow, isRight: inside + (await client.balance({ asset: ASSET })).units === units };
+      const inside = totals.exits > 0 ? 0n : (await client.private.balance({ rollup })).units;
+      return { id, units, inside, escrow: record?.escrow, owned: inside + (await client.balance({ asset: ASSET })).units };
     }),
   );
+  const wrong = held.find(({ owned, units }) => owned !== units);
+  if (wrong !== undefined) return `owner ${wrong.id} has ${wrong.owned} units, and the settled transfers give ${wrong.units}`;
   const sum = held.reduce((all, { inside }) => all + inside, 0n);
-  const conserved = held.every(({ isRight, escrow }) => isRight && escrow === sum);
-  const summary: ValiditySummary = { transfers, proofs, proveMs: quantileOf(totals.proveMs, 0.5), exits, keysShown, conserved };
-  const text = `${transfers} transfers in ${proofs} proofs of ${summary.proveMs} ms, ${exits} exits, money ${conserved ? "" : "NOT "}conserved`;
-  return { summary, text };
+  const other = held.find(({ escrow }) => escrow !== sum);
+  return other && `the escrow has ${other.escrow} units, and the owners have ${sum} in the rollup`;
 }

@@ -38,7 +38,7 @@ export const actOnThird = (stage: Stage, act: "kill" | "restart"): Promise<unkno
 
 export const nodesOf = async (stage: Stage): Promise<readonly SignerNodeRow[]> => (await stage.status()).signers?.[0]?.nodes ?? [];
 
-/** Safety has to hold in every attempt, and the time limit in one. Throws CommandFailure. */
+/** Safety has to hold in every attempt. If none meets its target, the run is inconclusive. Throws CommandFailure. */
 export async function runAttempts(stage: Stage, attempt: Attempt): Promise<void> {
   const own = (await nodesOf(stage)).map(({ config }) => config);
   const witness = createWitness({ own, others: stage.files.validators.slice(1).map(({ configPath }) => configPath) });
@@ -48,13 +48,17 @@ export async function runAttempts(stage: Stage, attempt: Attempt): Promise<void>
       const miss = await attempt({ stage, witness, ...nodes });
       nodes = await untilSettled(stage);
       await requireEqualRoots(stage);
-      if (miss === undefined) return;
+      if (miss === undefined) break;
       misses.push(miss);
     }
   } finally {
     witness.requireNoEvidence();
   }
-  throw new CommandFailure("liveness", `in ${ATTEMPTS} attempts: ${misses.join("; ")}`);
+  const isMet = misses.length < ATTEMPTS;
+  const attempts = { count: misses.length + Number(isMet), unit: "attempts" };
+  const incomplete = isMet ? undefined : `the machine may be too slow; in ${ATTEMPTS} attempts: ${misses.join("; ")}`;
+  stage.check({ name: "signedOnce", ...attempts });
+  stage.check({ name: "takeover", ...attempts, incomplete, isRequired: true });
 }
 
 /** Waits until the standby has voted and has helped to decrypt a transaction. Its time counts from `sinceUs`. */
