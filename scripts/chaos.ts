@@ -48,7 +48,7 @@ async function main(args: readonly string[]): Promise<number> {
     );
   } catch (error) {
     if (!ending.signal.aborted) throw error;
-    process.stderr.write("ended before the verdict; nothing of it is left\n");
+    process.stderr.write(`ended before the verdict${parsed.options.keep === true ? "" : "; nothing of it is left"}\n`);
     return INTERRUPTED_EXIT_CODE;
   }
 }

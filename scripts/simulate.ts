@@ -10,6 +10,8 @@ import { operationNamesOf } from "../simulator/combined/operations.ts";
 import { combinedModulesOf, expandCombinedSeed } from "../simulator/combined/seeds.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
+import { keepRun } from "../simulator/kept/kept_runs.ts";
+import { simulatedFilesOf } from "../simulator/kept/simulated_files.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
 import { type LoadedChoice, loadChoice, seedWithChosen, withChosen } from "../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
@@ -32,7 +34,7 @@ import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
 import { seedWithVersions } from "../simulator/scenario/versions.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
-import { shrink } from "../simulator/shrink.ts";
+import { shrinkFailure } from "../simulator/shrink_failure.ts";
 import { expandAttackSeed } from "../simulator/speed/attacks.ts";
 import { runSearch, runStrategies } from "../simulator/speed/command.ts";
 import { describeSpeed } from "../simulator/speed/comparison.ts";
@@ -42,7 +44,6 @@ import type { TraceEvent } from "../simulator/trace/events.ts";
 import { describeVerdict, withoutViolations } from "../simulator/verdict/describe.ts";
 import type { Verdict } from "../simulator/verdict/verdict.ts";
 
-const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
 
 type SimulateOptions = ParsedOptions & LoadedChoice;
@@ -96,6 +97,8 @@ async function main(args: readonly string[]): Promise<number> {
       say(`${sweep.runs} runs, ${sweep.failures.length} failed, now at ${next.name}`);
     }
   }
+  const isFailed = sweep.exitCode !== EXIT_CODES.ok;
+  if (last !== undefined && sweep.failures.length === 0 && (isFailed || options.keep === true)) keep(options, { ...last, isFailed }, say);
   finish({ options, sweep, tally, last, say, wallMs: runningMs });
   const missed = required.filter((name) => tally.summary().results[name]?.ok === undefined);
   if (missed.length > 0) say(`${missed.length} of ${required.length} operations never succeeded: ${missed.join(", ")}`);
@@ -179,22 +182,27 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   say(`  ${violation.detail}`);
   if (result.violatingEvent !== undefined) say(`  first violating event: ${describeTraceEvent(result.violatingEvent)}`);
   if (options.scenario === undefined) say(`  ${describeScenario(failed.scenario)}`);
-  say(`  replay: ${replayCommand(options, failed)}`);
+  keep(options, { ...failed, isFailed: true }, say);
+  if (!options.shrink && options.hasConsensus) say(`  shrink: ${replayCommand(options, failed, " --shrink")}`);
   if (!options.shrink) return;
-  const startedMs = performance.now();
-  const { invariant } = violation;
-  const isTimeOver = (): boolean => performance.now() - startedMs > SHRINK_MS_MAX;
-  const shrunk = shrink(failed.scenario, { ...options, invariant, isTimeOver });
-  const file = `shrunk-${invariant}-${failed.seed}.yaml`;
-  writeOrFail(file, writeScenario({ ...shrunk.scenario, name: `shrunk from ${failed.name}` }));
-  const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1);
-  say(
-    `  shrunk to ${shrunk.actions} actions on ${shrunk.scenario.weights.length} validators in ${seconds} s and ${shrunk.runs} runs${shrunk.isMinimal ? "" : " (time over, may shrink further)"}`,
-  );
-  say(`  replay: npm run simulate -- ${[...moduleArguments(options), `--scenario ${file}`].join(" ")}`);
+  const { scenario, lines } = shrinkFailure(failure, { ...options, awaitsSuspended: options.scenario !== undefined });
+  const file = `shrunk-${violation.invariant}-${failed.seed}.yaml`;
+  writeOrFail(file, writeScenario(scenario));
+  for (const line of lines) say(`  ${line}`);
+  const words = [...moduleArguments(options), `--scenario ${file}`, ...(options.signatures === "bls" ? ["--bls"] : [])];
+  say(`  replay: npm run simulate -- ${words.join(" ")}`);
 }
 
-function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
+/** DB5. */
+function keep(options: SimulateOptions, run: SweepCase & { readonly isFailed: boolean }, say: Say): void {
+  const command = replayCommand(options, run);
+  say(`  replay: ${command}`);
+  const event = (kept: object): unknown => options.json && process.stdout.write(`${JSON.stringify(kept)}\n`);
+  const files = () => simulatedFilesOf(run.scenario, { ...options, awaitsSuspended: options.scenario !== undefined });
+  keepRun({ ...run, replayCommand: command, keep: options.keep === true, files }, { say, event });
+}
+
+function replayCommand(options: SimulateOptions, { seed }: SweepCase, more = ""): string {
   const combined = options.hasConsensus ? "--combined " : "--combined --no-consensus ";
   const family = options.epochs ? "--epochs " : options.attacks ? "--attacks " : options.combined ? combined : "";
   const what =
@@ -203,7 +211,7 @@ function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
       : `--scenario ${quoted(options.scenario)}`;
   const finality = options.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
-  return `npm run simulate -- ${[...moduleArguments(options), ...finality, what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;
+  return `npm run simulate -- ${[...moduleArguments(options), ...finality, what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${more}${commit === undefined ? "" : `   # at commit ${commit}`}`;
 }
 
 function commitOf(): string | undefined {

@@ -5,12 +5,13 @@ import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import type { SignatureTier } from "./cluster/fixture.ts";
+import type { KeepChoice } from "./kept/option.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
 import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "./verdict/verdict.ts";
 
-export interface SimulateOptions extends ModuleOptions, InconclusiveChoice {
+export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, KeepChoice {
   /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
   readonly first: number;
   readonly last: number;
@@ -72,7 +73,8 @@ export const SIMULATE_OPTIONS = {
   ...SPEED_OPTIONS,
   ...PROFIT_OPTIONS,
   bls: { type: "boolean", about: "use real signatures, encryption and codecs instead of fast test doubles" },
-  shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
+  shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file, or to a few operations of an application" },
+  keep: { type: "boolean", about: "keep the scenario and the trace of the last run, as a failed run does" },
   minutes: { type: "string", value: "T", about: "run further seeds for this long, such as 30s or 2h; a plain number is minutes" },
   "keep-going": { type: "boolean", about: "do not stop at the first failure" },
   ...INCONCLUSIVE_OPTION,
@@ -151,6 +153,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       reportFile: values.report,
       junitFile: values.junit,
       ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
+      ...(values.keep === true && { keep: true }),
       keepGoing: values["keep-going"] === true,
     },
   };

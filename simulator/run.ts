@@ -15,7 +15,7 @@ import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL
 import { DirectRun } from "./combined/direct_run.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { findChoiceError } from "./modules/declared.ts";
-import { probeApplications } from "./modules/probe.ts";
+import { runProbe } from "./modules/probe.ts";
 import type { Tally } from "./modules/tally.ts";
 import { clustersOf } from "./scenario/clusters.ts";
 import { findUnsimulated } from "./scenario/kernel_faults.ts";
@@ -26,7 +26,7 @@ import { createSpeedMeter, type Speed } from "./speed/meter.ts";
 import { mergeCoverage } from "./trace/coverage.ts";
 import type { Observer, TraceEvent } from "./trace/events.ts";
 import { createStream } from "./trace/streams.ts";
-import { mergeChecks, withViolations } from "./verdict/verdict.ts";
+import { type Check, mergeChecks, withViolations } from "./verdict/verdict.ts";
 
 export { ScenarioError };
 
@@ -66,13 +66,16 @@ export interface RunResult extends ClusterResult {
 }
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
+  const probed: Check[] = [];
   for (const each of clustersOf(scenario)) {
     const error = findChoiceError(each, options.modules) ?? findUnsimulated(each);
     if (error !== undefined) throw new ScenarioError(each.cluster === undefined ? error : `clusters[${each.cluster - 1}].${error}`);
-    const violation = probeApplications(each, options.modules);
-    if (violation !== undefined) return failureWithoutRun(violation);
+    const { violation, checks } = runProbe(each, options.modules);
+    if (violation !== undefined) return { ...failureWithoutRun(violation), checks };
+    probed.push(...checks);
   }
-  return scenario.expectSpeed === undefined ? new Run(scenario, options).finish() : runBesideBaseline(scenario, options);
+  const result = scenario.expectSpeed === undefined ? new Run(scenario, options).finish() : runBesideBaseline(scenario, options);
+  return { ...result, checks: mergeChecks([...result.checks, ...probed]) };
 }
 
 interface Measured {

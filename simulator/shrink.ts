@@ -6,7 +6,7 @@ import type { Invariant } from "./checks/checker.ts";
 import type { SignatureTier } from "./cluster/fixture.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
-import { type RunResult, runScenario } from "./run.ts";
+import { type RunOptions, type RunResult, runScenario } from "./run.ts";
 import { speedMistakes } from "./scenario/check.ts";
 import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
 import { withStandardFinality } from "./scenario/finality.ts";
@@ -23,7 +23,7 @@ export interface Shrunk {
   readonly isMinimal: boolean;
 }
 
-export interface ShrinkOptions {
+export interface ShrinkOptions extends Pick<RunOptions, "awaitsSuspended"> {
   readonly invariant: Invariant;
   readonly modules: readonly SimulatedModule[];
   readonly signatures: SignatureTier;

@@ -69,6 +69,10 @@ export function versionsOf(modules: readonly DeclaredHooks[]): readonly Declared
 export const choicesOf = (plan: ModulesPlan | undefined): readonly ModuleChoice[] =>
   plan === undefined ? [] : [...plan.genesis, ...plan.upgrades.flatMap(({ modules }) => modules)];
 
+/** MK51: whether it is an application with something to check after each block. */
+export const declaresChecks = ({ handlers }: DeclaredHooks): boolean =>
+  handlers?.original.liabilities !== undefined || Object.keys(handlers?.original.invariants ?? {}).length > 0;
+
 export const isCombined = ({ modules }: Scenario): boolean => modules?.isCombined === true;
 
 /** Without a version, a choice means the newest one. */

@@ -19,7 +19,7 @@ import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { type DeclaredHooks, type DeclaredModule, versionsOf } from "./declared.ts";
+import { type DeclaredHooks, type DeclaredModule, declaresChecks, versionsOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
@@ -116,7 +116,8 @@ export class KernelModel {
 
   /** VD4: undefined unless an application has run, or for any other invariant than those of `finding`. */
   observed(invariant: string): { readonly count: number } | undefined {
-    const count = { determinism: this.determinism.replays, application: this.#audit.blocks }[invariant] ?? 0;
+    const application = this.#known.some(declaresChecks) ? this.#audit.blocks : 0;
+    const count = { determinism: this.determinism.replays, application }[invariant] ?? 0;
     return count === 0 ? undefined : { count };
   }
 

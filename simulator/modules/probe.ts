@@ -9,7 +9,7 @@ import { createStream } from "../trace/streams.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { choicesOf, type DeclaredHooks, type DeclaredModule, findChosen } from "./declared.ts";
+import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
 import type { ModuleFinding } from "./model_kernel.ts";
 import { type ProbedApplication, runDrawnChain, runListedChain } from "./probe_chain.ts";
 
@@ -35,9 +35,6 @@ const CHAINS = 4;
 
 /** By an application's handlers, its replay of drawn chains that found nothing. One is enough for a command. */
 const replayed = new WeakMap<object, Pick<Examination, "incomplete">>();
-
-export const probeApplications = (scenario: Scenario, modules: readonly DeclaredHooks[]): Violation | undefined =>
-  runProbe(scenario, modules).violation;
 
 export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[]): ProbeResult {
   const examinations: Examination[] = [];
@@ -73,13 +70,11 @@ function* examine({ modules: plan, protocol, seed }: Scenario, modules: readonly
   }
 }
 
-function examinationOf({ handlers }: DeclaredModule, chains: readonly LedgerModel[]): Examination {
-  const { invariants = {}, liabilities } = handlers?.original ?? {};
-  const isChecked = liabilities !== undefined || Object.keys(invariants).length > 0;
+function examinationOf(application: DeclaredModule, chains: readonly LedgerModel[]): Examination {
   return {
     finding: chains.at(-1)?.kernel.finding,
     calls: chains.reduce((sum, { kernel }) => sum + kernel.determinism.calls.length, 0),
-    blocks: isChecked ? chains.reduce((sum, { height }) => sum + height, 0) : undefined,
+    blocks: declaresChecks(application) ? chains.reduce((sum, { height }) => sum + height, 0) : undefined,
   };
 }
 

@@ -94,8 +94,16 @@ export const asOptional = ({ checks, faults }: Omit<Verdict, "outcome">): Verdic
   });
 
 export function verdictOf({ checks, faults }: Omit<Verdict, "outcome">): Verdict {
-  if (checks.some(({ outcome }) => outcome === "violated")) return { outcome: "violated", checks, faults };
+  if (checks.some(({ outcome }) => outcome === "violated")) return { outcome: "violated", checks: withDeterminismInDoubt(checks), faults };
   return { outcome: gapsOf({ checks, faults }).length === 0 ? "held" : "inconclusive", checks, faults };
+}
+
+/** DB4: a handler that no replay has caught may be why validators computed different results. */
+function withDeterminismInDoubt(checks: readonly Check[]): readonly Check[] {
+  const differing = checks.find(({ name, outcome }) => outcome === "violated" && (name === "stateRoots" || name === "outcomes"));
+  if (differing === undefined) return checks;
+  const incomplete = `no handler was caught, but one may have violated ${differing.name}`;
+  return checks.map((check) => (check.name === "determinism" && check.outcome === "held" ? checkOf({ ...check, incomplete }) : check));
 }
 
 /** VD2: what the run was asked to test and did not, one sentence for each. */

@@ -144,13 +144,14 @@ export async function createAudit(options: {
       const decisive = decisiveOf(checker.violations, { expect, atUs: 0 });
       const violations = expect !== "break" ? checker.violations : decisive === undefined ? [] : [decisive];
       const findings = violations.map((violation): Finding => {
-        const { invariant, kind, validators, detail, atUs } = violation;
+        const { invariant, kind, validators, detail, atUs, counterexample } = violation;
         const event = checker.eventOf(violation);
         return {
           invariant,
           kind,
           validators,
           detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" "),
+          ...(counterexample && { counterexample }),
           ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
         };
       });

@@ -10,6 +10,7 @@ import { timingWarnings } from "../../simulator/scenario/check_timing.ts";
 import { describeTotals, describeVerdict, OUTCOME_WORDS, withoutViolations } from "../../simulator/verdict/describe.ts";
 import { exitCodeOfVerdicts } from "../../simulator/verdict/verdict.ts";
 import { readCases } from "./cases.ts";
+import { withKeptFiles } from "./kept_case.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 import { renderChaosPage } from "./report/page.ts";
@@ -43,12 +44,15 @@ export async function runChaos(
     if (each.type === "scenario" && options.soak === undefined)
       for (const warning of timingWarnings(each.scenario)) process.stderr.write(`warning: ${warning}\n`);
     const startedMs = performance.now();
-    const { result, records: own } = await runCase(each, options, { output, ...endings });
+    const { result, records: own } = await withKeptFiles({ each, options, output, signal: endings.signal }, async (onEnded) => {
+      const run = await runCase(each, options, { output, ...endings, onEnded });
+      output.event({ type: "scenario", ...run.result });
+      output.say(describe(run.result));
+      return run;
+    });
     results.push(result);
     records.push(...own);
     if (reportFile !== undefined) write(reportFile, renderChaosPage(records));
-    output.event({ type: "scenario", ...result });
-    output.say(describe(result));
     const seconds = (performance.now() - startedMs) / 1_000;
     const [first] = result.violations;
     const violation = first && { ...first, atUs: Math.round(seconds * 1e6) };

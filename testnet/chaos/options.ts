@@ -9,6 +9,7 @@ import { choiceOf, helpOf, integerOf, type OptionValues, readOptions, TEXT_OPTIO
 import { chooseFormat } from "../../node/command/result.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
+import type { KeepChoice } from "../../simulator/kept/option.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
 import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../../simulator/verdict/verdict.ts";
@@ -19,7 +20,7 @@ import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions extends InconclusiveChoice, ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
+export interface ChaosOptions extends KeepChoice, InconclusiveChoice, ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
@@ -92,6 +93,7 @@ export const CHAOS_OPTIONS = {
   seed: { type: "string", value: "N", about: "override the scenario's seed" },
   runtime: { type: "string", value: "node|deno|mixed", about: "the runtime of real validators (that of this command)" },
   ...INCONCLUSIVE_OPTION,
+  keep: { type: "boolean", about: "keep the logs, stores and trace of a run that passes, as a failed run does" },
   report: { type: "string", value: "FILE.html", about: "write an HTML report with the verdict and a timeline" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
   json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
@@ -146,6 +148,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...(values.runtime !== undefined && { namesRuntime: true as const }),
     ...regionsOf(values),
     ...(values.kernel === true && { isKernel: true as const }),
+    ...(values.keep === true && { keep: true }),
     ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
     junitFile: values.junit,
     reportFile: values.report,

@@ -9,7 +9,7 @@ import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
-import { probeApplications } from "../../simulator/modules/probe.ts";
+import { runProbe } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
 import { createLeaderTracker, type LeaderTracker } from "../../simulator/scenario/leader_tracker.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
@@ -20,7 +20,7 @@ import { factsOf } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import { claimCluster } from "../control/directories.ts";
-import { keepTestnet } from "../control/keeper.ts";
+import { type KeeperOptions, keepTestnet } from "../control/keeper.ts";
 import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../module_testnet.ts";
@@ -59,6 +59,7 @@ export interface ProcessRunOptions {
   readonly runtime: RuntimeChoice;
   readonly output: Output;
   readonly onLook?: LiveOptions["onLook"];
+  readonly onEnded?: KeeperOptions["onEnded"];
   /** Aborted when the user asks the run to end. */
   readonly signal: AbortSignal;
   /** Aborted to end the faults now and check the run. */
@@ -87,10 +88,10 @@ const SHOWN_MS = 10_000;
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
   const { name, plan, runtime, output, signal, across } = options;
   const { scenario, validators, application, applicationFile } = plan;
-  const impure = probeApplications(scenario, options.modules);
+  const { violation: impure, checks: probed } = runProbe(scenario, options.modules);
   // Other clusters would wait for this one.
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
-  if (impure !== undefined) return { findings: [impure], checks: [], finalHeight: 0, transactionsFinal: 0, faults: [] };
+  if (impure !== undefined) return { findings: [impure], checks: probed, finalHeight: 0, transactionsFinal: 0, faults: [] };
   let weights: readonly number[] | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => weights };
   const down = new AbortController();
@@ -108,6 +109,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     group,
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
+    onEnded: options.onEnded,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
     onReached: (fault) => schedule?.reached(fault) ?? false,
   });
@@ -159,7 +161,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return {
       ...result,
-      checks,
+      checks: [...checks, ...probed],
       speed: clients.readSpeed(),
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };

@@ -55,7 +55,7 @@ export interface Endings {
   readonly healNow: AbortSignal;
 }
 
-interface CaseContext extends Endings {
+interface CaseContext extends Endings, Pick<ProcessRunOptions, "onEnded"> {
   readonly output: Output;
 }
 

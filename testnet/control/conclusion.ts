@@ -8,7 +8,7 @@ import { describeWaiting, type Monitor } from "../monitor.ts";
 import { describeDivergence } from "../observed_agreement.ts";
 
 /** A violation, named like the simulator's invariants. */
-export type Finding = Pick<Violation, "invariant" | "kind" | "validators" | "detail"> & {
+export type Finding = Pick<Violation, "invariant" | "kind" | "validators" | "detail" | "counterexample"> & {
   /** When the violation was seen, in ms since 1970, and the event that revealed it. Absent if it was found at the end. */
   readonly timeMs?: number;
   readonly event?: string;

@@ -3,7 +3,7 @@
 import { fileURLToPath } from "node:url";
 import t from "tap";
 import { loadChoice, withChosen } from "../../../simulator/modules/choice.ts";
-import { probeApplications } from "../../../simulator/modules/probe.ts";
+import { runProbe } from "../../../simulator/modules/probe.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
 import { expandSeed } from "../../../simulator/scenario/expand.ts";
@@ -96,7 +96,8 @@ t.test(
     const examples = ["names", "auction"].map((name) => fileURLToPath(new URL(`../../../examples/${name}.ts`, import.meta.url)));
     for (const file of [writeApplication(t, CORRECT), ...examples]) {
       const { scenario, modules } = await firstSeedOf(file);
-      t.equal(probeApplications(scenario, modules), undefined, file);
+      const { violation, checks } = runProbe(scenario, modules);
+      t.same([violation, checks[0]?.outcome], [undefined, "held"], file);
     }
   },
 );
