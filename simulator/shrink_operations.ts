@@ -5,7 +5,14 @@ import type { ModuleApi } from "../types/modules/declaration.ts";
 import type { Violation } from "./checks/checker.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { withChosen } from "./modules/choice.ts";
-import { type Counterexample, describeCounterexample, fundedIn, type ListedOperation, operationsOf } from "./modules/counterexample.ts";
+import {
+  type Counterexample,
+  describeCounterexample,
+  describeListed,
+  fundedIn,
+  type ListedOperation,
+  operationsOf,
+} from "./modules/counterexample.ts";
 import { type DeclaredModule, findChosen } from "./modules/declared.ts";
 import type { ModuleFinding } from "./modules/model_kernel.ts";
 import { type ProbedApplication, runListedChain } from "./modules/probe_chain.ts";
@@ -43,6 +50,7 @@ export function shrinkOperations(violation: Violation, { modules, isTimeOver }: 
     return finding?.invariant === invariant ? finding : undefined;
   }, isTimeOver);
   if (!search.findPrefix(given)) return undefined;
+  search.keepNamed(api);
   search.removeParts();
   // In a fresh process each run takes a second, and amounts seldom matter.
   while (invariant !== "determinism" && search.simplify(api)) search.removeParts();
@@ -93,6 +101,17 @@ class Search {
     for (let length = 1; length < 2 * Math.max(1, given.blocks.length); length *= 2)
       if (this.#attempt({ ...given, blocks: given.blocks.slice(0, length) })) return true;
     return false;
+  }
+
+  /** Tries the operations that the violation names, and then those like them, which saves most runs. */
+  keepNamed(api: ModuleApi): void {
+    const { counterexample, detail } = this.smallest;
+    const named = operationsOf(counterexample).filter((each) => detail.includes(describeListed(each, api)));
+    const tests = [
+      (each: ListedOperation) => named.includes(each),
+      (each: ListedOperation) => named.some(({ sender, operation }) => sender === each.sender && operation === each.operation),
+    ];
+    for (const isKept of tests) if (this.#attempt(mapOperations(counterexample, (each) => (isKept(each) ? [each] : [])))) return;
   }
 
   /** Later blocks move down to the heights of those that are removed. */

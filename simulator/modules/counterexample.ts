@@ -48,13 +48,13 @@ export function describeOperation({ sender, name, input }: Record<"sender" | "na
   return `${shortened(sender)} sends ${name} ${fields.length <= INPUT_LENGTH_MAX ? fields : `${fields.slice(0, INPUT_LENGTH_MAX)}…`}`;
 }
 
+export const describeListed = ({ sender, operation, input }: ListedOperation, api: ModuleApi): string =>
+  describeOperation({ sender, name: `${api.name}.${operation}`, input: api.operations[operation]?.schema.read(input) as Values });
+
 /** One numbered line for each operation, and one for the blocks after the last. */
 export function describeCounterexample({ blocks }: Counterexample, api: ModuleApi): readonly string[] {
   const lines = blocks.flatMap(({ operations }, at) =>
-    operations.map(({ sender, operation, input }) => {
-      const values = api.operations[operation]?.schema.read(input) as Values;
-      return `at height ${at + 1}, ${describeOperation({ sender, name: `${api.name}.${operation}`, input: values })}`;
-    }),
+    operations.map((operation) => `at height ${at + 1}, ${describeListed(operation, api)}`),
   );
   const isLastEmpty = blocks.at(-1)?.operations.length === 0;
   return [...lines.map((line, at) => `${at + 1}. ${line}`), ...(isLastEmpty ? [`empty blocks up to height ${blocks.length}`] : [])];

@@ -1,8 +1,9 @@
 /** DB2 Runs a counterexample in a fresh process, as its replay command does. Responds with the finding, if there is one. */
 
-import { loadChoice } from "../modules/choice.ts";
+import { loadApplication } from "../../node/modules/application_file.ts";
+import { assert } from "../../types/assert.ts";
 import type { Counterexample } from "../modules/counterexample.ts";
-import { type DeclaredModule, findChosen } from "../modules/declared.ts";
+import { wrapHostFunctions } from "../modules/host_reads.ts";
 import { examineCounterexample } from "../modules/probe.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { respondAsFreshProcess } from "./fresh_process.ts";
@@ -14,6 +15,10 @@ export interface CounterexampleRequest {
 }
 
 await respondAsFreshProcess(async ({ file, protocol, counterexample }: CounterexampleRequest) => {
-  const { modules } = await loadChoice([], { applicationFile: file });
-  return examineCounterexample({ application: findChosen(modules, counterexample) as DeclaredModule, protocol }, counterexample).finding;
+  wrapHostFunctions();
+  const loaded = [await loadApplication(file), await loadApplication(file, { copy: 1 })];
+  const [original, copy] = loaded.map(({ versions }) => versions.find(({ api }) => api.version === counterexample.version));
+  assert(original?.application !== undefined && copy?.application !== undefined, "the command has loaded this version");
+  const handlers = { original: original.application.handlers, copy: copy.application.handlers };
+  return examineCounterexample({ application: { ...(await original.state()), file, handlers }, protocol }, counterexample).finding;
 });
