@@ -1,5 +1,5 @@
 /** One run of the testnet: starts the cluster, waits for the first final block, applies load and faults, compares the validators, stops,
- *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep. */
+ *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep or a failure. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import { beginBuilders } from "./builders_run.ts";
@@ -7,6 +7,7 @@ import { type Cluster, createCluster } from "./cluster.ts";
 import { labelled } from "./clusters/output.ts";
 import { openDashboard } from "./dashboard/server.ts";
 import { prepareDirectory } from "./directory.ts";
+import { keepMeasuredRun } from "./kept_files.ts";
 import { clusterNeedsOf, startModules } from "./module_testnet.ts";
 import { withPlannedWorkload } from "./modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
@@ -89,7 +90,6 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   parts.dashboard?.close();
   await parts.cluster?.stop();
   parts.relay?.close();
-  if (!options.keep) parts.directory?.remove();
   const builders = parts.builders === undefined ? undefined : { ...parts.builders, bundles: parts.builders.traffic.counters };
   const summary = summaryOf({
     ...parts,
@@ -98,6 +98,8 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     counters: parts.load?.counters,
     sealedCounters: parts.sealed?.load.counters,
   });
+  if (parts.directory !== undefined) keepMeasuredRun(context, parts.directory, summary.exitCode);
+  if (!options.keep) parts.directory?.remove();
   announceEnd(context, { directory: parts.directory, validators: parts.cluster?.size ?? 0 });
   output.say(describeSummary(summary, parts.moduleReports));
   output.event({ ...summary });

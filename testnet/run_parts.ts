@@ -25,6 +25,8 @@ export interface RunContext {
   readonly options: TestnetOptions;
   readonly modules: readonly TestnetModule[];
   readonly output: Output;
+  /** The command line that started the run. */
+  readonly replayCommand: string;
   /** Aborted when the user asks the run to end, or when it fails. */
   readonly ending: AbortController;
   /** Milliseconds since this process started, excluding time in which it was suspended (TN15). */

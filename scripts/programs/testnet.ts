@@ -7,6 +7,7 @@ import { MODULES } from "../../modules/index.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { COMPILE_CACHE, OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { quoted } from "../../simulator/modules/choice_options.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/module_testnet.ts";
 import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
@@ -23,7 +24,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (args[0] === WORKLOADS) return print((await import("../../testnet/help/workloads.ts")).listWorkloads(args.slice(1), modules));
   refuseNearCommand(args[0]);
   const parsed = parseOptions(args, OWN_RUNTIME, modules);
-  if (parsed.type === "run") return run(parsed.options, modules);
+  if (parsed.type === "run") return run(parsed.options, modules, args);
   return print((await import("../../testnet/help/overview.ts")).overviewOf({ showsAll: args.includes("--help-all") }));
 }
 
@@ -32,7 +33,7 @@ function print(text: string): number {
   return EXIT_CODES.ok;
 }
 
-async function run(options: TestnetOptions, modules: readonly TestnetModule[]): Promise<number> {
+async function run(options: TestnetOptions, modules: readonly TestnetModule[], args: readonly string[]): Promise<number> {
   const ending = new AbortController();
   endOnSignals(ending);
   if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
@@ -40,7 +41,8 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[]): 
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const start = options.clusters === undefined ? startRun : (await import("../../testnet/clusters/run.ts")).startClustersRun;
-  const started = start({ options, modules, output, ending, nowMs });
+  const replayCommand = ["npm run testnet --", ...args.map(quoted)].join(" ");
+  const started = start({ options, modules, output, replayCommand, ending, nowMs });
   process.on("exit", () => started.abandon());
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());

@@ -11,7 +11,7 @@ import type { Tally } from "../../../simulator/modules/tally.ts";
 import { type Check, checkOf, type FaultEffects } from "../../../simulator/verdict/verdict.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";
-import { keepTestnet } from "../../control/keeper.ts";
+import { type KeeperOptions, keepTestnet } from "../../control/keeper.ts";
 import type { ChaosRun, LiveOptions, LiveTestnet } from "../../control/live_testnet.ts";
 import type { TestnetModule } from "../../module_testnet.ts";
 import type { RegionsChoice } from "../../regions.ts";
@@ -29,6 +29,7 @@ export interface MixedReleasesOptions extends FinalityChoice, RevisionChoice, Re
   readonly runtime: RuntimeChoice;
   readonly output: Output;
   readonly onLook: LiveOptions["onLook"];
+  readonly onEnded?: KeeperOptions["onEnded"];
   readonly signal: AbortSignal;
   /** The modules that genesis activates: the last, and those that it needs. */
   readonly active?: readonly TestnetModule[] | undefined;
@@ -64,6 +65,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<S
     load: LOAD,
     runtime,
     onLook: options.onLook,
+    onEnded: options.onEnded,
     ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
     ...options.traffic,
     finality: options.finality,

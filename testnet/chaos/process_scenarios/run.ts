@@ -1,15 +1,17 @@
 /** Runs a scripted scenario on the testnet that it needs. */
 
 import { findRuntime } from "../../../node/command/runtimes.ts";
-import type { LoadedChoice } from "../../../simulator/modules/choice.ts";
+import { type LoadedChoice, withChosen } from "../../../simulator/modules/choice.ts";
+import { runProbe } from "../../../simulator/modules/probe.ts";
+import { scenario } from "../../../simulator/scenario/build.ts";
 import { planModules } from "../../module_testnet.ts";
 import type { ProcessScenarioCase } from "../cases.ts";
 import type { ChaosRunOptions } from "../options.ts";
 import { type ProcessRunOptions, runProcesses } from "../process_run.ts";
 import { hasOwnLoad, loadedBy } from "./loading.ts";
-import { LOAD, runMixedReleases, type ScriptedResult } from "./mixed_releases.ts";
+import { LOAD, type MixedReleasesOptions, runMixedReleases, type ScriptedResult } from "./mixed_releases.ts";
 import { planProcessScenario } from "./plan.ts";
-import type { Stage } from "./scenario.ts";
+import type { ProcessScenario, Stage } from "./scenario.ts";
 
 export async function runScripted(
   { scripted, checkout }: ProcessScenarioCase,
@@ -28,17 +30,28 @@ export async function runScripted(
     const result = await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell: told });
     return { ...result, checks: [...result.checks, ...(used?.checks ?? [])], faults: [...result.faults, ...(used?.faults ?? [])] };
   }
+  const { violation, checks } = runProbe(withChosen(scenario(scripted.name, { seed: seed ?? 1 }).build(), run), run.modules);
+  if (violation !== undefined) return { findings: [violation], checks, faults: [] };
+  const result = await runMixedReleases(await withOwnLoad(scripted, common, options));
+  return { ...result, checks: [...result.checks, ...checks] };
+}
+
+async function withOwnLoad(
+  scripted: ProcessScenario,
+  run: MixedReleasesOptions & LoadedChoice,
+  options: ChaosRunOptions,
+): Promise<MixedReleasesOptions> {
   const modules = (await options.loadTestnetModules?.()) ?? [];
-  const mixed = { ...common, loaded: { ...loadedBy(scripted, options), modules } };
+  const mixed = { ...run, loaded: { ...loadedBy(scripted, options), modules } };
   if (scripted.traffic !== undefined) {
     const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
     const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
     const traffic = { modules, modulePlans, moduleName: mixed.loaded.moduleName, receipts: true, load: scripted.load ?? LOAD };
-    return runMixedReleases({ ...mixed, runtime: mixes ? "mixed" : run.runtime, traffic });
+    return { ...mixed, runtime: mixes ? "mixed" : run.runtime, traffic };
   }
   const loaded = run.modules.findLast(({ name }) => name === scripted.loadedModule);
   const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
   const all = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
   const active = all?.flatMap(({ name, state, parameters = {} }) => (state === undefined ? [] : { name, api: state.api, parameters }));
-  return runMixedReleases({ ...mixed, active });
+  return { ...mixed, active };
 }
