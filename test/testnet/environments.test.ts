@@ -1,7 +1,8 @@
 /** The threads, time zones and locales that a cluster gives its nodes. */
 
-import { execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import process from "node:process";
+import { promisify } from "node:util";
 import t from "tap";
 import { CORES_VARIABLE, defaultThreads } from "../../node/threads/count.ts";
 import { chaosEnvironments, describeThreads, inheritedVariables, variablesOf } from "../../testnet/environments.ts";
@@ -30,9 +31,11 @@ t.test("TN50: the variable gives threads to all or none, and a wrong value is re
 t.test("TN51: the runtime takes the reported time zone and locale, also if the caller has others", async (t) => {
   Object.assign(process.env, { TZ: "Europe/Paris", LC_ALL: "fr_FR.UTF-8" });
   const code = "console.log(new Date(1.8e12).getHours(), new Intl.NumberFormat().resolvedOptions().locale)";
-  const seen = chaosEnvironments(4).map(({ validator }) => {
+  const seen = chaosEnvironments(4).map(async ({ validator }) => {
     const env = { ...inheritedVariables(), ...variablesOf(validator, { nodes: 4, mixesThreads: true }), NO_COLOR: "1" };
-    return execFileSync(process.execPath, ["deno" in process.versions ? "eval" : "-e", code], { env, encoding: "utf8" }).trim();
+    // Asynchronous, like the supervisor: Deno's synchronous calls also pass on the variables that `env` lacks.
+    const { stdout } = await promisify(execFile)(process.execPath, ["deno" in process.versions ? "eval" : "-e", code], { env });
+    return stdout.trim();
   });
-  t.same(seen, ["8 en-US", "13 de-DE", "22 tr-TR", "21 ar-EG"]);
+  t.same(await Promise.all(seen), ["8 en-US", "13 de-DE", "22 tr-TR", "21 ar-EG"]);
 });
