@@ -159,7 +159,10 @@ t.test(
   },
 );
 
-t.test("TN4: testnet: a validator dies, exit code 127 and an account of it, nothing is left", async (t) => {
+t.test("TN4, DB5: testnet: a validator dies, exit code 127 and an account of it, and only the kept run is left", async (t) => {
+  const before = process.env.SEALSTONE_KEPT ?? "";
+  process.env.SEALSTONE_KEPT = t.testdir();
+  t.teardown(() => void Object.assign(process.env, { SEALSTONE_KEPT: before }));
   const ready: number[] = [];
   const outcome = await runTestnet(["--duration", "60", "--load", "0"], (event) => {
     if (event.type === "ready" && event.pid !== undefined) ready.push(event.pid);
@@ -167,6 +170,9 @@ t.test("TN4: testnet: a validator dies, exit code 127 and an account of it, noth
   });
   t.equal(outcome.exitCode, 127);
   t.match(outcome.summary, { ok: false, exitCode: 127, failure: { code: "crash", message: /^validator \d .*ended by SIGKILL/ } });
+  const kept = outcome.events.find(({ type }) => type === "keptRun");
+  t.match(kept, { replayCommand: "npm run testnet -- --json --duration 60 --load 0" });
+  for (const file of ["v2/log", "v2/data", "genesis.json"]) t.ok(existsSync(`${kept?.directory}/network/${file}`), file);
   checkNothingLeft(t, outcome);
 });
 

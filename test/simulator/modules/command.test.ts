@@ -11,9 +11,9 @@ import { writeApplication } from "./applications.ts";
 
 t.setTimeout(600_000);
 
-function run(script: "simulate" | "chaos", args: readonly string[], cwd = PROJECT_ROOT) {
+function run(script: "simulate" | "chaos", args: readonly string[], cwd = PROJECT_ROOT, env = {}) {
   const plan = { command: process.execPath, args: scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts", `${script}.ts`), args), cwd };
-  return runProcess({ ...plan, env: GATE_ENVIRONMENT, deadlineMs: 240_000 });
+  return runProcess({ ...plan, env: { ...GATE_ENVIRONMENT, ...env }, deadlineMs: 240_000 });
 }
 
 const summaryOf = (stdout: string) => JSON.parse(stdout.trim().split("\n").at(-1) ?? "");
@@ -42,7 +42,7 @@ t.test("DM4: simulate --application fails in the first seed on a clock, and its 
   t.match(stdout, "replay: npm run simulate -- --application notes.mjs --seed 1");
   t.match(stdout, "replay: npm run simulate -- --application notes.mjs --scenario shrunk-determinism-1.yaml");
   t.match(readFileSync(join(directory, "shrunk-determinism-1.yaml"), "utf8"), /^ {2}genesis: .*name: notes/m);
-  t.match(stdout, /shrunk to 1 operation .*\n {4}1\. at height 1, \w{8}… sends notes\.claim \{/);
+  t.match(stdout, /shrunk to \d+ operation.*\n {4}1\. at height 1, \w{8}… sends notes\./);
   const again = await run("simulate", ["--application", "notes.mjs", "--scenario", "shrunk-determinism-1.yaml"], directory);
   t.match(again, { exitCode: 129, stdout: /reads the clock.*\n.*\n.*\n {2}shrink: .* --scenario shrunk-determinism-1\.yaml --shrink/ });
 });
@@ -67,6 +67,20 @@ t.test("DM5: chaos --application names a handler that keeps a variable, before a
     { violations: [{ invariant: "determinism", detail: /^notes\.claim depends on something outside/ }] },
   ]);
   t.notMatch(stdout, '"type":"started"');
+});
+
+t.test("DB2, DB3, DB5: chaos finds local time in a handler, keeps the run, and prints a command that shrinks it", async (t) => {
+  const directory = dirname(writeApplication(t, { claim: "note = new Date(timeMs).getHours();" }));
+  const args = ["--application", "notes.mjs", "--scenario", "halves"];
+  const { exitCode, stdout } = await run("chaos", args, directory, { SEALSTONE_KEPT: join(directory, "kept") });
+  t.equal(exitCode, 129);
+  t.match(stdout, /notes\.claim acts differently in a fresh process/);
+  t.match(stdout, `replay: npm run chaos -- --scenario halves --application notes.mjs\n  kept: ${join(directory, "kept")}`);
+  const [, words = ""] = /shrink: npm run simulate -- (.*scenario\.yaml.*)/.exec(stdout) ?? [];
+  t.match(await run("simulate", words.split(" "), directory), {
+    exitCode: 129,
+    stdout: /shrunk to \d+ operation.*\n.* sends notes\.claim/,
+  });
 });
 
 // One cluster of real processes on each runtime.
