@@ -41,7 +41,7 @@ t.test("DM4: simulate --application fails in the first seed on a clock, and its 
   t.match(stdout, /seed 1 failed: safety, invariant determinism.*\n {2}notes\.claim reads the clock/);
   t.match(stdout, "replay: npm run simulate -- --application notes.mjs --seed 1");
   t.match(stdout, "replay: npm run simulate -- --application notes.mjs --scenario shrunk-determinism-1.yaml");
-  t.match(readFileSync(join(directory, "shrunk-determinism-1.yaml"), "utf8"), /^ {2}genesis: .*name: notes/m);
+  t.match(readFileSync(join(directory, "shrunk-determinism-1.yaml"), "utf8"), /^ {2}counterexample:\n {4}name: notes/m);
   t.match(stdout, /shrunk to \d+ operation.*\n {4}1\. at height 1, \w{8}… sends notes\./);
   const again = await run("simulate", ["--application", "notes.mjs", "--scenario", "shrunk-determinism-1.yaml"], directory);
   t.match(again, { exitCode: 129, stdout: /reads the clock.*\n.*\n.*\n {2}shrink: .* --scenario shrunk-determinism-1\.yaml --shrink/ });
