@@ -16,7 +16,7 @@ export interface StateSyncDistances {
   readonly prunes?: boolean | undefined;
   /** In place of FAR_BLOCKS_MS, for a test that must see a snapshot loaded. */
   readonly farBlocksMs?: number | undefined;
-  /** PF5: these validators must load a snapshot, and may wait this long for it if that is longer. */
+  /** CF5: these validators must load a snapshot, and may wait this long for it if that is longer. */
   readonly expected?: { readonly validators: readonly number[]; readonly farBlocksMs: number } | undefined;
 }
 

@@ -20,5 +20,5 @@ t.test("setClock: ahead, behind and right again, and nobody else's", async (t) =
     return Math.round((Date.now() - systemNow()) / 1_000);
   };
   t.same([offBy(2, 60_000), offBy(2, -5_000), offBy(1, 60_000)], [60, -5, 0]);
-  t.same(counted, [1, 1], "PF1: each changed reading counts");
+  t.same(counted, [1, 1], "CF1: each changed reading counts");
 });

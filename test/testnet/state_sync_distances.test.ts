@@ -24,7 +24,7 @@ t.test("E33: withDistances: with prunes, one call prunes all that may go, whatev
   t.same([await store.prune(1e9), await store.prune(1e9)], [9, undefined]);
 });
 
-t.test("PF5: withDistances: blocks are held back longer only for a validator that must load a snapshot", async (t) => {
+t.test("CF5: withDistances: blocks are held back longer only for a validator that must load a snapshot", async (t) => {
   const given = { joiningLead: 64, farBlocksMs: 0, expected: { validators: [2], farBlocksMs: 600_000 } };
   for (const validator of [1, 2]) {
     const parts = withDistances({ openStore: async () => ({}) }, given);

@@ -65,7 +65,7 @@ export interface ClientsOptions {
   readonly members?: MemberNodes | undefined;
   /** Gets what `reader` reads, as soon as the clients do. */
   readonly onEvent?: (event: TraceEvent) => void;
-  /** PF3: how much later than planned the heal comes. New transactions go on for that much longer. */
+  /** CF3: how much later than planned the heal comes. New transactions go on for that much longer. */
   readonly lateMs: () => number;
   /** Records submissions and their responses. */
   readonly tell: (event: TraceEvent) => void;

@@ -1,4 +1,4 @@
-/** PF1 Turns the evidence of a run on real processes into the effects of its faults and strategies. */
+/** CF1 Turns the evidence of a run on real processes into the effects of its faults and strategies. */
 
 import { dirname } from "node:path";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
@@ -39,7 +39,7 @@ export async function countEffects(
     const own = seen.get(index);
     return own === undefined ? { count: 0, unit, reason: MISS_REASONS[missed.get(index) ?? "cancelled"] } : countSeen(testnet, plan, own);
   };
-  // PF2: a fault that an early heal kept from beginning is not missing.
+  // CF2: a fault that an early heal kept from beginning is not missing.
   const excused = scenario.faults.map((fault, index) =>
     missed.get(index) === "cancelled" ? { ...fault, isOptional: true as const } : fault,
   );

@@ -1,5 +1,5 @@
 /** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it. Times are those of the scenario's
- *  clock (PF3). PF4 No fault is skipped because the machine is slow. */
+ *  clock (CF3). CF4 No fault is skipped because the machine is slow. */
 
 import type { PlannedFault } from "./plan.ts";
 import { createScenarioClock, type ScenarioClock } from "./scenario_clock.ts";

@@ -1,5 +1,5 @@
 /** Performs the commands of a scenario's faults, and collects the evidence of their effects.
- *  PF1 A command that was sent is no effect. The evidence comes from where the fault acts. */
+ *  CF1 A command that was sent is no effect. The evidence comes from where the fault acts. */
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -55,7 +55,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
     }
   }
 
-  /** PF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
+  /** CF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
   async function repeatUntilEffect(own: Seen): Promise<void> {
     const untilMs = performance.now() + plan.stillMsMax;
     while (own.failure === undefined && (await countSeen(testnet, plan, own)).count === 0 && performance.now() < untilMs) {

@@ -1,4 +1,4 @@
-/** PF9 The clock of the checks that poll validators runs slower while these respond slowly. A starved validator responds late, and a
+/** CF9 The clock of the checks that poll validators runs slower while these respond slowly. A starved validator responds late, and a
  *  stuck one at once. */
 
 /** A poll of validators that have the processor takes less than this. */

@@ -33,7 +33,7 @@ export interface ProcessPlan {
   readonly applicationFile: string | undefined;
   readonly chaos: ChaosRun;
   readonly faults: readonly PlannedFault[];
-  /** PF8: the fault as it begins under this leader. If it lasts forever, the validators that it takes join `chaos.exempt`. */
+  /** CF8: the fault as it begins under this leader. If it lasts forever, the validators that it takes join `chaos.exempt`. */
   aim(fault: PlannedFault, leader: number): PlannedFault;
   /** The time by which all faults have ended. */
   readonly healMs: number;
@@ -147,7 +147,7 @@ function plannedFault(fault: Fault, index: number, { isKernel = false }: KernelC
 const lastsMs = ({ action, forMs, isPermanent }: Fault): number =>
   (isPermanent ? undefined : (forMs ?? kindOf(action.type)?.lastsMs)) ?? Number.POSITIVE_INFINITY;
 
-/** Finds faults that would kill, pause or delay the same process at the same time. Those with a role wait for the process (PF4). */
+/** Finds faults that would kill, pause or delay the same process at the same time. Those with a role wait for the process (CF4). */
 function overlaps({ faults, phases }: Scenario): readonly string[] {
   const spans = faults.flatMap((fault, index) => {
     const { when, action, targets } = fault;

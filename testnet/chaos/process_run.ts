@@ -1,22 +1,16 @@
 /** Runs one scenario on real processes. The clock starts at the first final block. After the fault phase everything is healed, and the
  *  run checks that finality resumes soon, that all validators agree, and that every transaction has an outcome. */
 
-import { join } from "node:path";
-import { chainIdOf } from "../../crypto/hashes.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
-import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { runProbe } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
-import { createLeaderTracker, type LeaderTracker } from "../../simulator/scenario/leader_tracker.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
 import type { Check, FaultEffects } from "../../simulator/verdict/verdict.ts";
-import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { assert } from "../../types/assert.ts";
-import { factsOf } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import { claimCluster } from "../control/directories.ts";
@@ -25,19 +19,17 @@ import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { nowUs } from "../trace/now.ts";
-import { createTraceReader } from "../trace/trace_reader.ts";
 import { prepareAcross } from "./across.ts";
-import { type Audit, createAudit, describeGuilty } from "./audit.ts";
+import { type Attached, attachClients } from "./attach.ts";
+import { describeGuilty } from "./audit.ts";
 import { awaitParticipation } from "./await_participation.ts";
-import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
+import type { Clients } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
-import { readMemberNodes } from "./member_nodes.ts";
 import { createPacedClock } from "./paced_clock.ts";
 import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
-import { createPresentSet, type PresentSet } from "./present_set.ts";
 import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
 import { createRecovery, type Recovery } from "./recovery.ts";
@@ -74,7 +66,7 @@ export interface ProcessRunResult {
   readonly checks: readonly Check[];
   readonly finalHeight: number;
   readonly transactionsFinal: number;
-  /** PF1: the effects of the scenario's faults and strategies. */
+  /** CF1: the effects of the scenario's faults and strategies. */
   readonly faults: readonly FaultEffects[];
   /** With `expectSpeed`. */
   readonly speed?: Speed | undefined;
@@ -92,8 +84,8 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   // Other clusters would wait for this one.
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
   if (impure !== undefined) return { findings: [impure], checks: probed, finalHeight: 0, transactionsFinal: 0, faults: [] };
-  let weights: readonly number[] | undefined;
-  const chaos = { ...plan.chaos, presentWeights: () => weights };
+  let attached: Attached | undefined;
+  const chaos = { ...plan.chaos, presentWeights: () => attached?.present.weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
   const group = across?.group;
@@ -115,44 +107,15 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   });
   const ended = AbortSignal.any([signal, down.signal]);
   const { testnet } = kept;
-  let clients: Clients | undefined;
   try {
     const status = await untilAborted(testnet.start(), ended);
-    const { directory } = testnet.files;
-    const genesis = await readGenesis(join(directory, "genesis.json"));
-    const directories = factsOf(directory, { validators, builders: scenario.builders?.length ?? 0 });
-    const members =
-      scenario.members && (await readMemberNodes({ directory, chainId: chainIdOf(genesis), count: validators, serving: testnet.serving }));
-    const present = createPresentSet(scenario, {
-      keys: members?.keys.map(({ ed25519PublicKey }) => ed25519PublicKey) ?? [],
-      onChange(change) {
-        ({ weights } = present);
-        output.say(`epoch ${change.epoch} begins after height ${change.height}: the validators are ${change.validators.join(", ")}`);
-        output.event({ type: "epoch", ...change });
-      },
-    });
-    const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
-    const audit = await createAudit({ ...about, directories, tally: options.tally });
-    const leaders = createLeaderTracker(scenario);
-    const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
-    const reader = createTraceReader(directories.slice(0, validators), { types, removesFiles: false });
-    clients = await createClients({
-      ...about,
-      reader,
-      serving: () => testnet.serving,
-      servingBuilders: () => testnet.servingBuilders,
-      onEvent(event) {
-        present.observe(event);
-        leaders.observe(event);
-      },
-      lateMs: () => schedule?.lateMs ?? 0,
-      tell: audit.tell,
-    });
+    attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0 });
+    const { audit, clients } = attached;
     const runAcross =
       across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, output, signal: ended }), ended));
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const chaosRun = createChaosRun(testnet, { plan, tell, audit, clients, present, leaders, output, signal: ended, healNow, runAcross });
+    const chaosRun = createChaosRun(testnet, { plan, tell, ...attached, output, signal: ended, healNow, runAcross });
     schedule = chaosRun.schedule;
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
@@ -166,18 +129,14 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };
   } finally {
-    clients?.stop();
+    attached?.clients.stop();
     await kept.end();
   }
 }
 
-interface ChaosRunContext {
+interface ChaosRunContext extends Attached {
   readonly tell: ProcessRunOptions["tell"];
   readonly plan: ProcessPlan;
-  readonly audit: Audit;
-  readonly clients: Clients;
-  readonly present: PresentSet;
-  readonly leaders: LeaderTracker;
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;

@@ -1,4 +1,4 @@
-/** PF6 A deadline that follows progress: it passes after a time without any, and after three times that time at the latest. */
+/** CF6 A deadline that follows progress: it passes after a time without any, and after three times that time at the latest. */
 
 export interface ProgressDeadline {
   /** A measure above all earlier ones is progress. */

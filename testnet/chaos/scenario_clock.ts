@@ -1,4 +1,4 @@
-/** PF3 The clock of a scenario on real processes stands still while a step is pending, and never passes a step that is due. A slow
+/** CF3 The clock of a scenario on real processes stands still while a step is pending, and never passes a step that is due. A slow
  *  machine therefore delays the steps, and keeps their order and the time between them. */
 
 export interface ScenarioClock {

@@ -1,4 +1,4 @@
-/** PF6 Waits after the heal until the run has settled and every validator has caught up. The deadline follows the chain's progress, or
+/** CF6 Waits after the heal until the run has settled and every validator has caught up. The deadline follows the chain's progress, or
  *  that of the validators that still catch up. */
 
 import type { LiveStatus } from "../control/status.ts";

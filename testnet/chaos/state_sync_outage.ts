@@ -1,4 +1,4 @@
-/** PF5 Keeps a validator of `expectStateSync` down until it is far enough behind for a state sync, and its peers have a snapshot for it.
+/** CF5 Keeps a validator of `expectStateSync` down until it is far enough behind for a state sync, and its peers have a snapshot for it.
  *  A scenario gives the outage as a time, and how many blocks real processes make in it depends on the machine. */
 
 import type { FaultType } from "../../simulator/scenario/manifest.ts";

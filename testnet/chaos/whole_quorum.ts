@@ -37,7 +37,7 @@ function harms(fault: LinkFault, from: number, to: number): boolean {
 }
 
 export interface GoOnCheck {
-  /** `heights` are the final heights by validator, null without a response. PF6: one that catches up is not stuck. */
+  /** `heights` are the final heights by validator, null without a response. CF6: one that catches up is not stuck. */
   observe(view: WholeView & { readonly finalHeight: number; readonly heights?: readonly (number | null)[] }, nowMs: number): void;
   /** One at most. */
   readonly findings: readonly Finding[];

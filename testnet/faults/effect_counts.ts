@@ -1,4 +1,4 @@
-/** PF1 A node counts the effects of the faults that it applies itself. Each count is a file in its directory, written at each effect, so
+/** CF1 A node counts the effects of the faults that it applies itself. Each count is a file in its directory, written at each effect, so
  *  a kill loses none. */
 
 import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";

@@ -25,7 +25,7 @@ export interface FaultFeed {
 }
 
 export interface CountingFeed extends FaultFeed {
-  /** PF1: counts so many more effects of the fault with this id, or one. */
+  /** CF1: counts so many more effects of the fault with this id, or one. */
   countEffect(id: number, more?: number): void;
 }
 

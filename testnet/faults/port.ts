@@ -43,7 +43,7 @@ export function createFaultPort(options: {
   readonly after: (ms: number, act: () => void) => void;
   /** Called when this node and the other can reach each other again. */
   readonly onOpen: (other: number) => void;
-  /** PF1: called when a fault has affected so many more messages. */
+  /** CF1: called when a fault has affected so many more messages. */
   readonly onEffects: (id: number, more: number) => void;
 }): FaultPort {
   const { self, count, seed, nowMs, after } = options;

@@ -15,7 +15,7 @@ export interface Connections {
   readonly route: Route;
   /** Returns a description of the effect. */
   perform(command: ConnectionCommand): string;
-  /** PF1: the connections that the last command with this label has broken, or whose data it has held. */
+  /** CF1: the connections that the last command with this label has broken, or whose data it has held. */
   count(label: string): Promise<number>;
   /** Thaws all frozen connections and returns their labels. */
   heal(): readonly string[];

@@ -62,12 +62,12 @@ async function startByzantine(strategy: StrategyName) {
 
 t.test("E8: createMisbehaviour: a second vote is signed for the present epoch and validator index, and reaches the newcomer", async (t) => {
   const { signer, votes, counted } = await startByzantine("doubleVote");
-  t.equal(counted.size, 0, "PF1: a strategy that has not acted has no effect");
+  t.equal(counted.size, 0, "CF1: a strategy that has not acted has no effect");
   // It shows both vote payloads to all in most views, not in each.
   for (let view = 9; view < 17; view++) signer?.signVote({ ...VOTE_PAYLOAD, view: View.of(view) });
   t.same([...new Set(votes().map(({ to }) => to))], [0, 1, 3, 4]);
   t.same([...new Set(votes().map(({ validator }) => validator))], [1]);
-  t.same([...counted], [1], "PF1: it counts under the id of its fault");
+  t.same([...counted], [1], "CF1: it counts under the id of its fault");
   const publicKey = bls.publicKeyOf(keys.blsSecretKey);
   t.ok(votes().every(({ ballot, signature }) => bls.verify(publicKey, voteSigningBytes(domainIn(1), ballot), signature)));
 });

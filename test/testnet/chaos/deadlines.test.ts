@@ -6,7 +6,7 @@ import { createProgressDeadline } from "../../../testnet/chaos/progress_deadline
 import { settle } from "../../../testnet/chaos/settling.ts";
 import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
 
-t.test("PF6: createProgressDeadline: only a new high extends it, and only up to the limit", async (t) => {
+t.test("CF6: createProgressDeadline: only a new high extends it, and only up to the limit", async (t) => {
   let nowMs = 0;
   const deadline = createProgressDeadline(100, () => nowMs);
   const steps = [10, 10, 11, 9, 11, 12, 13].map((measure, step) => {
@@ -30,13 +30,13 @@ async function settledAtMs(t: Test, heightAt: (look: number) => number, exempt: 
   return 400 * looks;
 }
 
-t.test("PF6: settle: waits for a validator that catches up, and not for one that is stuck or exempt", async (t) => {
+t.test("CF6: settle: waits for a validator that catches up, and not for one that is stuck or exempt", async (t) => {
   t.equal(await settledAtMs(t, (look) => 10 * look), 2_000);
   t.equal(await settledAtMs(t, () => 10), 1_200);
   t.equal(await settledAtMs(t, () => 10, [0]), 400);
 });
 
-t.test("PF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {
+t.test("CF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {
   const check = createGoOnCheck(1_000);
   const observe = (nowMs: number, finalHeight: number, behind: number): number => {
     const heights = [finalHeight, finalHeight, behind, null];
@@ -46,6 +46,6 @@ t.test("PF6: createGoOnCheck: a quorum is not stalled while one of its validator
   t.same([observe(0, 8, 1), observe(1, 9, 1), observe(900, 9, 2), observe(1_800, 9, 2), observe(2_000, 9, 2)], [0, 0, 0, 0, 1]);
 });
 
-t.test("PF9: createPacedClock: prompt polls count in full, slow ones less, and never less than a fifth", async (t) => {
+t.test("CF9: createPacedClock: prompt polls count in full, slow ones less, and never less than a fifth", async (t) => {
   t.same([1_000, 1_110, 1_510, 3_510].map(createPacedClock(100)), [0, 110, 230, 630]);
 });

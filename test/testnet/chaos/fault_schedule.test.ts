@@ -54,7 +54,7 @@ t.test("createFaultSchedule: a triggered fault is under way when the validator g
   t.same([...schedule.missed], [[3, "unreached"]]);
 });
 
-t.test("PF3: restarts that outlast their slots shift what follows, and five kills are five kills", async (t) => {
+t.test("CF3: restarts that outlast their slots shift what follows, and five kills are five kills", async (t) => {
   const kills = [0, 1, 2, 3, 4].map((index) => crashOf(index % 2, { index, when: at(10 * index), lastsMs: 5 }));
   const { schedule, told } = scheduleOf(kills, { restartMs: 30, healMs: 50 });
   await schedule.run();
@@ -65,13 +65,13 @@ t.test("PF3: restarts that outlast their slots shift what follows, and five kill
   t.ok(schedule.lateMs > 100, "the heal is late by at least the restarts");
 });
 
-t.test("PF3: steps of the same time do not wait for each other", async (t) => {
+t.test("CF3: steps of the same time do not wait for each other", async (t) => {
   const { schedule, told } = scheduleOf([crashOf(0, {}), crashOf(1, {})], { restartMs: 1, healMs: 20 });
   await schedule.run();
   t.same(told, ["kill 0", "kill 1", "restart 0", "restart 1", "up 0", "up 1"]);
 });
 
-t.test("PF4: a fault waits for a process that another holds, and is missed only if that lasts until the heal", async (t) => {
+t.test("CF4: a fault waits for a process that another holds, and is missed only if that lasts until the heal", async (t) => {
   for (const [lastsMs, expected] of [
     [50, ["kill 1", "restart 1", "kill 1", "restart 1"]],
     [Number.POSITIVE_INFINITY, ["kill 1", "restart 1", "2 missed"]],
@@ -82,7 +82,7 @@ t.test("PF4: a fault waits for a process that another holds, and is missed only 
   }
 });
 
-t.test("PF4: the heal waits for a trigger, unless its fault is optional", async (t) => {
+t.test("CF4: the heal waits for a trigger, unless its fault is optional", async (t) => {
   const triggered = crashOf(1, { when: HEIGHT });
   const late = scheduleOf([triggered], { healMs: 1, overtimeMs: 600_000 });
   const running = late.schedule.run();
@@ -95,7 +95,7 @@ t.test("PF4: the heal waits for a trigger, unless its fault is optional", async 
   t.same(optional.told, ["1 missed"]);
 });
 
-t.test("PF4: the heal waits for the first effect of a strategy, up to its limit", async (t) => {
+t.test("CF4: the heal waits for the first effect of a strategy, up to its limit", async (t) => {
   for (const [overtimeMs, expected] of [
     [600_000, 3],
     [100, 2],
@@ -106,7 +106,7 @@ t.test("PF4: the heal waits for the first effect of a strategy, up to its limit"
   }
 });
 
-t.test("PF2: an early heal ends the faults in force and cancels the others; an abort rejects", async (t) => {
+t.test("CF2: an early heal ends the faults in force and cancels the others; an abort rejects", async (t) => {
   const faults = [crashOf(0, { lastsMs: 500_000 }), crashOf(1, { when: at(500_000) }), crashOf(2, { when: HEIGHT })];
   const ending = new AbortController();
   const { schedule, told } = scheduleOf(faults, { healMs: 600_000, healNow: ending.signal });
@@ -119,7 +119,7 @@ t.test("PF2: an early heal ends the faults in force and cancels the others; an a
   t.same([...schedule.missed.values()], ["cancelled", "cancelled"]);
 });
 
-t.test("PF8: a fault of the leader takes the process that it is aimed at, and one that lasts forever is never lifted", async (t) => {
+t.test("CF8: a fault of the leader takes the process that it is aimed at, and one that lasts forever is never lifted", async (t) => {
   const { fault } = crashOf(0, {});
   const ofLeader = crashOf(0, { fault: { ...fault, targets: { validator: "leader" } } });
   const forever = crashOf(1, { fault: { ...fault, isPermanent: true }, lastsMs: Number.POSITIVE_INFINITY });

@@ -54,11 +54,11 @@ async function run(t: Test, written: { readonly type: string }, isBroken: boolea
 
 for (const written of FAULTS) {
   // The relay keeps the count of a label, so the run without an effect comes first.
-  t.test(`PF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
-  t.test(`PF1: ${written.type} counts its effects`, (t) => run(t, written, false));
+  t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
+  t.test(`CF1: ${written.type} counts its effects`, (t) => run(t, written, false));
 }
 
-t.test("PF4: a reset waits for a connection, unless it is optional", async (t) => {
+t.test("CF4: a reset waits for a connection, unless it is optional", async (t) => {
   for (const optional of [false, true]) {
     const plan = planOf({ type: "reset", ...LINK, optional });
     let resets = 0;
@@ -68,7 +68,7 @@ t.test("PF4: a reset waits for a connection, unless it is optional", async (t) =
   }
 });
 
-t.test("PF2: a fault that never began has its reason, and is optional only if an early heal was the cause", async (t) => {
+t.test("CF2: a fault that never began has its reason, and is optional only if an early heal was the cause", async (t) => {
   const plan = planOf(...[0, 1, 2].map((validator) => ({ type: "pause", validator })));
   const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
   const missed = new Map((["unreached", "down", "cancelled"] as const).entries());
@@ -79,7 +79,7 @@ t.test("PF2: a fault that never began has its reason, and is optional only if an
   ]);
 });
 
-t.test("PF1: a count is on disk at once, and the validator's next process goes on from it", async (t) => {
+t.test("CF1: a count is on disk at once, and the validator's next process goes on from it", async (t) => {
   const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
   const { directory } = testnet.files;
   const [killed, restarted] = [createEffectCounter(directory), createEffectCounter(directory)];
@@ -89,7 +89,7 @@ t.test("PF1: a count is on disk at once, and the validator's next process goes o
   for (const counter of [killed, restarted]) counter.close();
 });
 
-t.test("PF8: planProcesses: each repeat is a fault, and a leader that is killed forever is exempt once it is known", async (t) => {
+t.test("CF8: planProcesses: each repeat is a fault, and a leader that is killed forever is exempt once it is known", async (t) => {
   const plan = planOf({ type: "kill", validator: "leader", at: "5s", for: "forever" }, { type: "reset", ...LINK, every: "1s", times: 3 });
   t.same([plan.written.origins, plan.chaos.exempt], [[0, 1, 1, 1], []]);
   t.match(plan.aim(plan.faults[0] as PlannedFault, 2), { process: 2, begin: [{ act: "kill", validator: 2 }] });

@@ -23,7 +23,7 @@ function countingClock() {
   return clock;
 }
 
-t.test("PF5: only the longest kill of the named validator is held, until the chain is far ahead of where it was killed", async (t) => {
+t.test("CF5: only the longest kill of the named validator is held, until the chain is far ahead of where it was killed", async (t) => {
   const faults = [outage("crash", 1), outage("crash", 2), outage("crash", 2, 9)];
   const heights = [10, 20, 55, 56, 57];
   const prolong = prolongOf(faults, heights);
@@ -33,7 +33,7 @@ t.test("PF5: only the longest kill of the named validator is held, until the cha
   t.same([heights, clock.holds], [[57], 3]);
 });
 
-t.test("PF5: a wiped validator is held until the chain is far ahead of genesis; without a quorum the clock runs", async (t) => {
+t.test("CF5: a wiped validator is held until the chain is far ahead of genesis; without a quorum the clock runs", async (t) => {
   const faults = [outage("crash", 2, 9), outage("wipe", 2)];
   const heights = [20, 45, 46, 47];
   const clock = countingClock();
@@ -41,7 +41,7 @@ t.test("PF5: a wiped validator is held until the chain is far ahead of genesis; 
   t.same([heights, clock.holds], [[47], 1]);
 });
 
-t.test("PF5: a chain that stands, the wait ends at its bound or with an early heal", async (t) => {
+t.test("CF5: a chain that stands, the wait ends at its bound or with an early heal", async (t) => {
   const kill = outage("crash", 2);
   for (const more of [{ settleMsMax: 1 }, { healNow: AbortSignal.abort() }])
     await t.resolves(prolongOf([kill], [], more)(kill)(countingClock()));

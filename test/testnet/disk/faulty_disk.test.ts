@@ -41,7 +41,7 @@ t.test("createFaultyDisk: full, a save fails as on a full disk, and there is roo
   const error: unknown = await store.save(saves[1]).catch((failure: unknown) => failure);
   const full = fullDiskOf(error);
   t.match(full, { isWorthWaiting: true });
-  t.same(counted, [0], "PF1: only the refused write counts");
+  t.same(counted, [0], "CF1: only the refused write counts");
   const room = dirname(full?.path ?? "");
   t.notOk(existsSync(room), "nobody can write there");
   setFault();
@@ -55,5 +55,5 @@ t.test("createFaultyDisk: slow, each save takes its time", async (t) => {
   await store.save(saves[0]);
   await store.save(saves[1]);
   t.ok(performance.now() - startedMs >= 160);
-  t.same(counted, [0, 0], "PF1: each slowed write counts");
+  t.same(counted, [0, 0], "CF1: each slowed write counts");
 });

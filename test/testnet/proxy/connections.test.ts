@@ -57,5 +57,5 @@ t.test("createConnections: frozen until the heal, listed meanwhile, and reset", 
   connections.perform({ type: "connections", act: "reset", label: "reset", ways: WAYS });
   await until(() => dialer.destroyed);
   connections.perform({ type: "connections", act: "reset", label: "again", ways: WAYS });
-  t.same([await connections.count("reset"), await connections.count("again")], [1, 0], "PF1: only an open connection counts");
+  t.same([await connections.count("reset"), await connections.count("again")], [1, 0], "CF1: only an open connection counts");
 });

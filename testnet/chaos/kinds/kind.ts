@@ -20,7 +20,7 @@ export interface FaultActs {
   /** Commands that run in order. Empty if the fault is active from the start. */
   readonly begin: readonly (LiveCommand | KernelCommand)[];
   readonly end: readonly (LiveCommand | KernelCommand)[];
-  /** PF1: counts the fault's effects at the end of the run, if it began. The reason is shown only for a count of 0. */
+  /** CF1: counts the fault's effects at the end of the run, if it began. The reason is shown only for a count of 0. */
   readonly count: (evidence: Evidence) => Omit<EffectCount, "unit"> | Promise<Omit<EffectCount, "unit">>;
   /** Replaces the simulator's unit. */
   readonly unit?: string;

@@ -1,4 +1,4 @@
-/** PF7 What a soak cannot take from the given scenarios. It is refused, so that nothing is dropped or planned in vain. */
+/** CF7 What a soak cannot take from the given scenarios. It is refused, so that nothing is dropped or planned in vain. */
 
 import { isDeepStrictEqual } from "node:util";
 import { formatDuration } from "../../../node/command/duration.ts";

@@ -1,6 +1,6 @@
 /** Builds a soak run as one scenario, which repeats the faults of the given scenarios in order or draws faults from a seed. Like any
  *  scenario it runs on both drivers and can be repeated.
- *  PF7 Each key of a given scenario is used, or `findSoakMistakes` refuses it. */
+ *  CF7 Each key of a given scenario is used, or `findSoakMistakes` refuses it. */
 
 import { scenario } from "../../../simulator/scenario/build.ts";
 import { clustersOf, mapClusters } from "../../../simulator/scenario/clusters.ts";

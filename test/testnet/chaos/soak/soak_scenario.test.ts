@@ -64,7 +64,7 @@ function written(keys: object): Scenario {
   return read.scenario;
 }
 
-t.test("PF7: a soak as long as its scenario has its faults, and each ends with its round", async (t) => {
+t.test("CF7: a soak as long as its scenario has its faults, and each ends with its round", async (t) => {
   const faults = [
     { ...KILL, for: "5m", optional: true },
     { type: "reset", from: 0, to: 1, at: "1s", every: "30s" },
@@ -85,14 +85,14 @@ t.test("PF7: a soak as long as its scenario has its faults, and each ends with i
   );
 });
 
-t.test("PF7: a soak has the longest timeouts and deadline of its scenarios, and repeats the faults of every cluster", async (t) => {
+t.test("CF7: a soak has the longest timeouts and deadline of its scenarios, and repeats the faults of every cluster", async (t) => {
   const clusters = [{ faults: [KILL] }];
   const slow = written({ clusters, protocol: { deltaMsMax: 9_000 }, phases: { faultsMs: "10s", settleMsMax: "5m" } });
   const soak = soakScenario({ lastsMs: 60_000, seed: 1, validators: 4, scenarios: [written({ clusters }), slow] });
   t.same([soak.protocol.deltaMsMax, soak.phases.settleMsMax, soak.clusters?.[0]?.faults.length], [9_000, 300_000, 4]);
 });
 
-t.test("PF7: what a soak cannot use is refused", async (t) => {
+t.test("CF7: what a soak cannot use is refused", async (t) => {
   const refused: readonly (readonly [readonly object[], RegExp])[] = [
     [[{ faults: [] }], /have no fault/],
     [[{}, { phases: { faultsMs: "50s" } }], /one round of the scenarios takes 65s/],
