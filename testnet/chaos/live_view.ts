@@ -7,6 +7,8 @@ export interface LiveView {
   readonly elapsedMs: number;
   /** The length of the fault phase. Undefined if it is not known yet. */
   readonly wholeMs: number | undefined;
+  /** A slow machine heals later than `wholeMs`. */
+  readonly isHealed: boolean;
   readonly status: LiveStatus;
   /** Short labels of the active faults. */
   readonly faults: readonly string[];
@@ -16,7 +18,7 @@ export interface LiveView {
 const BEHIND_MIN = 2;
 
 /** Renders two lines. */
-export function renderLiveView({ elapsedMs, wholeMs, status, faults }: LiveView): string {
+export function renderLiveView({ elapsedMs, wholeMs, isHealed, status, faults }: LiveView): string {
   const { finalHeight, quietMs, finalityMs, validators } = status;
   const latency = finalityMs === null ? "" : `, latency ${finalityMs} ms`;
   const time = wholeMs === undefined ? clock(elapsedMs) : `${clock(Math.min(elapsedMs, wholeMs))} of ${clock(wholeMs)}`;
@@ -24,7 +26,7 @@ export function renderLiveView({ elapsedMs, wholeMs, status, faults }: LiveView)
     if (state !== "up") return [`${nameOf(validator)} ${state}`];
     return behind !== null && behind >= BEHIND_MIN ? [`${nameOf(validator)} ${behind} behind`] : [];
   });
-  const inForce = wholeMs !== undefined && elapsedMs > wholeMs ? "all faults over" : faults.length === 0 ? "no fault" : faults.join(", ");
+  const inForce = faults.length > 0 ? faults.join(", ") : isHealed ? "all faults over" : "no fault";
   return [
     `${time}  height ${finalHeight}, last block ${(quietMs / 1_000).toFixed(1)} s ago${latency}`,
     `  ${inForce}  |  ${apart.length === 0 ? "all caught up" : apart.join(", ")}`,

@@ -115,25 +115,26 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     each.type === "story"
       ? { name, purpose, replayCommand, validators: each.scripted.validators }
       : { name: titleOf(each), purpose, replayCommand, validators: each.scenario.weights.length, expect: each.scenario.expect };
-  const wholeMs = each.type === "scenario" && each.plan.ok ? each.plan.plan.healMs : undefined;
+  const plan = each.type === "scenario" && each.plan.ok ? each.plan.plan : undefined;
   const recorder = createProcessRecorder({
     validators: about.validators,
-    faults: each.type === "scenario" ? each.scenario.faults : [],
+    faults: plan?.scenario.faults ?? [],
     nowMs: () => performance.now(),
     timeMs: () => Date.now(),
   });
   const environments = chaosEnvironments(about.validators);
   output.say(describeThreads(environments));
-  let isUp = false;
+  let [isUp, isHealed] = [false, false];
   const event: Output["event"] = (reported) => {
     isUp ||= reported.type === "started";
+    isHealed ||= reported.type === "healed";
     recorder.onEvent(reported);
     output.event(reported);
   };
   const onLook = (status: LiveStatus): void => {
     recorder.onLook(status);
     const { elapsedMs, faultsInForce } = recorder;
-    if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
+    if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs: plan?.healMs, isHealed, status, faults: faultsInForce }));
   };
   const run = { ...context, name: `chaos-${process.pid}`, runtime, modules, chosen, output: { ...output, event }, onLook };
   const found = await runReal(each, run, options);
