@@ -68,7 +68,7 @@ export async function startPayments({ count, breaks }: ReconcileSettings, contex
     stop: () => senders.stop(),
     async conclude() {
       const reader = createClient({ url: context.targets().map(({ rpc }) => rpc), bls });
-      await orFail(reader.read((rpc) => rpc.status(), { minHeight }));
+      await reader.read((rpc) => rpc.status(), { minHeight });
       return compareBooks(reader, { account: owner.account, books, timeMs, decimals });
     },
   };
