@@ -23,7 +23,7 @@ export function createScenarioClock(endings: { readonly signal: AbortSignal; rea
   /** In order of time. */
   const waiters: Waiter[] = [];
   let reading = { scenarioMs: 0, realMs: performance.now() };
-  let holds = 0;
+  let holds = 1;
   let timer: NodeJS.Timeout | undefined;
 
   function nowMs(): number {
@@ -38,10 +38,18 @@ export function createScenarioClock(endings: { readonly signal: AbortSignal; rea
     clearTimeout(timer);
     if (signal.aborted) for (const { reject } of waiters.splice(0)) reject(signal.reason);
     const dueMs = healNow?.aborted === true ? Number.POSITIVE_INFINITY : reading.scenarioMs;
-    while (waiters[0] !== undefined && waiters[0].atMs <= dueMs) waiters.shift()?.resolve();
+    const due = waiters.splice(0, waiters.findLastIndex(({ atMs }) => atMs <= dueMs) + 1);
+    for (const { resolve } of due) resolve();
+    if (due.length > 0) {
+      holds++;
+      releaseSoon();
+    }
     if (holds === 0 && waiters[0] !== undefined) timer = setTimeout(advance, waiters[0].atMs - reading.scenarioMs);
   }
 
+  /** The clock goes on only once the steps that follow have asked for their times, however long that takes. */
+  const releaseSoon = (): void => void setImmediate(() => advance(-1));
+  releaseSoon();
   const onAbort = (): void => advance();
   for (const each of [signal, healNow]) each?.addEventListener("abort", onAbort);
   return {
@@ -55,7 +63,7 @@ export function createScenarioClock(endings: { readonly signal: AbortSignal; rea
       }),
     hold(step) {
       advance(1);
-      return step.finally(() => advance(-1));
+      return step.finally(releaseSoon);
     },
     stop() {
       waiters.length = 0;

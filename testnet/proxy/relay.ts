@@ -19,7 +19,7 @@ export interface Relay {
   halfOpen(pair: Pair): number;
   /** Stalls traffic from the first to the second of exactly these pairs. Their connections stay open. */
   stall(pairs: readonly Pair[]): void;
-  /** The connections in which data of these stalled pairs waits, or waited when they ended. */
+  /** The connections in which data of these pairs was held back since their stall began. */
   countHeld(pairs: readonly Pair[]): number;
   close(): void;
 }
@@ -38,8 +38,8 @@ const HOST = "127.0.0.1";
 export function createRelay(clock?: Clock): Relay {
   const routes = new Map<string, { readonly server: Server; readonly own: number; port: number }>();
   const connections = new Set<Connection>();
-  /** By stalled pair: the connections that ended with data held back. */
-  let stalled = new Map<string, number>();
+  /** By stalled pair: the sockets whose data is held back. */
+  let stalled = new Map<string, Set<Socket>>();
 
   function accept(pair: Pair, near: Socket, distance: Distance): void {
     const port = routes.get(keyOf(pair))?.port;
@@ -52,6 +52,12 @@ export function createRelay(clock?: Clock): Relay {
       socket.setNoDelay(true);
       socket.on("data", (chunk: Buffer) => {
         if (connection.isOrphan) return;
+        const held = stalled.get(keyOf(way));
+        // A stall pauses a socket only at its first data, since Deno does not show whether a paused one has any.
+        if (held !== undefined) {
+          held.add(socket);
+          return socket.pause().unshift(chunk);
+        }
         line.carry(chunk.length, () => {
           if (connection.isOrphan) return;
           if (other.writable) other.write(chunk);
@@ -64,8 +70,6 @@ export function createRelay(clock?: Clock): Relay {
       // "close" follows, and ends the other side the same way.
       socket.on("error", () => undefined);
       socket.on("close", (hadError) => {
-        const ended = stalled.get(keyOf(way));
-        if (ended !== undefined && socket.readableLength > 0) stalled.set(keyOf(way), ended + 1);
         if (!connection.isOrphan) line.carry(0, () => closeSocket(other, hadError));
         if (near.destroyed && far.destroyed) connections.delete(connection);
       });
@@ -76,7 +80,7 @@ export function createRelay(clock?: Clock): Relay {
   /** Reads from each end unless it is stalled, or its line or the other end is full. */
   function flow(connection: Connection): void {
     for (const [socket, other, line, way] of waysOf(connection)) {
-      if (stalled.has(keyOf(way)) || line.isFull || other.writableNeedDrain) socket.pause();
+      if (stalled.get(keyOf(way))?.has(socket) === true || line.isFull || other.writableNeedDrain) socket.pause();
       else socket.resume();
     }
   }
@@ -117,16 +121,10 @@ export function createRelay(clock?: Clock): Relay {
       });
     },
     stall(pairs) {
-      stalled = new Map(pairs.map(keyOf).map((key) => [key, stalled.get(key) ?? 0]));
+      stalled = new Map(pairs.map(keyOf).map((key) => [key, stalled.get(key) ?? new Set()]));
       for (const connection of connections) if (!connection.isOrphan) flow(connection);
     },
-    countHeld(pairs) {
-      const keys = new Set(pairs.map(keyOf));
-      const waiting = [...connections]
-        .flatMap(waysOf)
-        .filter(([socket, , , way]) => keys.has(keyOf(way)) && !socket.destroyed && socket.isPaused() && socket.readableLength > 0);
-      return [...keys].reduce((sum, key) => sum + (stalled.get(key) ?? 0), waiting.length);
-    },
+    countHeld: (pairs) => [...new Set(pairs.map(keyOf))].reduce((sum, key) => sum + (stalled.get(key)?.size ?? 0), 0),
     close() {
       for (const { server } of routes.values()) server.close();
       for (const { near, far } of connections) {
