@@ -38,10 +38,11 @@ export function timingWarnings(scenario: Scenario): readonly string[] {
   return clustersOf(scenario).flatMap(({ faults, signers, cluster }) => {
     const spans = [
       ...faults.flatMap((fault, index) => {
-        const { when, forMs, repeat, isReverse } = fault;
+        const { when, action, forMs, repeat, isReverse } = fault;
         const atMs = when.on === "time" ? when.atMs + (occurrencesOf(fault, faultsMs) - 1) * (repeat?.everyMs ?? 0) : 0;
-        // A fault as long as the phase is the usual way to say "until its end", and `stop` is read as that.
-        return isReverse || forMs === faultsMs ? [] : { path: `faults[${index}]`, atMs, forMs, isTimed: when.on === "time" };
+        // `stop` without `for` is read as a shutdown that is as long as the phase.
+        const isOpenEnded = action.type === "upgrade" && forMs === faultsMs;
+        return isReverse || isOpenEnded ? [] : { path: `faults[${index}]`, atMs, forMs, isTimed: when.on === "time" };
       }),
       ...(signers?.faults ?? []).map(({ atMs, forMs }, index) => ({ path: `signers.faults[${index}]`, atMs, forMs, isTimed: true })),
     ];

@@ -135,6 +135,7 @@ t.test("SC16, SC17, SC18: what cannot be done is refused by its place in the fil
 t.test("SC19: a fault that the fault phase cuts short gives a warning, and one that fits gives none", async (t) => {
   const warningsOf = (fault: string): readonly string[] => timingWarnings(scenarioOf(`faults: [{ validator: 1, ${fault} }]`));
   t.match(warningsOf("type: kill, at: 5s, for: 5m"), [/^faults\[0\] lasts 1s instead of 5m, because the fault phase ends at 6s/]);
+  t.match(warningsOf("type: kill, at: 5s, for: 6s"), [/lasts 1s instead of 6s/]);
   t.match(warningsOf("type: kill, when: { on: view, view: 2 }, for: 7s"), [/lasts at most 6s instead of 7s/]);
   t.match(warningsOf("type: kill, at: 1s, for: 1500ms, every: 2s"), [/lasts 1s instead of/]);
   t.same(["type: kill, at: 5s, for: 1s", "type: stop, at: 5s", "type: kill, at: 5s, for: forever"].flatMap(warningsOf), []);
