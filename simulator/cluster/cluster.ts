@@ -83,14 +83,12 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const nodeCount = nodeCountOf(scenario);
   const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
   const network = createSimulatedNetwork({ seed: scenario.seed, count: nodeCount, topology: scenario.topology });
-  const transactions = createTransactionChecker(fixture);
   const nextSequence = createSequences(nodeCount * nodeCount);
   /** Grows whenever what is in flight on a link is lost. */
   const epochs = new Uint32Array(nodeCount * nodeCount);
   const isUp = new Uint8Array(nodeCount * nodeCount);
   const handshakes = new Handshakes(network, scheduler, refreshLinks);
   const isLinked = (from: number, to: number): boolean => isUp[from * nodeCount + to] === 1;
-  const peers = createPeers(scenario, { isSigning: (node) => nodes[node]?.isSigning === true, isUp: isLinked, pairs: () => pairs });
 
   const emit = (event: TraceEvent): void => {
     if (event.type === "epochBegan") byzantineNodes.noteEpoch(event);
@@ -133,12 +131,12 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const host: Host = {
     fixture,
     scheduler,
-    transactions,
+    transactions: createTransactionChecker(fixture),
     hooks: {},
     emit,
     transmit,
     onSave: (validator, durable, edge) => cluster.onSave(validator, durable, edge),
-    ...peers,
+    ...createPeers(scenario, { isSigning: (node) => nodes[node]?.isSigning === true, isUp: isLinked, pairs: () => pairs }),
   };
   const reconnect = (node: number): void => renewLinks([node], [...nodes.keys()]);
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
@@ -208,7 +206,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     inject: (node, input) => nodes[node]?.input(input),
     peerOf: host.peerOf,
     emit,
-    parse: transactions.parse,
+    parse: host.transactions.parse,
     transmit: (from, to, message) => transmit(from, to, message, 0),
     onSave: () => undefined,
     startValidator(index) {

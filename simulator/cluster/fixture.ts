@@ -139,12 +139,7 @@ export function createFixture(written: Scenario, options: FixtureOptions): Fixtu
   const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: active });
   const domain: SigningDomain = { chainId, epoch: Epoch.ZERO, validatorSetHash: validators.hash };
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
-  const suspects = new Set(
-    scenario.faults.flatMap(({ action }) => {
-      const isHonestOtherwise = action.type === "rollback" && action.hidesCounter === true && !byzantineValidators.has(action.validator);
-      return isHonestOtherwise ? [action.validator] : [];
-    }),
-  );
+  const suspects = new Set(rolledBackUnseen(scenario).filter((validator) => !byzantineValidators.has(validator)));
   const signOf = (node: number) =>
     hasSigner(scenario, node) ? undefined : (message: Uint8Array) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
   return {
@@ -290,4 +285,9 @@ function genesisOf(scenario: Scenario, validators: readonly Validator[]): FixedG
     parameters: chainParametersOf(scenario),
     validators,
   };
+}
+
+/** Validators whose store is rolled back together with its counter. */
+function rolledBackUnseen({ faults }: Scenario): readonly number[] {
+  return faults.flatMap(({ action }) => (action.type === "rollback" && action.hidesCounter === true ? [action.validator] : []));
 }

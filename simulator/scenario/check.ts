@@ -5,14 +5,10 @@ import { faultCountMistakes, timingMistakes } from "./check_timing.ts";
 import { matrixMistakes } from "./latency.ts";
 import { LOST_FOR_GOOD, lastingAtWorst, nodeCountOf } from "./losses.ts";
 import type { Fault, FaultAction, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
-
-/** `path`: where in the file, as `faults[2].when.atMs`. */
-export interface Mistake {
-  readonly path: string;
-  readonly message: string;
-}
+import type { Mistake } from "./mistake.ts";
 
 export { lastingHonest, nodeCountOf } from "./losses.ts";
+export type { Mistake };
 
 /** A shorter measurement of speed says little. */
 const MEASURED_MS_MIN = 2_000;

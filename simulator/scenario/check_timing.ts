@@ -1,15 +1,15 @@
 /** Validates a fault's roles, repeats and length (SC16 to SC19). */
 
 import { formatDuration } from "../../node/command/duration.ts";
-import type { Mistake } from "./check.ts";
 import { clustersOf } from "./clusters.ts";
+import { REPEATS_MAX } from "./fields.ts";
 import { LOST_FOR_GOOD } from "./losses.ts";
 import type { Fault, FaultType, Scenario } from "./manifest.ts";
+import type { Mistake } from "./mistake.ts";
 import { candidatesOf, minorityOf, namesRole } from "./targets.ts";
 import { occurrencesOf } from "./unfold.ts";
 import { writtenNameOf } from "./write_fault.ts";
 
-export const REPEATS_MAX = 1_000;
 /** Of one cluster, with each repeat and each member of a minority counted. */
 export const FAULTS_MAX = 10_000;
 

@@ -1,9 +1,9 @@
 /** SC9 Several clusters in one scenario. The top level describes cluster 0 and `clusters` the others. A driver runs each as a scenario of
  *  its own, and only the bridge's clients see more than one. */
 
-import type { Mistake } from "./check.ts";
 import { defaultPhases } from "./defaults.ts";
 import type { ClusterPlan, Scenario } from "./manifest.ts";
+import type { Mistake } from "./mistake.ts";
 
 export const CLUSTERS_MAX = 4;
 

@@ -2,7 +2,6 @@
  *  its result has the present names, with times in milliseconds. */
 
 import * as z from "zod";
-import { REPEATS_MAX } from "./check_timing.ts";
 import {
   either,
   flag,
@@ -11,6 +10,7 @@ import {
   oneOf,
   oneOrMore,
   optionalFlag,
+  REPEATS_MAX,
   renamed,
   strict,
   tag,

@@ -5,6 +5,7 @@ import * as z from "zod";
 import { camelCase, spellingsOf, suggestionFor } from "./spelling.ts";
 
 export const VALIDATOR_INDEX_MAX = 63;
+export const REPEATS_MAX = 1_000;
 
 export const integer = (min: number, max: number) => {
   const error = `must be a whole number from ${min} to ${max}`;
@@ -20,7 +21,7 @@ export const real = (min: number, max: number) => {
 
 export const flag = z.boolean({ error: "must be true or false" });
 
-/** SC15 */
+/** SC15: the key `optional` of a fault, a Byzantine validator or a builder. */
 export const optionalFlag = flag.optional().describe("The run is conclusive even if this has no effect. Default: false.");
 
 /** Turns the key `optional` of a file into `isOptional` of the manifest. */

@@ -49,6 +49,10 @@ t.test("scenarios.md: every trigger is shown, and can be typed like that", async
 
 t.test("scenarios.md: its examples are scenarios that real processes can run too", async (t) => {
   const examples = [...SCENARIOS.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = ""]) => readScenario(text, { format: "yaml" }));
-  t.match(examples, [{ scenario: { weights: [1, 1, 1, 1], faults: [{}, { forMs: 500 }, {}] } }, { scenario: { members: { seats: 4 } } }]);
+  t.match(examples, [
+    { scenario: { weights: [1, 1, 1, 1], faults: [{}, { forMs: 500 }, {}] } },
+    { scenario: { faults: [{ repeat: { times: 2 } }, { isPermanent: true }] } },
+    { scenario: { members: { seats: 4 } } },
+  ]);
   for (const example of examples) t.match(example.ok && planProcesses(example.scenario, modules), { ok: true });
 });
