@@ -35,6 +35,8 @@ export interface RunOptions extends ParticipationOptions {
   readonly signatures?: SignatureTier;
   /** CM2: if false, each chain runs on one ledger, and observers get no trace event. */
   readonly hasConsensus?: boolean;
+  /** The run goes on after a violation until these checks are violated too. */
+  readonly goesOnUntil?: readonly string[];
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally | undefined;
   /** Observers that receive every trace event of cluster 0 before the checkers do. */
@@ -132,6 +134,7 @@ export function failureWithoutRun(violation: Violation): RunResult {
 class Run {
   readonly #scenario: Scenario;
   readonly #scheduler: Scheduler;
+  readonly #awaited: Set<string>;
   readonly #clusters: readonly (ClusterRun | DirectRun)[];
   readonly #violations: Violation[] = [];
   #violatingEvent: TraceEvent | undefined;
@@ -142,6 +145,7 @@ class Run {
     const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined);
     this.#scenario = scenario;
     this.#scheduler = scheduler;
+    this.#awaited = new Set(options.goesOnUntil);
     const fixtures: Fixture[] = [];
     for (const each of clustersOf(scenario)) fixtures.push(createFixture(each, { modules, tier, bls: fixtures[0]?.bls }));
     const connected = modules.map((module) => module.connectClusters?.({ fixtures, scheduler }));
@@ -214,7 +218,8 @@ class Run {
   #note(violation: Violation, event: TraceEvent | undefined): void {
     this.#violatingEvent ??= event;
     this.#violations.push(violation);
-    if (this.#scenario.expect !== "break") this.#isOver = true;
+    this.#awaited.delete(violation.invariant);
+    if (this.#scenario.expect !== "break" && this.#awaited.size === 0) this.#isOver = true;
   }
 }
 
