@@ -66,6 +66,8 @@ const NOT_ALL_CHECKED =
 
 /** The checkers block the testnet's thread for at most this long at a time. */
 const SLICE_MS = 60;
+/** After the heal there is no schedule to keep. */
+const HEALED_SLICE_MS = 500;
 
 /** A link is cut only once both ends were notified. Until then it may still deliver messages. */
 const ALL_TOLD_US = 1_000_000;
@@ -101,6 +103,7 @@ export async function createAudit(options: {
   const built = new Set<number>();
   let events = 0;
   let isCatchingUp = false;
+  let firstAskedUs: number | undefined;
 
   /** Returns false if the deadline came first. */
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
@@ -129,7 +132,11 @@ export async function createAudit(options: {
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
     },
     isAwaitingParticipation() {
-      const isRead = readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
+      const deadlineMs = performance.now() + HEALED_SLICE_MS;
+      firstAskedUs ??= nowUs();
+      // On a slow machine the checkers never reach the present while the clients send, and they need not.
+      const isRead = readUntil(firstAskedUs - WRITTEN_US, deadlineMs);
+      if (isRead) readUntil(nowUs() - WRITTEN_US, deadlineMs);
       return reader.isWhole && (!isRead || checker.participation.isAwaiting());
     },
     exempt: checker.participation.exempt,
