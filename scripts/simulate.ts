@@ -193,7 +193,7 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   say(`  replay: npm run simulate -- ${words.join(" ")}`);
 }
 
-/** DB5. */
+/** DB5: prints the replay command, and keeps the run's scenario and trace. */
 function keep(options: SimulateOptions, run: SweepCase & { readonly isFailed: boolean }, say: Say): void {
   const command = replayCommand(options, run);
   say(`  replay: ${command}`);
