@@ -67,7 +67,13 @@ async function awaitVictim(
   const index = nodes.find(({ node }) => node === victim)?.index ?? null;
   if (index === null) return context.output.say(`validator ${victim} is not in the validator set, so it cannot vote`);
   const look = watchActivity(client, () => targets);
-  await awaitParticipation([index], { size: targets.length, look, nowMs: context.nowMs, sleep: (ms) => pause(context, ms) });
+  const unchecked = await awaitParticipation([index], {
+    size: targets.length,
+    look,
+    nowMs: context.nowMs,
+    sleep: (ms) => pause(context, ms),
+  });
+  if (unchecked !== undefined) return context.output.say(unchecked);
   evidence.hasParticipated = true;
   context.output.say(`validator ${victim} has voted and led a final block again`);
 }

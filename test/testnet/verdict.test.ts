@@ -92,14 +92,14 @@ t.test("TV3: a vote counts only where another validator has it, and a block only
   const get: typeof real.get = async (base, path, deadlineMs) =>
     path.startsWith("/v1/views") ? { status: 200, text: JSON.stringify({ views: viewsAt(base) }) } : real.get(base, path, deadlineMs);
   const targets = () => fakes.map(({ rpc }, validator) => ({ validator, rpc }));
-  t.same(await watchActivity({ ...real, get }, targets)(), { blocks: 2, leaders: new Set([0]), voters: new Set([0]) });
+  t.same(await watchActivity({ ...real, get }, targets)(), { blocks: 2, leaders: new Set([0]), voters: new Set([0]), lagging: new Set() });
   t.same((await watchActivity(real, targets)()).voters, new Set([0, 1]), "a release without that route shows no votes");
 });
 
 /** Waits for validator 3 of four, on a clock of its own. */
-function participationOf(activityAt: (seconds: number) => Partial<Activity> & Pick<Activity, "blocks">): Promise<void> {
+function participationOf(activityAt: (seconds: number) => Partial<Activity> & Pick<Activity, "blocks">): Promise<string | undefined> {
   let nowMs = 0;
-  const look = async () => ({ leaders: new Set([3]), voters: new Set([3]), ...activityAt(nowMs / 1_000) });
+  const look = async () => ({ leaders: new Set([3]), voters: new Set([3]), lagging: new Set<number>(), ...activityAt(nowMs / 1_000) });
   const sleep = async (ms: number): Promise<void> => {
     nowMs += ms;
   };
@@ -120,5 +120,6 @@ t.test("TV3: a validator that does not vote or lead is a violation, and one on a
     participationOf(() => ({ blocks: 1, leaders: others })),
     /nothing became final/,
   );
+  t.match(await participationOf((seconds) => ({ blocks: 20 * seconds, voters: others, lagging: new Set([3]) })), /stays behind/);
   await t.resolves(participationOf((seconds) => ({ blocks: Math.floor(seconds / 10), ...(seconds < 2_000 && { leaders: others }) })));
 });

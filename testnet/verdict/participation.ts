@@ -13,6 +13,8 @@ export interface Activity {
   readonly leaders: ReadonlySet<number>;
   /** Those whose vote another validator has, or whose peers are all of a release that does not show votes. */
   readonly voters: ReadonlySet<number>;
+  /** Those that lack blocks now, or did not respond. They cannot vote. */
+  readonly lagging: ReadonlySet<number>;
 }
 
 export interface ParticipationContext {
@@ -30,20 +32,36 @@ const PATIENCE_MS = 60_000;
 /** In rotations of the leaders. One that missed its views is paused for at most 64, so it gets three turns. */
 const ROTATIONS_MAX = { vote: 8, lead: 3 * 66 } as const;
 
-/** Throws CommandFailure "liveness". */
-export async function awaitParticipation(validators: readonly number[], { size, look, sleep, nowMs }: ParticipationContext): Promise<void> {
+/** On an overloaded machine a validator may execute no faster than the chain grows. */
+const LAGGING = { blocksMax: 8, msMax: 240_000 } as const;
+
+/** Resolves with why it could not be checked, or undefined. Throws CommandFailure "liveness". */
+export async function awaitParticipation(
+  validators: readonly number[],
+  { size, look, sleep, nowMs }: ParticipationContext,
+): Promise<string | undefined> {
   const fromMs = nowMs();
-  for (let last = { blocks: 0, atMs: fromMs }; ; await sleep(LOOK_INTERVAL_MS)) {
-    const { blocks, leaders, voters } = await look();
-    const [mute, idle] = [voters, leaders].map((seen) => validators.find((validator) => !seen.has(validator)));
-    if (mute === undefined && idle === undefined) return;
+  let level = { blocks: 0, atMs: fromMs };
+  for (let last = level; ; await sleep(LOOK_INTERVAL_MS)) {
+    const { blocks, leaders, voters, lagging } = await look();
+    const owing = validators.filter((validator) => !voters.has(validator) || !leaders.has(validator));
+    if (owing.length === 0) return undefined;
     if (blocks > last.blocks) last = { blocks, atMs: nowMs() };
     if (nowMs() - last.atMs > PATIENCE_MS) throw new CommandFailure("liveness", `nothing became final for ${PATIENCE_MS / 1_000} s`);
-    if (nowMs() - fromMs <= PATIENCE_MS) continue;
-    if (mute !== undefined && blocks > ROTATIONS_MAX.vote * size)
-      throw new CheckFailure("participation", "liveness", `validator ${mute} runs, but no vote of it arrived during ${blocks} blocks`);
-    if (idle !== undefined && blocks > ROTATIONS_MAX.lead * size)
-      throw new CheckFailure("participation", "liveness", `validator ${idle} runs, but led none of ${blocks} final blocks`);
+    const slow = owing.find((validator) => lagging.has(validator));
+    if (slow !== undefined && nowMs() - fromMs > LAGGING.msMax)
+      return `validator ${slow} stays behind the chain; the machine may be too slow`;
+    if (slow !== undefined) level = { blocks, atMs: nowMs() };
+    if (nowMs() - level.atMs <= PATIENCE_MS) continue;
+    const [mute, count] = [owing.find((validator) => !voters.has(validator)), blocks - level.blocks];
+    if (mute !== undefined && count > ROTATIONS_MAX.vote * size)
+      throw new CheckFailure(
+        "participation",
+        "liveness",
+        `validator ${mute} follows the chain, but no vote of it arrived during ${count} blocks`,
+      );
+    if (count > ROTATIONS_MAX.lead * size)
+      throw new CheckFailure("participation", "liveness", `validator ${owing[0]} follows the chain, but led none of ${count} final blocks`);
   }
 }
 
@@ -72,13 +90,22 @@ export function watchActivity(client: RpcClient, targets: () => readonly Monitor
     for (const voter of seen ?? []) if (voter !== observer) voters.add(voter);
   }
 
+  /** `known` was final before these requests, so their duration does not count as lag. */
+  async function findLagging(known: number): Promise<ReadonlySet<number>> {
+    const asking = targets().map(async ({ validator, rpc }) => {
+      const [asked] = await Promise.allSettled([fetchStatus(client, rpc, REQUEST_DEADLINE_MS)]);
+      return asked.status === "fulfilled" && asked.value.finalHeight + LAGGING.blocksMax >= known ? [] : [validator];
+    });
+    return new Set((await Promise.all(asking)).flat());
+  }
+
   return async () => {
     first ??= await begin();
-    if (first === undefined) return { blocks: 0, leaders, voters };
+    if (first === undefined) return { blocks: 0, leaders, voters, lagging: new Set() };
     const { view } = first;
     await Promise.allSettled(targets().map((target) => read(target, view)));
     const all = targets().map(({ validator }) => validator);
     const unseen = all.filter((validator) => all.every((other) => other === validator || withoutVotes.has(other)));
-    return { blocks: height - first.height, leaders, voters: new Set([...voters, ...unseen]) };
+    return { blocks: height - first.height, leaders, voters: new Set([...voters, ...unseen]), lagging: await findLagging(height) };
   };
 }

@@ -88,10 +88,12 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
       const size = await untilLevel(status, sleep);
       const client = createRpcClient();
       const context = { size, look: watchActivity(client, () => testnet.serving), sleep, nowMs: () => performance.now() };
-      await awaitParticipation(
+      const incomplete = await awaitParticipation(
         Array.from({ length: size }, (_, validator) => validator),
         context,
       ).finally(() => client.close());
+      if (incomplete !== undefined)
+        checks.push(checkOf({ name: "participation", count: 0, unit: "validators", incomplete, isRequired: true }));
     },
   };
 }

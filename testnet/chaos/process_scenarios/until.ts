@@ -7,8 +7,13 @@ import { CommandFailure } from "../../../node/command/failure.ts";
 export const WAIT_MS_MAX = 240_000;
 const LOOK_MS = 100;
 
+/** False on a timeout. */
+export async function isSoon(isSo: () => Promise<boolean>, waitMsMax = WAIT_MS_MAX): Promise<boolean> {
+  for (const untilMs = performance.now() + waitMsMax; !(await isSo()); await sleep(LOOK_MS)) if (performance.now() > untilMs) return false;
+  return true;
+}
+
 /** Throws CommandFailure "liveness" on a timeout. */
 export async function until(what: string, isSo: () => Promise<boolean>, waitMsMax = WAIT_MS_MAX): Promise<void> {
-  for (const untilMs = performance.now() + waitMsMax; !(await isSo()); await sleep(LOOK_MS))
-    if (performance.now() > untilMs) throw new CommandFailure("liveness", `not within ${waitMsMax / 1_000} s: ${what}`);
+  if (!(await isSoon(isSo, waitMsMax))) throw new CommandFailure("liveness", `not within ${waitMsMax / 1_000} s: ${what}`);
 }
