@@ -116,9 +116,8 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
     },
     async end() {
       dashboard?.close();
-      await testnet.stop();
+      await testnet.stop(() => options.onEnded?.(testnetDirectory.network, group?.index ?? 0));
       process.off("exit", killAllNow);
-      options.onEnded?.(testnetDirectory.network, group?.index ?? 0);
       removeDirectory(testnetDirectory);
       gone.resolve();
       // Lets the response to `down` go out.

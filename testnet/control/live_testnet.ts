@@ -128,7 +128,7 @@ export interface LiveTestnet {
   readonly concludeWorkload: LiveModules["conclude"];
   readonly custody: LiveModules["custody"];
   /** Shuts down all processes and removes the files. */
-  stop(): Promise<void>;
+  stop(beforeRemoval?: () => void): Promise<void>;
   /** Kills all processes synchronously, for exit handlers. */
   killAllNow(): void;
 }
@@ -324,7 +324,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
     stopModules: modules.stop,
     custody: modules.custody,
-    async stop() {
+    async stop(beforeRemoval) {
       shutdown.abort();
       void load?.stop(AbortSignal.abort());
       await modules.stop();
@@ -332,6 +332,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       client.close();
       await cluster.stop();
       connections?.close();
+      beforeRemoval?.();
       directory.remove();
     },
     killAllNow() {
