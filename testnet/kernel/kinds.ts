@@ -53,6 +53,7 @@ const brokenKind: FaultKind<ActionOf<"reset" | "halfOpen">> = {
   }),
 };
 
+/** KN5: neither this kind nor the next exists without the kernel. */
 const deadNameKind: FaultKind<ActionOf<"deadName">> = {
   plan: ({ validator }, { slot }) => ({
     begin: [begin(slot, { type: "deadName", node: validator })],
