@@ -138,8 +138,6 @@ export function createFixture(written: Scenario, options: FixtureOptions): Fixtu
   const chainId = chainIdOf(genesis);
   const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: active });
   const domain: SigningDomain = { chainId, epoch: Epoch.ZERO, validatorSetHash: validators.hash };
-  const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
-  const suspects = new Set(rolledBackUnseen(scenario).filter((validator) => !byzantineValidators.has(validator)));
   const signOf = (node: number) =>
     hasSigner(scenario, node) ? undefined : (message: Uint8Array) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
   return {
@@ -173,8 +171,7 @@ export function createFixture(written: Scenario, options: FixtureOptions): Fixtu
       sealingSuite: suite,
       genesisHash: genesisBlockHash(chainId),
       revision: revisionOf(genesis),
-      honest: new Set(scenario.weights.map((_, index) => index).filter((index) => !byzantineValidators.has(index) && !suspects.has(index))),
-      suspects,
+      ...honestyOf(scenario),
       expect: scenario.expect,
     },
     suite,
@@ -290,4 +287,11 @@ function genesisOf(scenario: Scenario, validators: readonly Validator[]): FixedG
 /** Validators whose store is rolled back together with its counter. */
 function rolledBackUnseen({ faults }: Scenario): readonly number[] {
   return faults.flatMap(({ action }) => (action.type === "rollback" && action.hidesCounter === true ? [action.validator] : []));
+}
+
+function honestyOf(scenario: Scenario): Pick<CheckedCluster, "honest" | "suspects"> {
+  const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
+  const suspects = new Set(rolledBackUnseen(scenario).filter((validator) => !byzantineValidators.has(validator)));
+  const honest = [...scenario.weights.keys()].filter((index) => !byzantineValidators.has(index) && !suspects.has(index));
+  return { honest: new Set(honest), suspects };
 }
