@@ -1,6 +1,6 @@
 /** What is done to the store of a validator that stands still. */
 
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ t.test("storeFaultsOf: copied, changed, put back as it was; emptied; without a c
   t.equal(await readFile(file("journal"), "utf8"), "old");
   t.same([existsSync(file("later")), existsSync(file("snapshots"))], [false, true]);
   await store.wipe();
-  t.equal(existsSync(join(network, "v2", "data")), false);
+  t.same(readdirSync(join(network, "v2", "data")), []);
   await store.rollBack();
   t.equal(existsSync(file("journal")), true, "the copy outlives the store");
 });

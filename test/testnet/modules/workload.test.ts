@@ -69,7 +69,7 @@ t.test("TN38: a module whose conclusion fails leaves the others' reports", async
   const runOf = (conclude: ModuleRun["conclude"]) => ({ conclude }) as ModuleRun;
   const runs = { first: runOf(() => Promise.reject(new Error("lost"))), second: runOf(async () => ({ summary: 7, text: "" })) };
   const reports = new Map();
-  t.match(await concludeModules(new Map(Object.entries(runs)), reports), [{ message: /lost/ }]);
+  t.match(await concludeModules(new Map(Object.entries(runs)), reports), { violations: [{ kind: "crash", detail: /lost/ }] });
   t.strictSame([...reports.keys()], ["second"]);
 });
 
