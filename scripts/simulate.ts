@@ -42,7 +42,7 @@ import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../s
 import { describeUnreached } from "../simulator/trace/coverage.ts";
 import type { TraceEvent } from "../simulator/trace/events.ts";
 import { describeVerdict, withoutViolations } from "../simulator/verdict/describe.ts";
-import type { Verdict } from "../simulator/verdict/verdict.ts";
+import { type Verdict, verdictOf } from "../simulator/verdict/verdict.ts";
 
 const PROGRESS_EVERY_MS = 5_000;
 
@@ -98,7 +98,9 @@ async function main(args: readonly string[]): Promise<number> {
     }
   }
   const isFailed = sweep.exitCode !== EXIT_CODES.ok;
-  if (last !== undefined && sweep.failures.length === 0 && (isFailed || options.keep === true)) keep(options, { ...last, isFailed }, say);
+  if (last !== undefined && sweep.failures.length === 0 && (isFailed || options.keep === true))
+    keep(options, { ...last, isFailed, verdict: sweep.verdict }, say);
+  if (options.shrink && isFailed && sweep.failures.length === 0) say("  nothing to shrink: no single run violated an invariant");
   finish({ options, sweep, tally, last, say, wallMs: runningMs });
   const missed = required.filter((name) => tally.summary().results[name]?.ok === undefined);
   if (missed.length > 0) say(`${missed.length} of ${required.length} operations never succeeded: ${missed.join(", ")}`);
@@ -182,7 +184,7 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   say(`  ${violation.detail}`);
   if (result.violatingEvent !== undefined) say(`  first violating event: ${describeTraceEvent(result.violatingEvent)}`);
   if (options.scenario === undefined) say(`  ${describeScenario(failed.scenario)}`);
-  keep(options, { ...failed, isFailed: true }, say);
+  keep(options, { ...failed, isFailed: true, verdict: verdictOf(result) }, say);
   if (!options.shrink && options.hasConsensus) say(`  shrink: ${replayCommand(options, failed, " --shrink")}`);
   if (!options.shrink) return;
   const { scenario, lines } = shrinkFailure(failure, { ...options, awaitsSuspended: options.scenario !== undefined });
@@ -194,7 +196,7 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 }
 
 /** DB5: prints the replay command, and keeps the run's scenario and trace. */
-function keep(options: SimulateOptions, run: SweepCase & { readonly isFailed: boolean }, say: Say): void {
+function keep(options: SimulateOptions, run: SweepCase & { readonly isFailed: boolean; readonly verdict: Verdict }, say: Say): void {
   const command = replayCommand(options, run);
   say(`  replay: ${command}`);
   const event = (kept: object): unknown => options.json && process.stdout.write(`${JSON.stringify(kept)}\n`);

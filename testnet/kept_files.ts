@@ -5,16 +5,24 @@ import { join } from "node:path";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import type { Source } from "../simulator/kept/copy_within.ts";
 import { keepRun, type RunFiles } from "../simulator/kept/kept_runs.ts";
+import type { Verdict } from "../simulator/verdict/verdict.ts";
 import type { RunDirectory } from "./directory.ts";
 import type { RunContext } from "./run_parts.ts";
 import { lacksBeginning } from "./trace/trace_files.ts";
 
 /** TN7: a network that `--keep` leaves, or that the run has resumed, stays where it is. The nodes must have ended. */
-export function keepMeasuredRun({ options, output, replayCommand }: RunContext, { path, kept }: RunDirectory, exitCode: number): void {
+export function keepMeasuredRun(
+  { options, output, replayCommand }: RunContext,
+  { path, kept }: RunDirectory,
+  { exitCode, verdict }: { readonly exitCode: number; readonly verdict: Verdict },
+): void {
   const isFailed = exitCode !== EXIT_CODES.ok && exitCode !== EXIT_CODES.usage;
   if (isFailed || options.keep) output.say(`  replay: ${replayCommand}`);
   if (options.keep || kept !== undefined) return;
-  keepRun({ name: "testnet", replayCommand, isFailed, keep: false, files: () => networkFilesOf([{ path, name: "network" }]) }, output);
+  keepRun(
+    { name: "testnet", replayCommand, isFailed, verdict, keep: false, files: () => networkFilesOf([{ path, name: "network" }]) },
+    output,
+  );
 }
 
 /** The nodes must have ended. */

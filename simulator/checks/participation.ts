@@ -41,8 +41,10 @@ interface Duty {
 export interface ParticipationChecker extends Checker {
   /** True while a validator still owes a vote or a block, and has time left for it. */
   isAwaiting(): boolean;
-  /** These validators owe nothing, because a fault has taken them for good. */
+  /** A fault that lasts forever may keep these validators from taking part. The run does not wait for them, and names those that do not. */
   exempt(validators: Iterable<number>): void;
+  /** For processes, which cannot record their own end. */
+  noteDown(validators: Iterable<number>): void;
 }
 
 export interface ParticipationOptions {
@@ -74,12 +76,14 @@ export function createParticipationChecker(
     finish: (atUs) => participation.findViolation(atUs),
     observed: () => participation.observed(),
     exempt: (validators) => participation.exempt(validators),
+    noteDown: (validators) => participation.noteDown(validators),
     isAwaiting: () => participation.isAwaiting(),
   };
 }
 
 class Participation {
   readonly #honest: Set<number>;
+  readonly #exempt = new Set<number>();
   readonly #awaitsSuspended: boolean;
   readonly #sets: Sets;
   readonly #duties: readonly Duty[];
@@ -120,6 +124,10 @@ class Participation {
   }
 
   exempt(validators: Iterable<number>): void {
+    for (const validator of validators) this.#exempt.add(validator);
+  }
+
+  noteDown(validators: Iterable<number>): void {
     for (const validator of validators) this.#honest.delete(validator);
   }
 
@@ -152,9 +160,13 @@ class Participation {
   }
 
   observed(): Observed {
-    const owing = this.#owing().map(({ validator }) => validator);
-    const incomplete = `the run ended before validator ${owing.join(", ")} had voted and led a final block`;
-    return { count: this.#obliged().length - owing.length, ...(owing.length > 0 && { incomplete, isRequired: this.#awaitsSuspended }) };
+    const missing = this.#missing();
+    const count = this.#obliged().length - missing.length;
+    if (missing.length === 0) return { count };
+    const who = `validator ${missing.join(", ")}`;
+    return this.#owing().length === 0
+      ? { count, incomplete: `${who} did not vote and lead a final block, under a fault that lasts forever` }
+      : { count, incomplete: `the run ended before ${who} had voted and led a final block`, isRequired: this.#awaitsSuspended };
   }
 
   get #holders(): readonly number[] {
@@ -165,10 +177,14 @@ class Participation {
     return this.#holders.filter((validator) => this.#honest.has(validator) && this.#duties[validator]?.isRunning === true);
   }
 
+  #missing(): readonly number[] {
+    return this.#obliged().filter((validator) => this.#duties[validator]?.hasLed !== true || !this.#hasVoted(validator));
+  }
+
   #owing(): readonly { readonly validator: number; readonly duty: Duty }[] {
-    return this.#obliged()
-      .map((validator) => ({ validator, duty: this.#duties[validator] as Duty }))
-      .filter(({ validator, duty }) => !duty.hasLed || !this.#hasVoted(validator));
+    return this.#missing()
+      .filter((validator) => !this.#exempt.has(validator))
+      .map((validator) => ({ validator, duty: this.#duties[validator] as Duty }));
   }
 
   /** A validator that runs alone has nobody to send its votes to. */

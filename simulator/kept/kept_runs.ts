@@ -7,6 +7,7 @@ import process from "node:process";
 import { messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { isPrivateDirectory } from "../../node/command/testnet_registry.ts";
+import type { Verdict } from "../verdict/verdict.ts";
 import { bytesBelow, copyWithin, describeBytes, MIB, type Source } from "./copy_within.ts";
 import { KEPT_VARIABLE } from "./option.ts";
 
@@ -15,6 +16,8 @@ export interface EndedRun {
   readonly replayCommand: string;
   /** It is violated or inconclusive. */
   readonly isFailed: boolean;
+  /** Undefined if the run came to none. */
+  readonly verdict: Verdict | undefined;
   /** `--keep`. */
   readonly keep: boolean;
   /** Called only if the run is kept. */
@@ -58,7 +61,7 @@ export function keepRun(run: EndedRun, output: KeptOutput, limits = KEPT_LIMITS)
   if (run.shrinkCommandOf !== undefined) output.say(`  shrink: ${run.shrinkCommandOf(directory)}`);
 }
 
-function write({ name, replayCommand, files, shrinkCommandOf }: EndedRun, output: KeptOutput, limits: KeptLimits): string {
+function write({ name, replayCommand, verdict, files, shrinkCommandOf }: EndedRun, output: KeptOutput, limits: KeptLimits): string {
   const { texts = {}, sources = [], leftOut: lacking = [] } = files();
   const root = prepareRoot();
   const directory = mkdtempSync(join(root, `sealstone-${new Date().toISOString().replace(/[-:.]/g, "")}-`));
@@ -68,7 +71,7 @@ function write({ name, replayCommand, files, shrinkCommandOf }: EndedRun, output
   writeText(ABOUT_FILE, `${JSON.stringify(about, undefined, 2)}\n`);
   for (const [file, text] of Object.entries(texts)) writeText(file, text);
   const leftOut = [...lacking, ...copyWithin(sources, directory, limits.runBytes - bytesBelow(directory))];
-  writeText(ABOUT_FILE, `${JSON.stringify({ ...about, leftOut }, undefined, 2)}\n`);
+  writeText(ABOUT_FILE, `${JSON.stringify({ ...about, leftOut, verdict }, undefined, 2)}\n`);
   removeOldest(root, { except: directory, limits });
   const bytes = bytesBelow(directory);
   output.say(`  kept: ${directory} (${describeBytes(bytes)}: ${readdirSync(directory).sort().join(", ")})`);

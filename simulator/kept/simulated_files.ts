@@ -1,4 +1,4 @@
-/** DB8 The files of a simulated run: its scenario, and the end of its trace in words. */
+/** DB8 The files of a simulated run: its scenario, and the beginning and the end of its trace in words. */
 
 import type { Violation } from "../checks/checker.ts";
 import { describeTraceEvent } from "../report/describe_event.ts";
@@ -12,26 +12,29 @@ import type { RunFiles } from "./kept_runs.ts";
 
 export const SCENARIO_FILE = "scenario.yaml";
 
-const EVENTS_MAX = 50_000;
+/** For each end. The faults lie at the beginning, and a missed deadline can be far behind them. */
+const EVENTS_MAX = 25_000;
 const LINE_LENGTH_MAX = 500;
 
 /** Repeats the run, so that one that passes records nothing. A run that failed before its cluster started has no trace. */
 export function simulatedFilesOf(scenario: Scenario, options: RunOptions): RunFiles {
-  const last: { readonly cluster: number; readonly event: TraceEvent }[] = [];
+  const first: { readonly cluster: number; readonly event: TraceEvent }[] = [];
+  const last: typeof first = [];
   let count = 0;
   const observersOf = (cluster: number) => [
     (event: TraceEvent): void => {
-      last[count++ % EVENTS_MAX] = { cluster, event };
+      if (first.length < EVENTS_MAX) first.push({ cluster, event });
+      else last[count++ % EVENTS_MAX] = { cluster, event };
     },
   ];
   runOrCrash(scenario, { ...options, tally: undefined, observersOf });
-  const lines = [...last.slice(count % EVENTS_MAX), ...last.slice(0, count % EVENTS_MAX)].map(({ cluster, event }) => {
+  const lines = [...first, ...last.slice(count % EVENTS_MAX), ...last.slice(0, count % EVENTS_MAX)].map(({ cluster, event }) => {
     const where = scenario.clusters === undefined ? "" : `C${cluster} `;
     return `${(event.atUs / 1_000).toFixed(3).padStart(11)} ms  ${where}${describeTraceEvent(event).slice(0, LINE_LENGTH_MAX)}\n`;
   });
   return {
-    texts: { [SCENARIO_FILE]: writeScenario(scenario), ...(count > 0 && { "trace.txt": lines.join("") }) },
-    leftOut: count > EVENTS_MAX ? [`the first ${count - EVENTS_MAX} of ${count} trace events`] : [],
+    texts: { [SCENARIO_FILE]: writeScenario(scenario), ...(first.length > 0 && { "trace.txt": lines.join("") }) },
+    leftOut: count > EVENTS_MAX ? [`${count - EVENTS_MAX} trace events after the first ${EVENTS_MAX}`] : [],
   };
 }
 

@@ -98,6 +98,9 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
   hostile: "invented requests sent",
 };
 
+/** Whether these have an effect is no matter of chance. */
+const OF_PROCESS: readonly FaultType[] = ["crash", "pause", "upgrade"];
+
 const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
 
 export const unitOfFault = (action: FaultAction): string => LINK_UNITS[writtenNameOf(action)] ?? FAULT_UNITS[action.type];
@@ -136,6 +139,8 @@ export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly Fa
 interface Row extends Pick<FaultEffects, "path" | "fault" | "unit"> {
   readonly isOptional: true | undefined;
   readonly counted: readonly (EffectCount | undefined)[];
+  /** Each of its repeats must have an effect. */
+  readonly needsEach?: boolean;
 }
 
 function faultRowsOf(faults: readonly Fault[], { faults: counts, origins = [...faults.keys()] }: EffectCounts): readonly Row[] {
@@ -148,12 +153,15 @@ function faultRowsOf(faults: readonly Fault[], { faults: counts, origins = [...f
       unit: unitOfFault(fault.action),
       isOptional: fault.isOptional,
       counted: indices.map((index) => counts[index]),
+      needsEach: OF_PROCESS.includes(fault.action.type),
     };
   });
 }
 
-function effectsOfRow({ path, fault, unit, isOptional, counted }: Row): FaultEffects {
+function effectsOfRow({ path, fault, unit, isOptional, counted, needsEach }: Row): FaultEffects {
   const count = counted.reduce((sum, each) => sum + (each?.count ?? 0), 0);
-  const detail = counted[0]?.reason ?? NO_EFFECT.idle;
-  return { path, fault, count, unit: counted[0]?.unit ?? unit, isOptional: isOptional === true, ...(count === 0 && { detail }) };
+  const missed = counted.filter((each) => (each?.count ?? 0) === 0);
+  const detail = `${count === 0 ? "" : `${missed.length} of ${counted.length} times, `}${missed[0]?.reason ?? NO_EFFECT.idle}`;
+  const isMissed = count === 0 || (needsEach === true && missed.length > 0);
+  return { path, fault, count, unit: counted[0]?.unit ?? unit, isOptional: isOptional === true, ...(isMissed && { detail }) };
 }

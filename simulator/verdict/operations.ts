@@ -10,21 +10,23 @@ const THREW = "handlerFailed";
 export const applicationsOf = (modules: readonly { readonly name: string; readonly file?: string | undefined }[]): readonly string[] =>
   modules.flatMap(({ name, file }) => (file === undefined ? [] : name));
 
-/** Empty if no operation of a declared module ran. `required` names the modules whose refused operations make the run inconclusive. */
+/** Empty if it does not apply. `required` names the modules whose operations must run and succeed, or the run is inconclusive. */
 export function checkOperations({ results }: Pick<TallySummary, "results">, required: readonly string[]): readonly Check[] {
   const sent = Object.entries(results).filter(([name, counts]) => !name.startsWith("(") && Object.keys(counts).length > 0);
+  const isOf = (module: string) => (name: string) => name.startsWith(`${module}.`);
+  const idle = required.filter((module) => Object.keys(results).some(isOf(module)) && !sent.some(([name]) => isOf(module)(name)));
+  const own = { name: "operationsSucceed", count: sent.length, unit: "kinds of operations" };
+  if (idle.length > 0) return [checkOf({ ...own, incomplete: `no operation of ${idle.join(", ")} ran`, isRequired: true })];
   if (sent.length === 0) return [];
   const failed = sent.filter(([, counts]) => counts.ok === undefined);
   const throwing = failed.filter(([, counts]) => counts[THREW] !== undefined);
   const namesOf = (kinds: typeof sent): string => kinds.map(([name]) => name).join(", ");
   return [
     checkOf({
-      name: "operationsSucceed",
-      count: sent.length,
-      unit: "kinds of operations",
+      ...own,
       violation: throwing.length === 0 ? undefined : { kind: "liveness", detail: `${namesOf(throwing)} threw and never succeeded` },
       incomplete: failed.length === 0 ? undefined : `${namesOf(failed)} never succeeded`,
-      isRequired: failed.some(([name]) => required.some((module) => name.startsWith(`${module}.`))),
+      isRequired: failed.some(([name]) => required.some((module) => isOf(module)(name))),
     }),
   ];
 }

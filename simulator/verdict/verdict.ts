@@ -27,7 +27,7 @@ export interface FaultEffects extends Counted {
   readonly fault: string;
   /** The scenario says so, or a seed has drawn the fault. */
   readonly isOptional: boolean;
-  /** Why it had no effect. Absent if it had one. */
+  /** Why it, or one of its repeats, had no effect. Absent otherwise. */
   readonly detail?: string;
 }
 
@@ -110,7 +110,7 @@ function withDeterminismInDoubt(checks: readonly Check[]): readonly Check[] {
 export function gapsOf({ checks, faults }: Omit<Verdict, "outcome">): readonly string[] {
   return [
     ...faults
-      .filter(({ count, isOptional }) => count === 0 && !isOptional)
+      .filter(({ count, detail, isOptional }) => (count === 0 || detail !== undefined) && !isOptional)
       .map(({ path, fault, unit, detail }) => `${path} (${fault}) had no effect: ${detail ?? `0 ${unit}`}`),
     ...checks.flatMap((check) => (check.outcome === "unchecked" && check.isRequired ? `${check.name} is unchecked: ${check.detail}` : [])),
   ];

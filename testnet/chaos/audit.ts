@@ -38,8 +38,8 @@ export interface Audit {
   catchUp(): void;
   /** VD5: checks a slice of the trace events so far. True while a validator may still owe a vote or a block. */
   isAwaitingParticipation(): boolean;
-  /** These validators owe neither. */
-  exempt(validators: readonly number[]): void;
+  /** These validators owe neither: `taken` by a fault that lasts forever, and `down` because their process does not run. */
+  exempt(validators: Readonly<Record<"taken" | "down", readonly number[]>>): void;
   /** Checks all remaining trace events up to this time. */
   conclude(untilUs: number): AuditVerdict;
 }
@@ -139,7 +139,10 @@ export async function createAudit(options: {
       if (isRead) readUntil(nowUs() - WRITTEN_US, deadlineMs);
       return reader.isWhole && (!isRead || checker.participation.isAwaiting());
     },
-    exempt: checker.participation.exempt,
+    exempt({ taken, down }) {
+      checker.participation.exempt(taken);
+      checker.participation.noteDown(down);
+    },
     conclude(untilUs) {
       // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more trace
       // events than are read.

@@ -24,7 +24,7 @@ export async function awaitParticipation(
 ): Promise<void> {
   const deadline = createProgressDeadline(settleMsMax);
   const { validators } = await look();
-  audit.exempt([...(chaos.exempt ?? []), ...validators.flatMap(({ validator, state }) => (state === "up" ? [] : validator))]);
+  audit.exempt({ taken: chaos.exempt ?? [], down: validators.flatMap(({ validator, state }) => (state === "up" ? [] : validator)) });
   while (!deadline.isOver && audit.isAwaitingParticipation()) {
     clients.keepBusy(true);
     await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);

@@ -82,7 +82,8 @@ function keep(kept: KeptCase, ending: Ending): void {
   output.say(`  replay: ${replayCommand}`);
   const shrinkCommandOf = canShrink ? (directory: string | undefined) => shrinkCommand(kept, directory) : undefined;
   const files = (): RunFiles => filesOf(kept, ending);
-  keepRun({ name, replayCommand, isFailed: ending.isFailed, keep: options.keep === true, files, shrinkCommandOf }, output);
+  const { isFailed, result } = ending;
+  keepRun({ name, replayCommand, isFailed, verdict: result?.verdict, keep: options.keep === true, files, shrinkCommandOf }, output);
 }
 
 function filesOf({ each, options }: KeptCase, { result, waiting, lost }: Ending): RunFiles {

@@ -25,7 +25,7 @@ export interface TraceChecker {
   finish(atUs: number): void;
   /** `cutShort` says why `finish` was not called. */
   checks(cutShort: string | undefined): readonly Check[];
-  readonly participation: Pick<ParticipationChecker, "isAwaiting" | "exempt">;
+  readonly participation: Pick<ParticipationChecker, "isAwaiting" | "exempt" | "noteDown">;
   /** The first violation of each checker. */
   readonly violations: readonly Violation[];
   /** The trace event that revealed a violation. */

@@ -153,7 +153,7 @@ class Follower {
 
   #checkOperations(operations: TallySummary): readonly Check[] {
     const own = this.#parts.application?.api.name;
-    const checks = checkOperations(operations, own === undefined ? [] : [own]);
+    const checks = checkOperations(operations, own === undefined || !this.#options.hasLoad ? [] : [own]);
     if (checks.length > 0 || Object.keys(this.#loaded?.operations ?? {}).length === 0) return checks;
     return [
       checkOf({ name: "operationsSucceed", count: 0, unit: `operations of ${this.#loaded?.name}`, isRequired: this.#options.hasLoad }),

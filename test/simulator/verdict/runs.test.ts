@@ -31,6 +31,18 @@ t.test("VD5: a run waits for the turn of a suspended leader, and a seed reports 
   t.match(run(text, { awaitsSuspended: false }).named.participation, { outcome: "unchecked", count: 3, isRequired: false });
 });
 
+t.test("VD5: a validator under a fault that lasts forever is named, and not waited for", async (t) => {
+  const { outcome, named } = run("phases: { faultsMs: 1s }\nfaults: [{ type: partition, groups: [[0, 2, 3], [1]], for: forever }]");
+  t.equal(outcome, "held");
+  t.match(named.participation, { outcome: "unchecked", count: 3, detail: /^validator 1 did not vote/ });
+});
+
+t.test("EF1: a repeated kill that finds its validator down makes the run inconclusive", async (t) => {
+  const kills = "{ type: kill, validator: 1, at: 100ms, for: 100ms, every: 400ms, times: 3 }, { type: kill, validator: 1, at: 300ms }";
+  const { outcome, faults } = run(`phases: { faultsMs: 1.2s }\nfaults: [${kills}]`);
+  t.match({ outcome, faults }, { outcome: "inconclusive", faults: [{ count: 1, detail: "2 of 3 times, its validator was not running" }] });
+});
+
 t.test("VD6: a stall that is observed, one that never comes, and a fault too short to show one", async (t) => {
   const stall = (faults) => run(`expect: stall\nphases: { faultsMs: 4s }\nfaults: [${faults}]`);
   t.match(stall("{ type: partition, groups: [[0, 1], [2, 3]] }"), { outcome: "held", named: { expectedStall: { count: 4_000 } } });

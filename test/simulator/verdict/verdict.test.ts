@@ -49,5 +49,6 @@ t.test("VD3: a kind of operation that never succeeded", async (t) => {
   t.match(check({ "a.pay": { ok: 1, handlerFailed: 9 }, "a.idle": {} }), [{ outcome: "held", count: 1 }]);
   t.match(check({ "a.pay": { handlerFailed: 9 } }), [{ outcome: "violated", detail: /a\.pay/ }]);
   t.match(check({ "a.pay": { tooSmall: 9 } }, ["b"]), [{ outcome: "unchecked", isRequired: false }]);
+  t.match(check({ "a.pay": {}, "b.pay": { ok: 1 } }, ["a"]), [{ outcome: "unchecked", isRequired: true, detail: "no operation of a ran" }]);
   t.match(check({ "a.pay": { tooSmall: 9 } }, ["a"]), [{ outcome: "unchecked", isRequired: true }]);
 });
