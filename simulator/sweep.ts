@@ -9,7 +9,7 @@ import type { JunitCase } from "./report/junit.ts";
 import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type CoveragePoint, mergeCoverage, unreachedIn } from "./trace/coverage.ts";
-import { applicationsOf, checkOperations } from "./verdict/operations.ts";
+import { type ApplicationChoice, applicationsOf, checkOperations } from "./verdict/operations.ts";
 import { addUp } from "./verdict/totals.ts";
 import { asOptional, exitCodeOfVerdicts, type InconclusiveChoice, isAccepted, type Verdict, verdictOf } from "./verdict/verdict.ts";
 
@@ -26,7 +26,7 @@ export interface SweepFailure {
   readonly result: RunResult;
 }
 
-export interface SweepOptions extends RunOptions, InconclusiveChoice {
+export interface SweepOptions extends RunOptions, InconclusiveChoice, ApplicationChoice {
   /** VD2: somebody wrote the scenario, so all of its faults must have an effect. Seeds only report theirs. */
   readonly isWritten?: boolean;
   readonly keepsCases?: boolean;
@@ -141,8 +141,9 @@ export function createSweep(options: SweepOptions): Sweep {
   };
 }
 
-function withOperations({ checks, faults }: Omit<Verdict, "outcome">, { tally, modules, isWritten }: SweepOptions): Verdict {
-  const operations = tally === undefined ? [] : checkOperations(tally.summary(), applicationsOf(modules));
+function withOperations({ checks, faults }: Omit<Verdict, "outcome">, options: SweepOptions): Verdict {
+  const { tally, isWritten } = options;
+  const operations = tally === undefined ? [] : checkOperations(tally.summary(), applicationsOf(options));
   return (isWritten === true ? verdictOf : asOptional)({ checks: [...checks, ...operations], faults });
 }
 

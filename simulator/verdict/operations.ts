@@ -1,14 +1,18 @@
 /** VD3 Each kind of operation that was sent succeeds at least once. Otherwise the run says nothing about its handler. */
 
+import type { LoadedChoice } from "../modules/choice.ts";
+import type { ModuleOptions } from "../modules/choice_options.ts";
 import type { TallySummary } from "../modules/tally.ts";
 import { type Check, checkOf } from "./verdict.ts";
 
 /** The result of an operation whose handler threw. */
 const THREW = "handlerFailed";
 
-/** The names of the user's own modules. */
-export const applicationsOf = (modules: readonly { readonly name: string; readonly file?: string | undefined }[]): readonly string[] =>
-  modules.flatMap(({ name, file }) => (file === undefined ? [] : name));
+export type ApplicationChoice = Partial<Pick<LoadedChoice, "chosen">> & Pick<ModuleOptions, "applicationFile">;
+
+/** The name of the module of `--application`, which is chosen last. */
+export const applicationsOf = ({ applicationFile, chosen = [] }: ApplicationChoice): readonly string[] =>
+  applicationFile === undefined ? [] : chosen.slice(-1);
 
 /** Empty if it does not apply. `required` names the modules whose operations must run and succeed, or the run is inconclusive. */
 export function checkOperations({ results }: Pick<TallySummary, "results">, required: readonly string[]): readonly Check[] {

@@ -162,7 +162,7 @@ function resultOf(
 ): ScenarioResult {
   const summary = tally?.summary();
   const operations = summary !== undefined && Object.keys(summary.results).length > 0 ? summary : undefined;
-  const { verdict, violations } = caseVerdictOf(found, { operations, applications: applicationsOf(options.modules) });
+  const { verdict, violations } = caseVerdictOf(found, { operations, applications: applicationsOf(options) });
   return { name, ok: isAccepted(verdict, options), recoveryMs, violations, verdict, ...(operations && { operations }) };
 }
 
