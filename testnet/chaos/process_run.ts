@@ -72,6 +72,8 @@ export interface ProcessRunResult {
   readonly speed?: Speed | undefined;
 }
 
+/** CF4: validators that have just started are slow, however short the fault phase is. */
+const OVERTIME_MS_MIN = 20_000;
 const LOOK_INTERVAL_MS = 100;
 /** The minimum time that validators get to report their last blocks, even if the clients used up the settling time. */
 const SHOWN_MS = 10_000;
@@ -176,7 +178,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const schedule = createFaultSchedule({
     faults: plan.faults,
     healMs: plan.healMs,
-    overtimeMs: Math.min(plan.healMs, plan.settleMsMax),
+    overtimeMs: Math.min(Math.max(plan.healMs, OVERTIME_MS_MIN), plan.settleMsMax),
     signal,
     healNow,
     onEdge,
