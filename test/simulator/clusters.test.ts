@@ -8,6 +8,7 @@ import { purposeIn } from "../../simulator/scenario/library.ts";
 import { mistakesText, readScenario } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import { shrink } from "../../simulator/shrink.ts";
+import { verdictOf } from "../../simulator/verdict/verdict.ts";
 import { modules } from "../support/simulator.ts";
 
 const read = (text: string) => readScenario(`version: 1\n${text}`, { format: "yaml" });
@@ -101,7 +102,7 @@ t.test("SIM9: three chains with their own keys, sets and faults run under one cl
     scenario,
     facts: events[0],
     otherEvents: events.slice(1),
-    result: { ...result, replayCommand: "", seed: 1 },
+    result: { ...result, verdict: verdictOf(result), replayCommand: "", seed: 1 },
   });
   const data = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)[1]);
   t.match([data.lanes.length, data.lanes[7], data.faults], [13, { name: "C1 V3", roles: "doubleVote" }, [{ lanes: [9, 10, 11, 12] }]]);

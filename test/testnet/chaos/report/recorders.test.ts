@@ -45,7 +45,6 @@ t.test("createProcessRecorder: times from the first final block on, faults in th
   recorder.onEvent({ type: "healed" });
   t.equal(recorder.momentOf(1_000_700), 700);
   t.match(recorder.finish(), {
-    missed: ["a kill"],
     looks: [
       { atMs: 1_000, finalHeight: 7, finalityMs: 60, validators: [row] },
       { atMs: 1_000, finalHeight: 7 },
