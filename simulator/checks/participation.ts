@@ -30,7 +30,7 @@ interface Duty {
   hasVoted: boolean;
   hasProposed: boolean;
   hasLed: boolean;
-  /** The view of the first block after the heal that it finalized. Until then it is catching up. */
+  /** The view of the first block of the newest epoch that it finalized after the heal. Until then it is catching up. */
   levelAtView: number | undefined;
   /** The views that it was to lead with a fresh time budget, and in which a later block became final. */
   misses: number;
@@ -111,7 +111,11 @@ class Participation {
   }
 
   take(event: TraceEvent): void {
+    const epochs = this.#sets.epochs.length;
     this.#sets.read(event);
+    // A newcomer owed nothing before, so the time counts anew in each epoch.
+    if (this.#sets.epochs.length > epochs)
+      for (const duty of this.#duties) Object.assign(duty, { levelAtView: undefined, turn: undefined });
     if (event.type === "phase" && event.phase === "heal") this.#healed = this.#newest;
     if (event.type === "delivered") this.#onDelivered(event);
     if (!("validator" in event) || !this.#honest.has(event.validator)) return;
@@ -226,7 +230,7 @@ class Participation {
   #onFinalized({ blocks }: TraceEventOf<"finalized">, own: Duty): void {
     for (const { header } of blocks) {
       if (!this.#isAfterHeal(header)) continue;
-      own.levelAtView ??= header.view;
+      if (header.epoch === this.#sets.epochs.length - 1) own.levelAtView ??= header.view;
       const proposer = this.#dutyOf(header.epoch, header.proposer);
       if (proposer !== undefined) proposer.hasLed = true;
       if (header.view <= this.#finalView) continue;
