@@ -15,6 +15,7 @@ import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
 import { loadProcessScenarios } from "../testnet/chaos/process_scenarios/all.ts";
 import { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } from "../testnet/kernel/namespaces.ts";
 import { loadTestnetModules } from "../testnet/module_testnet.ts";
+import { providePrebuild } from "./package/prebuild.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
@@ -22,6 +23,8 @@ async function main(args: readonly string[]): Promise<number> {
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
   if (parsed.type === "schema") process.stdout.write(scenarioJsonSchema());
+  // Without a prebuild, every thread of every validator would compile the sources at each start.
+  if (parsed.type === "run" && parsed.options.driver === "process" && parsed.options.runtime !== "deno") await providePrebuild();
   const isKernel = parsed.type === "run" && parsed.options.isKernel === true;
   if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
   const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
