@@ -1,5 +1,6 @@
 /** What `createNetwork` needs. */
 
+import type { LookupFunction } from "node:net";
 import type { VerifyEd25519 } from "../types/backends.ts";
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
@@ -66,6 +67,8 @@ export interface NetworkOptions {
   readonly exchanges?: readonly Exchange[] | undefined;
   readonly handlers: NetworkHandlers;
   readonly limits: NetworkLimits;
+  /** Resolves the host names that are dialed (NR7). Default: the runtime, where one dead name delays all others. */
+  readonly lookup?: LookupFunction | undefined;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
   /** Overrides frame encoding, so that a testnet can send frames that no codec produces. */

@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { reportFailure } from "./failure.ts";
+import { useResolver } from "./names/resolver.ts";
 import { disableDebuggerSignal } from "./signals.ts";
 
 export interface Command {
@@ -19,6 +20,7 @@ export const END_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function runCommand({ name, run }: Command): Promise<void> {
   // Many commands hold keys.
   disableDebuggerSignal();
+  useResolver();
   const fail = (error: unknown): void => end(reportFailure(error, name));
   // A running validator also listens for these events, and shuts down in its own way.
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {

@@ -11,6 +11,7 @@ import type { NetworkOptions } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
+import { lookUpName } from "../command/names/resolver.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import { requireValidatorIndex } from "../config/peer_warnings.ts";
 import { type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
@@ -152,6 +153,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
         currentStatus: () => ownStatusOf(machine),
       },
       limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax, batchWaitMs },
+      lookup: lookUpName,
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),

@@ -5,6 +5,7 @@ import { type NoiseKeyPair, openNoise } from "../../crypto/noise.ts";
 import { assert } from "../../types/assert.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { FromSigner, ToSigner } from "../../types/signer/messages.ts";
+import { lookUpName } from "../command/names/resolver.ts";
 import { Channel, CLOSED_BY_PEER, HANDSHAKE_MS, newLinkKeys, parseHostPort, RESPONSE_BYTES } from "./channel.ts";
 import { FIELDS_BYTES_MAX } from "./fields.ts";
 import { fromSignerFormat, prologueOf, toSignerFormat } from "./wire.ts";
@@ -35,7 +36,7 @@ export function dialSigner(options: DialOptions): SignerLink {
   assert(target !== undefined, "the configuration has checked the signer's address");
   let opening: ReturnType<typeof openNoise>;
   let isOpen = false;
-  const socket = connect(target);
+  const socket = connect({ ...target, lookup: lookUpName });
   const timer = setTimeout(() => channel.close(`no handshake within ${HANDSHAKE_MS} ms`), HANDSHAKE_MS);
   const channel: Channel = new Channel(socket, {
     handshakeBytes: RESPONSE_BYTES,

@@ -4,6 +4,7 @@ import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { pino } from "pino";
 import { assert } from "../../types/assert.ts";
+import { useResolver } from "../command/names/resolver.ts";
 import { useNativeBytes } from "../machine/native_bytes.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { BUSY_NOTE_MS, noteBusyTime } from "./busy_time.ts";
@@ -65,6 +66,7 @@ export function runThread(program: ThreadProgram): void {
   }
 
   useNativeBytes();
+  useResolver();
   process.on("uncaughtException", crash).on("unhandledRejection", crash);
   setInterval(() => noteBusyTime(data.busyUs), BUSY_NOTE_MS);
   setInterval(reportLostLines, LOST_LINES_MS);

@@ -45,6 +45,8 @@ export async function createHost(
   const { limits } = options;
   const isClosed = options.closed !== undefined;
   const filter = createAddressFilter({ isClosed });
+  // libp2p passes these on to `net.connect`, although its type lacks `lookup`.
+  const dialOpts: object = { lookup: options.lookup };
   closeLockChannelOnDeno();
   const settings: Libp2pOptions<HostServices> = {
     start: false,
@@ -57,7 +59,7 @@ export async function createHost(
       announceFilter: filter.announce,
     },
     transports: [
-      tcp({ outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
+      tcp({ dialOpts, outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
       ...(await webSocketTransports(options)),
     ],
     connectionEncrypters: [noise()],
@@ -68,6 +70,8 @@ export async function createHost(
       maxIncomingPendingConnections: Number.MAX_SAFE_INTEGER,
       inboundConnectionThreshold: options.isLocalCluster ? Number.MAX_SAFE_INTEGER : limits.inboundConnectionsPerSecond,
       inboundUpgradeTimeout: limits.handshakeDeadlineMs,
+      // NR9: peers that drop packets hold their dials until the deadline.
+      maxParallelDials: limits.connectionsMax,
       dialTimeout: limits.dialDeadlineMs,
       addressDialTimeout: limits.dialDeadlineMs,
       connectionCloseTimeout: CLOSE_MS,
@@ -144,7 +148,7 @@ async function webSocketTransports(options: NetworkOptions): Promise<NonNullable
   const addresses = [...listen, ...peers.flatMap((peer) => peer.addresses), ...contacts, ...(closed?.ownNodes ?? [])];
   if (!addresses.some((address) => /\/wss?(\/|$)/.test(address))) return [];
   const { guardedWebSockets } = await import("./web_sockets.ts");
-  return [guardedWebSockets(options.limits)];
+  return [guardedWebSockets(options.limits, options.lookup)];
 }
 
 /** SHA-256 of topic and data, truncated to 20 bytes. Senders are not authenticated, so the id must bind the content. */

@@ -2,7 +2,7 @@
  *  document, and a node does not start where one of them is missing. */
 
 import { once } from "node:events";
-import { Server, type Socket } from "node:net";
+import { type LookupFunction, Server, type Socket } from "node:net";
 import type { Listener, Transport } from "@libp2p/interface";
 import { webSockets } from "@libp2p/websockets";
 import type { Multiaddr } from "@multiformats/multiaddr";
@@ -15,14 +15,19 @@ import { createUnfinishedSockets } from "./unfinished_sockets.ts";
 
 type Limits = Pick<NetworkLimits, "inboundSocketsMax" | "pendingHandshakesMax" | "handshakeDeadlineMs">;
 
+interface Dial {
+  readonly signal: AbortSignal;
+  readonly lookup: LookupFunction | undefined;
+}
+
 /** A message carries at most one noise frame of 64 KiB. The default of `ws` is 100 MiB, which anybody could send before the handshake. */
 const SOCKET_OPTIONS = { ...GUARDED_OPTIONS, maxPayload: 256 * 1_024 } as const;
 
-export function guardedWebSockets(limits: Limits): ReturnType<typeof webSockets> {
+export function guardedWebSockets(limits: Limits, lookup: LookupFunction | undefined): ReturnType<typeof webSockets> {
   return (components) => {
     const transport: Transport & { _connect?: unknown } = webSockets()(components);
     assert(typeof transport._connect === "function", "the transport opens its sockets in _connect");
-    transport._connect = connect;
+    transport._connect = (address: Multiaddr, { signal }: Dial) => connect(address, { signal, lookup });
     const createListener = transport.createListener.bind(transport);
     transport.createListener = (options) => guardListener(createListener(options), limits);
     return transport;
@@ -31,9 +36,9 @@ export function guardedWebSockets(limits: Limits): ReturnType<typeof webSockets>
 
 /** libp2p would take the runtime's own client, which cannot be aborted and on Deno delays small messages by tens of milliseconds. It would also leave the
  *  socket open after the dial's deadline. */
-async function connect(address: Multiaddr, { signal }: { readonly signal: AbortSignal }): Promise<GuardedSocket> {
+async function connect(address: Multiaddr, { signal, lookup }: Dial): Promise<GuardedSocket> {
   signal.throwIfAborted();
-  const socket = new GuardedSocket(multiaddrToUri(address), undefined, SOCKET_OPTIONS);
+  const socket = new GuardedSocket(multiaddrToUri(address), undefined, { ...SOCKET_OPTIONS, lookup });
   socket.binaryType = "arraybuffer";
   try {
     await once(socket, "open", { signal });

@@ -3,6 +3,7 @@
 import type { Buffer } from "node:buffer";
 import { WebSocket } from "ws";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
+import { lookUpName } from "../../../../node/command/names/resolver.ts";
 import { type ConnectionPrices, createConnectionPrices, type Renewal } from "./connection_prices.ts";
 import { download, type HttpOptions } from "./http_source.ts";
 import { hasPath, type Path, parsePath, textOf, valueAt } from "./json_path.ts";
@@ -77,7 +78,13 @@ function listen(options: WebSocketOptions, context: SourceContext): Promise<Fail
   const { url, headers, messages, subscribeMs, ping } = options;
   const { signal, times } = context;
   const { promise, resolve } = Promise.withResolvers<Failed>();
-  const socket = new WebSocket(url, { headers, maxPayload: RESPONSE_BYTES_MAX, followRedirects: false, perMessageDeflate: false });
+  const socket = new WebSocket(url, {
+    headers,
+    lookup: lookUpName,
+    maxPayload: RESPONSE_BYTES_MAX,
+    followRedirects: false,
+    perMessageDeflate: false,
+  });
   const prices = createConnectionPrices(options);
   const timers: ReturnType<typeof setTimeout>[] = [];
   const startMs = performance.now();
