@@ -75,6 +75,7 @@ class Core implements Consensus {
     const entry = view === machine.view ? machine.admittedBy : machine.records.get(view).admittedBy;
     return entry?.ballot.kind === "commit" ? (machine.certificates.of("vote", entry.ballot.view) ?? entry) : entry;
   };
+  readonly isDistant: Consensus["isDistant"] = (leader) => this.#machine.pacemaker.isDistant(leader);
   readonly knownChain: Consensus["knownChain"] = () => knownChainOf(this.#machine);
   readonly leaderOf: Consensus["leaderOf"] = (view) => leaderUnder(this.#machine, bestParentOf(this.#machine).facts, view);
   readonly timeoutCertificates: Consensus["timeoutCertificates"] = (range) => this.#machine.certificates.timeouts(range);

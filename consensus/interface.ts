@@ -281,6 +281,8 @@ export interface Consensus {
   readonly deltaMs: number;
   /** LT3: U, about one round trip. Unlike Δ it contains no deviations, so the fetches of LT5 are timed by it. */
   readonly usualDelayMs: number;
+  /** LT8: the views of this leader take longer than the usual by more than a round trip between close validators. */
+  readonly isDistant: (leader: ValidatorIndex) => boolean;
   /** E6: the closing block is final, and the core takes no more input. */
   readonly hasEnded: boolean;
   /** The CC or FC of the last proven block; undefined at the start of an epoch. */

@@ -168,6 +168,10 @@ export class LeaderTimes {
     if (leader?.missed?.turn.view === view) leader.roundTripMs ??= nowMs - leader.missed.endMs;
   }
 
+  meanMsOf(leader: ValidatorIndex): number | undefined {
+    return this.#leaders[leader]?.estimate.meanMs;
+  }
+
   get status(): readonly LeaderStatus[] {
     return this.#leaders.map((leader, index) => ({
       validator: ValidatorIndex.of(index),

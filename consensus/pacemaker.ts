@@ -9,6 +9,7 @@
 
 import { ValidatorIndex, View } from "../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../types/limits.ts";
+import { NEAR_ROUND_TRIP_MS } from "./distance.ts";
 import type { ConsensusConfig, ConsensusTimer, LeaderStatus } from "./interface.ts";
 import { LeaderTimes, type Turn, type TurnEnd } from "./leader_times.ts";
 
@@ -46,6 +47,7 @@ export interface Pacemaker {
   /** A vote or request was sent: the next resend waits a full interval. */
   noteSent(nowMs: number): void;
   noteResend(nowMs: number): void;
+  isDistant(leader: ValidatorIndex): boolean;
   /** When the leader should propose, and when followers begin to wait for it. */
   readonly proposalDueMs: number;
   /** When the view is given up. */
@@ -160,6 +162,10 @@ class ViewPacemaker implements Pacemaker {
 
   get deltaMs(): number {
     return this.turn.deltaMs;
+  }
+
+  isDistant(leader: ValidatorIndex): boolean {
+    return (this.#times.meanMsOf(leader) ?? 0) > this.turn.usualMs + NEAR_ROUND_TRIP_MS;
   }
 
   get leaders(): readonly LeaderStatus[] {

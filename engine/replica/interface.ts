@@ -185,6 +185,7 @@ export interface OrderedBlock {
   readonly transactionHashes: Sequence<TransactionHash> | undefined;
 }
 
+type ProposalMessage = { readonly type: "proposal"; readonly proposal: Proposal };
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
   | ({ readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean } & RemoteBallot)
@@ -199,7 +200,7 @@ export type ReplicaEffect =
   | LeaseEffect
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate }
   /** Over the direct link to validator `to`, or to all validators when undefined; nobody else needs it, and nothing is lost if it is. */
-  | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage }
+  | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage | ProposalMessage }
   /** R17: signing stopped or resumed; for the operator's log. */
   | { readonly type: "signingStop"; readonly change: StopChange }
   /** R16: over the direct links, to all validators. Old releases do not know the question. */

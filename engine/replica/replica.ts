@@ -10,6 +10,7 @@ import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
+import { relayProposal } from "./blocks/proposal_relay.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
 import { isBundleWaiting } from "./builders/bid_flow.ts";
@@ -292,6 +293,7 @@ function castVote(context: Context, cast: Extract<ConsensusEffect, { type: "cast
   if (context.lease === undefined) context.outbox.effects.push({ type: "signVote", ballot, isResend });
   else requestVote(context, context.lease, cast);
   if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);
+  if (!isResend) relayProposal(context, ballot);
 }
 
 function onCertified(context: Context, effect: Extract<ConsensusEffect, { type: "certified" }>): void {

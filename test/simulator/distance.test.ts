@@ -10,7 +10,8 @@ import { parseScenario } from "../../simulator/scenario/schema.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import { compareSpeed, distantBaselineOf, findSpeedViolation } from "../../simulator/speed/comparison.ts";
 import { leastShareOf } from "../../simulator/speed/leader_shares.ts";
-import { atDistance, scenarioOfSetup } from "../../simulator/speed/setup.ts";
+import { atDistance, NODE_TIMEOUTS, scenarioOfSetup } from "../../simulator/speed/setup.ts";
+import { withoutRelays } from "./no_relays.ts";
 
 t.setTimeout(600_000);
 
@@ -22,9 +23,9 @@ function attacked(shape, rules, { hasSealing = false, faultsMs = 6_000, roundTri
   return { ...chain, byzantine, application: hasSealing ? "ledger" : "null", phases: { ...chain.phases, faultsMs } };
 }
 
-function eventsOf(scenario, type) {
+function eventsOf(scenario, type, script = undefined) {
   const events = [];
-  const { violation } = runScenario(scenario, { modules: [], observers: [(event) => event.type === type && events.push(event)] });
+  const { violation } = runScenario(scenario, { modules: [], script, observers: [(event) => event.type === type && events.push(event)] });
   if (violation !== undefined) throw new Error(violation.detail);
   return events;
 }
@@ -34,22 +35,58 @@ const NO_BLOCKS = [{ kinds: ["proposal"], peers: [0] }];
 t.test("LT4, UA9: a leader whose fetch of each parent takes longer than 2Δ keeps half of its share", async (t) => {
   const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 });
   const protocol = { ...scenario.protocol, deltaMsMin: 120, roundTripMs: 60, resendMs: 500 };
-  const { violation, speed } = runScenario({ ...scenario, protocol, expectSpeed: { fromMs: 4_000 } }, { modules: [] });
+  const { violation, speed } = runScenario(
+    { ...scenario, protocol, expectSpeed: { fromMs: 4_000 } },
+    { modules: [], script: withoutRelays },
+  );
   t.same([violation, speed.leader.validator], [undefined, 0]);
 });
 
 t.test("LT6, UA9: at 300 ms it keeps half of its share on a chain with the default deltaMsMin", async (t) => {
   const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 26_000, roundTripMs: 300 });
-  const { violation, speed } = runScenario({ ...scenario, expectSpeed: { fromMs: 6_000 } }, { modules: [] });
+  const { violation, speed } = runScenario({ ...scenario, expectSpeed: { fromMs: 6_000 } }, { modules: [], script: withoutRelays });
   t.same([scenario.protocol.deltaMsMin, violation, speed.leader.validator], [50, undefined, 0]);
 });
 
 t.test("LT6: with settings for its distance, that leader keeps half of all its turns", async (t) => {
-  const blocks = eventsOf(attacked("oneDistant", NO_BLOCKS, { faultsMs: 14_000 }), "finalized")
+  const blocks = eventsOf(attacked("oneDistant", NO_BLOCKS, { faultsMs: 14_000 }), "finalized", withoutRelays)
     .filter(({ validator, atUs }) => validator === 1 && atUs > 4_000_000)
     .flatMap(({ blocks }) => blocks);
   const own = blocks.filter(({ header }) => header.proposer === 0);
   t.ok(own.length > blocks.length / 8, `${own.length} of ${blocks.length} blocks`);
+});
+
+/** With a node's default timeouts, validator 1 is 200 ms away from four others. Counts its blocks in four periods of LT3, and the copies
+ *  of proposals that each validator gets. */
+function runAtDefaults(byzantine) {
+  const roundTripMs = [
+    [4, 200],
+    [200, 4],
+  ];
+  const { scenario } = parseScenario({
+    version: 1,
+    validators: 5,
+    application: "null",
+    protocol: { ...NODE_TIMEOUTS, heartbeatMs: 15, proposeDelayMs: 15 },
+    topology: { type: "regions", regions: ["near", "far", "near", "near", "near"], matrix: { regions: ["near", "far"], roundTripMs } },
+    workload: { clients: 0 },
+    byzantine,
+    phases: { faultsMs: 13_000 },
+  });
+  const [views, relayedTo] = [[], new Set()];
+  function observe({ type, validator, blocks, message, from, to }) {
+    if (type === "finalized" && validator === 2) views.push(...blocks.flatMap(({ header }) => (header.proposer === 1 ? header.view : [])));
+    if (type === "delivered" && message.type === "proposal" && message.proposal.header.proposer !== from) relayedTo.add(to);
+  }
+  const { violation } = runScenario(scenario, { modules: [], observers: [observe] });
+  return { violation, blocks: views.filter((view) => view >= 80 && view < 400).length, relayedTo: [...relayedTo] };
+}
+
+t.test("LT8: withheld proposals cost a distant leader none of the two blocks that its budget allows in a period", async (t) => {
+  const schedule = [{ action: "withhold", kinds: "proposal", peers: [1] }];
+  const expected = { violation: undefined, blocks: 8, relayedTo: [1] };
+  t.same(runAtDefaults([]), expected);
+  t.same(runAtDefaults([{ validator: 0, strategy: "scheduled", schedule }]), expected);
 });
 
 t.test("LT7: transactions that only one validator was given cost no view a second round trip", async (t) => {

@@ -4,6 +4,7 @@
 import t from "tap";
 import { parseScenario } from "../../simulator/scenario/schema.ts";
 import { runScenario } from "../support/simulator.ts";
+import { withoutRelays } from "./no_relays.ts";
 
 t.setTimeout(600_000);
 
@@ -30,7 +31,7 @@ function run(revision) {
     byzantine: [{ validator: 0, strategy: "scheduled", schedule }],
     phases: { faultsMs: 16_000 },
   });
-  return runScenario(scenario).violation;
+  return runScenario(scenario, { script: withoutRelays }).violation;
 }
 
 t.test("E23: a validator whose turns another one spoils reports back and stays, where revision 1 removes it", async (t) => {
