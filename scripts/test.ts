@@ -1,7 +1,6 @@
 /** The gate: format, lint, tidy, types, tests on Node and on Deno. scripts/gate/README.md says what each command runs. Nothing is tried
  *  twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { pinPrebuild } from "../node/command/prebuild.ts";
@@ -18,18 +17,15 @@ import { isExclusive, type Job } from "./gate/jobs.ts";
 import { type Options, readTestOptions, USAGE } from "./gate/options.ts";
 import { endAllProcesses } from "./gate/processes.ts";
 import { openProgress, type Progress } from "./gate/progress.ts";
-import { describeOutcome, describeRotation, repeatFailures, summaryOf } from "./gate/report.ts";
-import { type Outcome, runJob } from "./gate/run_job.ts";
-import { type Budget, createSchedule } from "./gate/schedule.ts";
-import { type Catalogue, describeRest, namesOf, selectAffected, selectAffectedMutants, selectJobs } from "./gate/select.ts";
-import { describeSkips, INSTALL_ERRORS_VARIABLE, lacksProgram } from "./gate/skips.ts";
+import { describeOutcome, describeRotation, describeShare, failuresOfMissing, repeatFailures, summaryOf } from "./gate/report.ts";
+import { writeGateResults } from "./gate/results.ts";
+import { failedCheck, type Outcome, runJob } from "./gate/run_job.ts";
+import { type Budget, createSchedule, isRotated, OVERRUN_SECONDS_MAX, ROTATION_SECONDS_MIN } from "./gate/schedule.ts";
+import { allTasksOf, type Catalogue, describeRest, namesOf, selectAffected, selectAffectedMutants, selectJobs } from "./gate/select.ts";
+import { describeSkips, lacksProgram } from "./gate/skips.ts";
 import { findTestFiles } from "./gate/test_files.ts";
 import { isCoreIdle, runSchedule, watchIdleCores } from "./gate/workers.ts";
 import { providePrebuild } from "./package/prebuild.ts";
-
-/** This long after its budget a run ends every process, and reports what was not done as failed. CI stops a run after 90 minutes. */
-const OVERRUN_SECONDS_MAX = 40 * 60;
-const ROTATION_SECONDS_MIN = 5 * 60;
 
 interface Plan {
   readonly jobs: readonly Job[];
@@ -69,21 +65,22 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
     pinPrebuild();
   }
   const ran = await runJobs({ jobs, budget }, options, progress);
-  outcomes.push(...earlier, ...ran.outcomes);
+  const required = jobs.filter((job) => budget === undefined || !isRotated(job));
+  outcomes.push(...earlier, ...ran.outcomes, ...failuresOfMissing(namesOf(required), ran.outcomes));
 
   const isWhole = options.changed === undefined && options.only.length === 0 && options.filters.length === 0;
   const unrecorded = ran.outcomes.filter(({ name }) => name.startsWith("node ") && !catalogue.durations.has(name));
-  const errorsFile = process.env[INSTALL_ERRORS_VARIABLE];
   const lines = [
     ...ran.notes,
     ...(isWhole && options.gate !== undefined ? [describeRest(catalogue, options)] : []),
     ...(unrecorded.length > 0 ? [`${unrecorded.length} files have no recorded duration, and ran alone: npm test -- --record`] : []),
-    ...describeSkips(outcomes, errorsFile === undefined ? "" : readFileSync(errorsFile, "utf8")),
-    ...repeatFailures(outcomes),
+    ...(options.resultsFile === undefined ? [...describeSkips(outcomes, []), ...repeatFailures(outcomes)] : []),
+    ...(options.shard === undefined ? [] : describeShare(outcomes, allTasksOf(catalogue))),
   ];
   const isEmpty = options.changed === undefined && outcomes.every(({ passed, failed }) => passed + failed === 0);
   if (isEmpty) lines.push("Nothing ran: no test file matched.");
   for (const line of [...lines, ...summaryOf(outcomes, { seconds: performance.now() / 1_000, idleCores: idleCores() })]) print(line);
+  if (options.resultsFile !== undefined && !isEmpty) writeGateResults(options.resultsFile, { outcomes, all: allTasksOf(catalogue) });
   if (isEmpty || outcomes.some(({ failed }) => failed > 0)) return 1;
   if (isWhole) progress?.remove();
   return EXIT_CODES.ok;
@@ -151,8 +148,7 @@ function requireRuntimes(runtimes: readonly Runtime[], { only }: Options): Outco
     if (runtime !== undefined) print(`${name} ${runtime.version}`);
     else if (OWN_RUNTIME === "deno") print("node  no Node 24.15 or newer here: its half of the tests is left out (npm ci installs Node)");
     if (runtime !== undefined || OWN_RUNTIME === "deno") return [];
-    const failure = { text: `${name} was not found: npm ci installs it`, command: `npx ${name} --version` };
-    return [{ name: `check ${name} is installed`, durationMs: 0, passed: 0, failed: 1, skipped: 0, skips: [], failure }];
+    return [failedCheck(`${name} is installed`, { text: `${name} was not found: npm ci installs it`, command: `npx ${name} --version` })];
   });
 }
 

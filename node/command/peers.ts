@@ -32,7 +32,7 @@ export const O1JS = {
   native: `@o1js/native-${process.platform}-${process.arch}`,
 } as const satisfies Peer;
 
-/** A test compares them with `peerDependencies`, the modules' ids and `.ci/run`. */
+/** A test compares them with `peerDependencies` and the modules' ids. `.ci/run` installs these versions. */
 export const PEERS: readonly Peer[] = [
   O1JS,
   { name: "@typeberry/native", version: "0.5.1-4e90642", use: "the erasure code of blobs", isExact: true, moduleId: 17 },

@@ -1,6 +1,6 @@
 /** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of quick files. */
 
-import type { Runtime } from "../../node/command/runtimes.ts";
+import type { Runtime, RuntimeName } from "../../node/command/runtimes.ts";
 import type { Check } from "./checks.ts";
 import type { Durations, Gate } from "./durations.ts";
 import { ALONE, ALSO_WITH_PEERS, BATCH_STARTS, hasPrefix, isLongFile } from "./split.ts";
@@ -27,8 +27,10 @@ export interface Job {
 /** Guesses for tasks without a recorded duration. */
 const UNKNOWN_SECONDS = { file: 5, check: 30 };
 const DENO_TO_NODE = 1.4;
-/** What was promised to users is checked in every run. */
-const NEVER_ROTATED = "test/released/";
+/** Every run checks what was promised to users, and what safety rests on. No test of consensus or the engine starts a real cluster. */
+const NEVER_ROTATED = ["test/released/", "test/consensus/", "test/engine/"];
+/** Files that take no longer are cheap enough for every run. */
+const NEVER_ROTATED_SECONDS_MAX = 5;
 
 export function jobOfCheck(check: Check, durations: Durations): Job {
   const name = `check ${check.name}`;
@@ -37,25 +39,33 @@ export function jobOfCheck(check: Check, durations: Durations): Job {
   return { tasks: [{ name, seconds }], seconds, hasPeers: check.gate === "long", rotatesAs, work: { type: "check", check } };
 }
 
-/** Every file is in exactly one job. A batch has neighbours, which import much the same. A file that is long or has no recorded duration
- *  gets a process of its own. */
 export function jobsOfFiles(runtime: Runtime, files: readonly string[], durations: Durations, gate: Gate | undefined): Job[] {
-  const hasPeers = (file: string): boolean => isLongFile(file, durations) || (gate !== "quick" && ALSO_WITH_PEERS.includes(file));
-  const isAlone = (file: string): boolean => hasPeers(file) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
-  const taskOf = (file: string): Task => {
-    const name = `${runtime.name} ${file}`;
-    const onNode = durations.get(`node ${file}`)?.seconds ?? UNKNOWN_SECONDS.file;
-    return { name, seconds: durations.get(name)?.seconds ?? onNode * (runtime.name === "deno" ? DENO_TO_NODE : 1) };
-  };
+  return groupsOfFiles(files, durations, gate).map((group) => {
+    const tasks = group.map((file) => taskOfFile(runtime.name, file, durations));
+    const seconds = secondsOf(tasks);
+    const isRequired = seconds <= NEVER_ROTATED_SECONDS_MAX || group.some((file) => hasPrefix(file, NEVER_ROTATED));
+    const hasPeers = group.some((file) => needsPeers(file, durations, gate));
+    return { tasks, seconds, hasPeers, rotatesAs: isRequired ? [] : group, work: { type: "files", runtime, files: group } };
+  });
+}
+
+/** The files of each process. A batch has neighbours, which import much the same. A file that is long or has no recorded duration gets a
+ *  process of its own. */
+export function groupsOfFiles(files: readonly string[], durations: Durations, gate: Gate | undefined): string[][] {
+  const isAlone = (file: string): boolean => needsPeers(file, durations, gate) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
   const sharing = files.filter((file) => !isAlone(file));
   const batches = Map.groupBy(sharing, (file) => BATCH_STARTS.findLast((start) => start <= file)).values();
-  return [...files.filter(isAlone).map((file) => [file]), ...batches].map((group) => ({
-    tasks: group.map(taskOf),
-    seconds: secondsOf(group.map(taskOf)),
-    hasPeers: group.some(hasPeers),
-    rotatesAs: group.some((file) => file.startsWith(NEVER_ROTATED)) ? [] : group,
-    work: { type: "files", runtime, files: group },
-  }));
+  return [...files.filter(isAlone).map((file) => [file]), ...batches];
+}
+
+export function taskOfFile(runtime: RuntimeName, file: string, durations: Durations): Task {
+  const name = `${runtime} ${file}`;
+  const onNode = durations.get(`node ${file}`)?.seconds ?? UNKNOWN_SECONDS.file;
+  return { name, seconds: durations.get(name)?.seconds ?? onNode * (runtime === "deno" ? DENO_TO_NODE : 1) };
+}
+
+function needsPeers(file: string, durations: Durations, gate: Gate | undefined): boolean {
+  return isLongFile(file, durations) || (gate !== "quick" && ALSO_WITH_PEERS.includes(file));
 }
 
 export const isExclusive = ({ work }: Job): boolean => work.type === "check" && work.check.isExclusive === true;

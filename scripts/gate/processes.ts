@@ -11,6 +11,8 @@ export interface ProcessPlan {
   /** Added to the environment of this process. Undefined removes a variable. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly deadlineMs: number;
+  /** At its deadline it first gets SIGTERM, and a moment to undo its work. */
+  readonly isEndedGently?: true;
 }
 
 export interface ProcessResult {
@@ -43,9 +45,10 @@ export function runProcess(plan: ProcessPlan): Promise<ProcessResult> {
   const stdout = collectText(child.stdout);
   const stderr = collectText(child.stderr);
   let isOverdue = false;
-  const deadline = setTimeout(() => {
+  let deadline = setTimeout(() => {
     isOverdue = true;
-    endGroup(child);
+    endGroup(child, plan.isEndedGently ? "SIGTERM" : "SIGKILL");
+    if (plan.isEndedGently) deadline = setTimeout(() => endGroup(child), SHUTDOWN_MS);
   }, plan.deadlineMs);
   return new Promise((resolve) => {
     const finish = (exitCode: number | undefined, note: string): void => {

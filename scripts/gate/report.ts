@@ -1,8 +1,8 @@
 /** The text of a run: a line for each task, and the end, whose last line is `N passed, N failed` (and `, N skipped`). */
 
-import { isOnRing, type Job, secondsOf } from "./jobs.ts";
+import { isOnRing, type Job, secondsOf, type Task } from "./jobs.ts";
 import { runsToCover } from "./rotation.ts";
-import type { Outcome } from "./run_job.ts";
+import { failedCheck, type Outcome } from "./run_job.ts";
 
 const INDENT = "         ";
 /** Repeated from each end of a long failure: a test names its cause first, and a check that reports its progress names it last. */
@@ -41,16 +41,42 @@ export function describeRotation(jobs: readonly Job[], turn: number, started: Re
   return [...left.map(({ name }) => `left out  ${name}`).sort(), `${ran} and left out ${left.length}, of ${minutes} minutes; ${cover}`];
 }
 
-export function summaryOf(outcomes: readonly Outcome[], run: { readonly seconds: number; readonly idleCores: number }): string[] {
-  const sum = (kind: string, ...fields: readonly ("passed" | "failed" | "skipped")[]): number =>
-    outcomes
-      .filter(({ name }) => name.startsWith(kind))
-      .reduce((total, outcome) => fields.reduce((part, field) => part + outcome[field], total), 0);
-  const cases = (kind: string): number => sum(kind, "passed", "failed", "skipped");
-  const time = `${run.seconds.toFixed(1)} s with ${run.idleCores.toFixed(1)} cores idle`;
-  const skipped = sum("", "skipped");
+/** One failure for each of these tasks that has no outcome. */
+export function failuresOfMissing(names: readonly string[], outcomes: readonly Outcome[]): Outcome[] {
+  const reported = new Set(outcomes.map(({ name }) => name));
+  const failure = { text: "It must run, and did not.", command: "npm test -- --list" };
+  return names.filter((name) => !reported.has(name)).map((name) => failedCheck(`${name} has run`, failure));
+}
+
+/** How much of `all` has run. A file whose cases were all skipped has not. Shares are rounded down, so that 100 % means all. */
+export function describeShare(outcomes: readonly Outcome[], all: readonly Task[]): string[] {
+  const names = new Set(outcomes.filter(({ passed, failed }) => passed + failed > 0).map(({ name }) => name));
+  const ran = all.filter(({ name }) => names.has(name));
+  const percent = (part: number, whole: number): string => `${whole === 0 ? 0 : Math.floor(100 * (part / whole) + 1e-9)} %`;
+  const share = (kind: string, words: string): string => {
+    const [part = 0, whole = 0] = [ran, all].map((tasks) => tasks.filter(({ name }) => name.startsWith(`${kind} `)).length);
+    return `${part} of ${whole} ${words} (${percent(part, whole)})`;
+  };
   return [
-    `${cases("check ")} checks, ${cases("node ")} test cases on Node, ${cases("deno ")} on Deno, ${time}`,
-    `${sum("", "passed")} passed, ${sum("", "failed")} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`,
+    `ran ${share("node", "test files on Node")}, ${share("deno", "on Deno")}, and ${share("check", "checks and pages")}`,
+    `that is ${percent(secondsOf(ran), secondsOf(all))} of the recorded time of \`npm run test:all\``,
   ];
+}
+
+export function summaryOf(outcomes: readonly Outcome[], run: { readonly seconds: number; readonly idleCores: number }): string[] {
+  const cases = (kind: string): number => {
+    const ofKind = outcomes.filter(({ name }) => name.startsWith(kind));
+    return sumOf(ofKind, "passed") + sumOf(ofKind, "failed") + sumOf(ofKind, "skipped");
+  };
+  const time = `${run.seconds.toFixed(1)} s with ${run.idleCores.toFixed(1)} cores idle`;
+  return [`${cases("check ")} checks, ${cases("node ")} test cases on Node, ${cases("deno ")} on Deno, ${time}`, describeTotal(outcomes)];
+}
+
+export function describeTotal(outcomes: readonly Outcome[]): string {
+  const skipped = sumOf(outcomes, "skipped");
+  return `${sumOf(outcomes, "passed")} passed, ${sumOf(outcomes, "failed")} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`;
+}
+
+function sumOf(outcomes: readonly Outcome[], field: "passed" | "failed" | "skipped"): number {
+  return outcomes.reduce((total, outcome) => total + outcome[field], 0);
 }

@@ -67,6 +67,11 @@ export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: 
     report(outcomeOfFile(runtime, file, await start(runtime.executable, argsOf(runtime.name, file), fileDeadlineMs), 0));
 }
 
+/** A failure that no process has reported. */
+export function failedCheck(name: string, failure: NonNullable<Outcome["failure"]>): Outcome {
+  return { name: `check ${name}`, durationMs: 0, passed: 0, failed: 1, skipped: 0, skips: [], failure };
+}
+
 function argsOf(runtime: RuntimeName, file: string): string[] {
   if (runtime === "deno") return ["run", "-A", "--no-prompt", "--preload", DENO_PRELOAD, file];
   return [...(LARGE_HEAP_FILES.test(file) ? LARGE_HEAP_FLAGS : []), ...scriptArgs("node", file, [])];

@@ -22,6 +22,9 @@ export interface Schedule {
   readonly started: ReadonlySet<Job>;
 }
 
+export const ROTATION_SECONDS_MIN = 5 * 60;
+/** This long after its budget a run ends every process, and reports what was not done as failed. CI stops a run after 90 minutes. */
+export const OVERRUN_SECONDS_MAX = 45 * 60;
 /** Recorded seconds of evidence that the machine is as fast as the recorded one. One small job then changes the estimate little. */
 const PRIOR_SECONDS = 60;
 

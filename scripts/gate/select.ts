@@ -6,8 +6,9 @@ import type { Ranking } from "./affected.ts";
 import { affectedMutantChecks } from "./affected_mutants.ts";
 import type { Check, CheckGroup } from "./checks.ts";
 import type { Durations } from "./durations.ts";
-import { type Job, jobOfCheck, jobsOfFiles } from "./jobs.ts";
+import { type Job, jobOfCheck, jobsOfFiles, type Task } from "./jobs.ts";
 import type { Options, Part } from "./options.ts";
+import { jobsOfShard } from "./shards.ts";
 import { filesOf } from "./split.ts";
 
 /** Everything that could run. */
@@ -33,7 +34,7 @@ const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
 /** Tasks named in `done` are left out. */
 export function selectJobs(
   { checks, files, runtimes, durations }: Catalogue,
-  { gate, only, filters, turn }: Pick<Options, "gate" | "only" | "filters" | "turn">,
+  { gate, only, filters, turn, shard }: Pick<Options, "gate" | "only" | "filters" | "turn"> & Partial<Pick<Options, "shard">>,
   done: ReadonlySet<string> = new Set(),
 ): Job[] {
   const isWhole = only.length === 0;
@@ -55,7 +56,8 @@ export function selectJobs(
       const open = chosen.filter((file) => !done.has(`${runtime.name} ${file}`));
       return jobsOfFiles(runtime, open, durations, gate);
     });
-  return [...chosenChecks.map((check) => jobOfCheck(check, durations)), ...ofFiles];
+  const jobs = [...chosenChecks.map((check) => jobOfCheck(check, durations)), ...ofFiles];
+  return shard === undefined ? jobs : jobsOfShard(jobs, shard, files, durations);
 }
 
 /** The files and pages of the long gate that a change can affect, and the planted bugs. */
@@ -69,6 +71,11 @@ export function selectAffected(catalogue: Catalogue, options: Options, ranking: 
 export function selectAffectedMutants({ mutants, durations }: Catalogue, { only, filters }: Options, ranking: Ranking): Job[] {
   const isAsked = only.includes("mutants") || (only.length === 0 && filters.length === 0);
   return isAsked ? affectedMutantChecks(mutants, ranking).map((check) => jobOfCheck(check, durations)) : [];
+}
+
+/** The tasks of `npm run test:all`. */
+export function allTasksOf(catalogue: Catalogue): Task[] {
+  return selectJobs(catalogue, { gate: undefined, only: [], filters: [], turn: undefined }).flatMap(({ tasks }) => tasks);
 }
 
 export const namesOf = (jobs: readonly Job[]): string[] => jobs.flatMap(({ tasks }) => tasks.map(({ name }) => name));

@@ -30,6 +30,7 @@ import {
 } from "../../node/command/peers.ts";
 import { scriptArgs } from "../../node/command/runtimes.ts";
 import { readGenesis, writeGenesis } from "../../node/config/genesis_file.ts";
+import { INSTALLERS } from "../../scripts/gate/installers.ts";
 import { toHex } from "../../types/bytes.ts";
 import { planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
@@ -88,7 +89,10 @@ t.test("PEERS: have the versions of the manifest and of the gate, and the ids of
   for (const { name, version, isExact } of PEERS) {
     if (isExact) t.equal(declared[name], version, name);
     else t.equal(declared[name].replace("^", "").split(".")[0], version.split(".")[0], name);
-    t.match(read(".ci/run"), `${name}@${version}`);
+    t.ok(
+      INSTALLERS.some(({ install }) => install.includes(` ${name}@${version}`)),
+      name,
+    );
   }
   t.same([peersOf([validity]), peersOf([blobs])[0].name], [[O1JS], "@typeberry/native"]);
 });

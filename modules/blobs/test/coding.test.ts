@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { ByteVectorType, VectorCompositeType } from "@chainsafe/ssz";
 import fc from "fast-check";
 import t from "tap";
+import { INSTALLERS } from "../../../scripts/gate/installers.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { readVectors } from "../../../test/support/vectors.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
@@ -141,7 +142,7 @@ for (const [name, dataPieces] of [
 t.test("DA1: the package and the long gate pin the version of the code", async (t) => {
   const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
   t.equal(JSON.parse(read("package.json")).peerDependencies[CODE_PACKAGE], CODE_VERSION);
-  t.match(read(".ci/run"), `${CODE_PACKAGE}@${CODE_VERSION} `);
+  t.ok(INSTALLERS.some(({ install }) => install.endsWith(` ${CODE_PACKAGE}@${CODE_VERSION}`)));
 });
 
 t.test("DA2, DA3: a signature covers the whole announcement, and only an entry with a zero bundle hash is a blob", async (t) => {

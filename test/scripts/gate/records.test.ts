@@ -86,7 +86,11 @@ t.test("openProgress: keeps what has passed, only for the same sources and runti
 t.test("describeSkips: each skip once, and those of a failed installation below its error", async (t) => {
   const skips = ["view: pg is not installed", "page: no Chromium on the PATH", "Chromium draws: runs on Node"];
   const outcomes = [outcomeOf("node a.ts", { skips }), outcomeOf("deno a.ts", { skips })];
-  t.strictSame(describeSkips(outcomes, "chromium\tbrowser|Chromium\texit code 100: no space\nworkerd\tworkerd\texit code 1: 404\n"), [
+  const errors = [
+    { installer: { name: "chromium", words: ["browser", "Chromium"] }, text: "exit code 100: no space" },
+    { installer: { name: "workerd", words: ["workerd"] }, text: "exit code 1: 404" },
+  ];
+  t.strictSame(describeSkips(outcomes, errors), [
     "skip   a.ts view: pg is not installed",
     "skip   a.ts Chromium draws: runs on Node",
     "not installed: chromium: exit code 100: no space",
