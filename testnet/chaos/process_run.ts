@@ -232,7 +232,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
     const stands = recovery.isOver ? [] : [{ ...noRecovery(plan.settleMsMax, last.why), timeMs: dueMs }];
-    const concluded = await testnet.conclude(Math.max(untilMs, performance.now() + SHOWN_MS));
+    // A validator that has crashed never catches up.
+    const concluded = await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS));
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
       findings: [...reported, ...ofAcross, ...watched, ...crashes, ...stands, ...waiting, ...concluded],

@@ -10,7 +10,6 @@ import type { FaultFeed, FaultInForce } from "../faults/in_force.ts";
 import { afterRunning } from "../running_time.ts";
 
 const LINE_BYTES_MAX = 1_024 * 1_024;
-const CONNECT_MS_MAX = 5_000;
 
 const helloSchema = z.union([
   z.strictObject({ token: z.string(), command: z.unknown() }),
@@ -141,7 +140,9 @@ export async function reportReached(control: { readonly path: string; readonly t
 /** Subscribes a validator to the active faults. The connection ends only with the testnet, and the validator exits shortly after. */
 export async function followFaultsAt(path: string, token: string): Promise<FaultFeed> {
   const socket = await connect(path);
-  const { promise: reported, resolve } = Promise.withResolvers<void>();
+  const { promise: reported, resolve, reject } = Promise.withResolvers<void>();
+  // It has no deadline of its own, because a validator that still loads its code reads late. The testnet bounds the whole start.
+  socket.once("close", () => reject(new NoAnswer("the testnet ended without an answer")));
   const followers: ((faults: readonly FaultInForce[]) => void)[] = [];
   let current: readonly FaultInForce[] = [];
   readLines(socket, (line) => {
@@ -150,7 +151,7 @@ export async function followFaultsAt(path: string, token: string): Promise<Fault
     resolve();
   });
   writeLine(socket, { token, follow: true });
-  await Promise.race([reported, failAfter(CONNECT_MS_MAX)]);
+  await reported;
   return {
     follow(onFaults) {
       followers.push(onFaults);
