@@ -4,13 +4,14 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { COMPILE_CACHE } from "./compile_cache.ts";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
-import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 import { neededVersionOf } from "./versions.ts";
 
-export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
+export { COMPILE_CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
 
 /** mixed: every other process runs on Deno. */
 export type RuntimeChoice = RuntimeName | "mixed";
@@ -26,9 +27,6 @@ export interface CommandLine {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
-
-/** Node's compile cache, filled at the first start. */
-export const COMPILE_CACHE = join(CACHE, "compile");
 
 /** Transactions stay in memory for half a second. Half of this semi-space makes the main thread a sixth slower under load, and more of it
  *  only costs memory. */

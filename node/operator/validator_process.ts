@@ -3,6 +3,7 @@
 
 import process from "node:process";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { saveCompileCache } from "../command/compile_cache.ts";
 import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../command/failure.ts";
 import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
@@ -71,6 +72,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
     startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, mayPart, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
   let node = await start(config.rpc.port, vouched);
+  saveCompileCache();
   tuneHeap();
   limitHeapGrowth(config.threads ?? defaultThreads(ownCores()));
   for (;;) {

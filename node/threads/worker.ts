@@ -4,6 +4,7 @@ import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { pino } from "pino";
 import { assert } from "../../types/assert.ts";
+import { saveCompileCache } from "../command/compile_cache.ts";
 import { useResolver } from "../command/names/resolver.ts";
 import { useNativeBytes } from "../machine/native_bytes.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
@@ -20,6 +21,8 @@ export interface ThreadProgram {
 }
 
 const LOST_LINES_MS = 1_000;
+/** A part imports code also after it has started. Saving costs nothing if there is no new code. */
+const COMPILE_CACHE_MS = 1_000;
 
 const report = (message: ThreadReport): void => parentPort?.postMessage(message);
 
@@ -70,6 +73,7 @@ export function runThread(program: ThreadProgram): void {
   process.on("uncaughtException", crash).on("unhandledRejection", crash);
   setInterval(() => noteBusyTime(data.busyUs), BUSY_NOTE_MS);
   setInterval(reportLostLines, LOST_LINES_MS);
+  setInterval(saveCompileCache, COMPILE_CACHE_MS);
   void run()
     .catch(crash)
     .then(() => report({ type: "stopped" }));

@@ -10,6 +10,7 @@ import { type ComparedRow, type Comparison, compareRow, type Row, type Side } fr
 import { untilInterrupted } from "./harness.ts";
 import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
 import { ORDERS_ROW } from "./orders/steps.ts";
+import { compareStarts } from "./start.ts";
 
 export interface ComparisonPlan {
   readonly rows: readonly Row[];
@@ -18,6 +19,8 @@ export interface ComparisonPlan {
   readonly pairs: number;
   /** Undefined if the row `orders` is not wanted. */
   readonly orders?: OrdersTiming | undefined;
+  /** Whether the row `start` is wanted. */
+  readonly hasStart?: boolean;
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
 }
@@ -45,6 +48,7 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         const sides = { theirs: ordersSideOf(other, orders, { say, signal }), ours: ordersSideOf(own, orders, { say, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
+      if (plan.hasStart === true) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
       return { against: other.name, seconds: plan.rows.length > 0 ? seconds : (orders?.seconds ?? seconds), rows };
     }),
   );

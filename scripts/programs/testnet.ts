@@ -1,12 +1,12 @@
 /** Command line of the local cluster: `npm run testnet`, see docs/build/testnet.md. The clock of "first final block" starts with this
  *  process, so everything heavy is imported only when a run really begins. */
 
-import module from "node:module";
 import process from "node:process";
 import { MODULES } from "../../modules/index.ts";
+import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
-import { COMPILE_CACHE, OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { quoted } from "../../simulator/modules/choice_options.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/module_testnet.ts";
@@ -36,7 +36,7 @@ function print(text: string): number {
 async function run(options: TestnetOptions, modules: readonly TestnetModule[], args: readonly string[]): Promise<number> {
   const ending = new AbortController();
   endOnSignals(ending);
-  if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
+  useCompileCache();
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
