@@ -3,7 +3,7 @@
 import t from "tap";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { type Check, checkOf, verdictOf } from "../../simulator/verdict/verdict.ts";
-import { stageOf } from "../../testnet/chaos/process_scenarios/stage.ts";
+import { describeScenario, stageOf } from "../../testnet/chaos/process_scenarios/stage.ts";
 import type { Monitor } from "../../testnet/monitor.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
 import type { RunResult } from "../../testnet/summary.ts";
@@ -81,6 +81,18 @@ t.test("TV8: a script's commands and counts are its faults, and its workload's c
     ],
   );
   t.same([stage.checks, verdictOf(stage).outcome], [[check], "inconclusive"]);
+});
+
+t.test("TV1, TV8: a script's failure violates the check that it names, or the usual one of its kind", async (t) => {
+  const cases: [Error, string][] = [
+    [new CheckFailure("signedOnce", "safety", ""), "signedOnce"],
+    [new CheckFailure("participation", "liveness", ""), "participation"],
+    [new CommandFailure("safety", ""), "agreement"],
+    [new CommandFailure("liveness", ""), "progress"],
+    [new CommandFailure("usage", ""), "noCrash"],
+    [new Error(""), "noCrash"],
+  ];
+  for (const [error, invariant] of cases) t.has(await describeScenario(() => Promise.reject(error), {} as never), [{ invariant }]);
 });
 
 t.test("TV3: a vote counts only where another validator has it, and a block only if its view is new", async (t) => {

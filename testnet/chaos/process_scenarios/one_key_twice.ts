@@ -1,6 +1,7 @@
 /** Two processes with one key: the worst mistake of an operator. */
 
-import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
+import { EXIT_CODES } from "../../../node/command/failure.ts";
+import { CheckFailure } from "../../verdict/failures.ts";
 import type { ProcessScenario } from "./scenario.ts";
 
 export const oneKeyTwice: ProcessScenario = {
@@ -12,7 +13,7 @@ export const oneKeyTwice: ProcessScenario = {
     async tell(stage) {
       const answer = await stage.act("a second process with the key of V3", [3], { type: "twin", validator: 3 });
       const { done, exitCode } = answer as { readonly done: string; readonly exitCode: number | null };
-      if (exitCode !== EXIT_CODES.safety) throw new CommandFailure("safety", done);
+      if (exitCode !== EXIT_CODES.safety) throw new CheckFailure("signedOnce", "safety", done);
       await stage.goOn();
     },
   }),

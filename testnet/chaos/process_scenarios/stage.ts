@@ -2,7 +2,7 @@
 
 import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { CommandFailure, type FailureCode, failureOf } from "../../../node/command/failure.ts";
+import { CommandFailure, failureOf } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
 import { type Check, checkOf, type FaultEffects } from "../../../simulator/verdict/verdict.ts";
 import type { Finding } from "../../control/conclusion.ts";
@@ -11,7 +11,7 @@ import type { LiveStatus } from "../../control/status.ts";
 import { dyingWorkerFileOf } from "../../faults/dying_worker.ts";
 import { checksIn } from "../../modules/shutdown.ts";
 import { createRpcClient } from "../../rpc_client.ts";
-import { CheckFailure } from "../../verdict/failures.ts";
+import { violationsOf } from "../../verdict/failures.ts";
 import { awaitParticipation, watchActivity } from "../../verdict/participation.ts";
 import { sleepUntil } from "../waiting.ts";
 import type { Stage } from "./scenario.ts";
@@ -30,14 +30,11 @@ export async function describeScenario(notify: (stage: Stage) => Promise<void>, 
   }
 }
 
+/** A command that the testnet refuses is a fault of the script, and so counts as a crash. */
 function findingOf(error: unknown): readonly Finding[] {
-  const { code, message: detail } = failureOf(error);
-  if (error instanceof CheckFailure) return [{ invariant: "participation", kind: "liveness", validators: [], detail }];
-  const kinds: Partial<Record<FailureCode, Finding>> = {
-    safety: { invariant: "signedOnce", kind: "safety", validators: [], detail },
-    liveness: { invariant: "progress", kind: "liveness", validators: [], detail },
-  };
-  return [kinds[code] ?? { invariant: "noCrash", kind: "crash", validators: [], detail }];
+  const failure = failureOf(error);
+  const [violation = { invariant: "noCrash", kind: "crash", detail: failure.message }] = violationsOf(failure);
+  return [{ ...violation, invariant: violation.invariant as Finding["invariant"], validators: [] }];
 }
 
 export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSignal): Stage {

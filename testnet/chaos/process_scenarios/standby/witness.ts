@@ -9,6 +9,7 @@ import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import type { BlockHeader } from "../../../../types/blocks/block_header.ts";
 import type { VotePayload } from "../../../../types/votes/vote.ts";
 import { createTraceReader } from "../../../trace/trace_reader.ts";
+import { CheckFailure } from "../../../verdict/failures.ts";
 
 export interface Witness {
   /** Adds a signature that no node has seen. */
@@ -91,7 +92,7 @@ export function createWitness(nodes: { readonly own: readonly string[]; readonly
     },
     requireNoEvidence() {
       catchUp();
-      if (evidence.length > 0) throw new CommandFailure("safety", `evidence exists: ${[...new Set(evidence)].join("; ")}`);
+      if (evidence.length > 0) throw new CheckFailure("signedOnce", "safety", `evidence exists: ${[...new Set(evidence)].join("; ")}`);
       if (votes.size === 0 || !readers.every(({ reader }) => reader.isWhole))
         throw new CommandFailure("crash", "the trace events are incomplete, so evidence could have been missed");
     },
