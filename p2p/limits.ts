@@ -118,7 +118,11 @@ export interface NetworkLimits {
   readonly gossipStreamMissingMs: number;
   readonly gossipBytesPerSecondValidator: number;
   readonly gossipBytesPerSecondStranger: number;
+  /** GR1, GR2: equal bytes are handed over again after the first interval, and count as new after the second. */
+  readonly gossipRepeatMs: number;
   readonly gossipSeenMs: number;
+  /** At least so many of the newest messages are remembered, and at most twice as many. */
+  readonly gossipSeenMax: number;
   /** Hashes of direct frames remembered to detect duplicates, which arrive by gossip or, at a builder, from another validator. */
   readonly recentFramesMax: number;
 
@@ -222,7 +226,9 @@ export const NETWORK_LIMITS: NetworkLimits = {
   gossipStreamMissingMs: 5_000,
   gossipBytesPerSecondValidator: 64 * MIB,
   gossipBytesPerSecondStranger: 2 * MIB,
+  gossipRepeatMs: 250,
   gossipSeenMs: 30_000,
+  gossipSeenMax: 131_072,
   recentFramesMax: 1_024,
 
   requestsOutMax: 64,

@@ -16,11 +16,12 @@ import type { NetworkLimits } from "../limits.ts";
 import { dependedOn } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
-import { gossipMessageId, type Host } from "../transport/host.ts";
+import { gossipMessageId, type Host, idOfMessage } from "../transport/host.ts";
 import { isPeerClosed } from "../transport/private_addresses.ts";
 import { consensusTopic, hasFastPayload, topicOf, transactionsTopic } from "../wire.ts";
 import { createCarrier } from "./carried.ts";
-import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
+import { createGossipStreams, disableSeenCache, type GossipStreams } from "./gossip_streams.ts";
+import { createRepetitions } from "./repetitions.ts";
 
 export type Topic = "transactions" | "consensus";
 
@@ -67,6 +68,7 @@ export function createGossip(options: GossipOptions): Gossip {
   const { host, self, limits, peers, nowMs } = options;
   const gossip = host.services.gossip;
   const streams = createGossipStreams(gossip);
+  const repetitions = createRepetitions(limits);
   const topics = { transactions: transactionsTopic(options.chainId), consensus: consensusTopic(options.chainId) };
   /** Hashes of frames that came directly while we listen to the consensus topic, oldest first. */
   const recent = createBoundedMap<string, true>(limits.recentFramesMax);
@@ -125,6 +127,8 @@ export function createGossip(options: GossipOptions): Gossip {
     const peer = peers.get(peerId.toString() as PeerKey);
     if (peer === undefined || (!isStrange(peer) && options.isPoor(peer.key))) return TopicValidatorResult.Ignore;
     const atMs = nowMs();
+    const id = toHex(idOfMessage(received));
+    if (repetitions.isCopy(id, peer.key, atMs)) return TopicValidatorResult.Ignore;
     if (!peer.gossipLimiter.take(received.data.length, atMs)) {
       options.penalize(peer, "flood");
       return TopicValidatorResult.Ignore;
@@ -135,25 +139,24 @@ export function createGossip(options: GossipOptions): Gossip {
       options.penalize(peer, "malformedMessage");
       return TopicValidatorResult.Reject;
     }
+    const { isHandedOver, isForwarded } = repetitions.take(id, { from: peer.key, isVote: decoded.message.type === "vote", nowMs: atMs });
     if (decoded.message.type === "transactions") {
       const { transactions } = decoded.message;
       // FN3: the receiver would blame us for invalid ones.
       void options.onTransactions(peer, transactions).then((isValid) => {
         if (!isValid) return;
-        forward(peer, topic, received.data);
+        if (isForwarded) forward(peer, topic, received.data);
         carry(peer, transactions);
       });
     } else {
       // A direct frame cancels only one copy: consensus may have dropped it, as it does an early keep (FF12), and needs the repetition.
-      if (!recent.delete(hashOf(received.data))) options.onMessage(peer, decoded.message);
-      if (!hasFastPayload(decoded.message) || options.hasFastFinality?.() === true) forward(peer, topic, received.data);
+      if (isHandedOver && !recent.delete(id)) options.onMessage(peer, decoded.message);
+      if (isForwarded && (!hasFastPayload(decoded.message) || options.hasFastFinality?.() === true)) forward(peer, topic, received.data);
     }
     return TopicValidatorResult.Ignore;
   }
 
-  function hashOf(body: Uint8Array): string {
-    return recent.size === 0 && !isSubscribed ? "" : toHex(gossipMessageId(topics.consensus, body));
-  }
+  const hashOf = (body: Uint8Array): string => toHex(gossipMessageId(topics.consensus, body));
 
   function setSubscribed(isWanted: boolean): void {
     if (isWanted === isSubscribed) return;
@@ -167,6 +170,7 @@ export function createGossip(options: GossipOptions): Gossip {
 
   return {
     start() {
+      disableSeenCache(gossip);
       for (const topic of Object.values(topics)) gossip.topicValidators.set(topic, accept);
       gossip.addEventListener("subscription-change", refreshSubscribers);
       gossip.subscribe(topics.transactions);
@@ -175,6 +179,7 @@ export function createGossip(options: GossipOptions): Gossip {
     subscribers,
     send,
     publishConsensus(body) {
+      repetitions.noteOwn(hashOf(body), nowMs());
       gossip.publish(topics.consensus, body).catch((error: unknown) => options.onDropped(describeError(error)));
     },
     get isCongested() {

@@ -23,6 +23,7 @@ interface TopicMessage {
 }
 
 interface Router {
+  readonly seenCache: { has(id: string): boolean };
   readonly streamsOutbound: Map<string, { readonly rawStream: Stream; close(): Promise<void> }>;
   readonly streamsInbound: ReadonlyMap<string, unknown>;
   addPeer(peerId: PeerId, direction: Connection["direction"], address: Multiaddr): void;
@@ -30,6 +31,13 @@ interface Router {
   sendRpcInBatch(to: Set<string>, rpc: { readonly subscriptions: readonly never[]; readonly messages: readonly TopicMessage[] }): void;
   /** Never rejects. */
   createOutboundStream(peerId: PeerId, connection: Connection): Promise<void>;
+}
+
+/** GR1: makes gossipsub publish and validate equal bytes each time. Even with a lifetime of 0 it would drop them until its next heartbeat. */
+export function disableSeenCache(gossip: unknown): void {
+  const { seenCache } = gossip as Router;
+  assert(typeof seenCache.has === "function", "gossipsub asks its cache whether it has seen a message");
+  seenCache.has = () => false;
 }
 
 export function createGossipStreams(gossip: unknown): GossipStreams {

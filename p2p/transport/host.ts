@@ -1,7 +1,7 @@
 /** The libp2p node: transports, noise, yamux, identify, gossipsub, and the settings that a cluster needs (`PROTOCOLS.md` says why). */
 
 import { createHash } from "node:crypto";
-import { type GossipSub, gossipsub, StrictNoSign } from "@chainsafe/libp2p-gossipsub";
+import { type Message as GossipMessage, type GossipSub, gossipsub, StrictNoSign } from "@chainsafe/libp2p-gossipsub";
 import { noise } from "@chainsafe/libp2p-noise";
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { identify } from "@libp2p/identify";
@@ -156,11 +156,20 @@ export function gossipMessageId(topic: string, data: Uint8Array): Uint8Array {
   return createHash("sha256").update(asciiBytes(topic)).update(data).digest().subarray(0, 20);
 }
 
+const messageIds = new WeakMap<GossipMessage, Uint8Array>();
+
+/** Hashes a message once, for gossipsub and for us. */
+export function idOfMessage(message: GossipMessage): Uint8Array {
+  const id = messageIds.get(message) ?? gossipMessageId(message.topic, message.data);
+  messageIds.set(message, id);
+  return id;
+}
+
 function gossipService(options: NetworkOptions): ReturnType<typeof gossipsub> {
   const { chainId, limits } = options;
   return gossipsub({
     globalSignaturePolicy: StrictNoSign,
-    msgIdFn: (message) => gossipMessageId(message.topic, message.data),
+    msgIdFn: idOfMessage,
     allowedTopics: [transactionsTopic(chainId), consensusTopic(chainId)],
     fallbackToFloodsub: false,
     floodPublish: true,
@@ -184,7 +193,8 @@ function gossipService(options: NetworkOptions): ReturnType<typeof gossipsub> {
     mcacheLength: 1,
     mcacheGossip: 1,
     heartbeatInterval: 500,
-    seenTTL: limits.gossipSeenMs,
+    // `gossip/repetitions.ts` replaces this cache.
+    seenTTL: 0,
     maxInboundStreams: 4,
     maxOutboundStreams: 4,
     maxOutboundBufferSize: limits.gossipBufferBytesMax,

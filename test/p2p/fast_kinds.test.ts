@@ -6,7 +6,7 @@ import type { Message } from "../../types/message.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
-import { addressesOf, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 function fastMessages(view: number): Message[] {
   const parent = proposal.parentCertificate as Certificate;
@@ -54,7 +54,7 @@ t.test("FN5: fast votes and keeps are passed on, from a link and from gossip, on
 });
 
 t.test("FF12: a keep that another validator has sent directly, is handed over again when its author repeats it by gossip", async (t) => {
-  const shared = { validators: validatorsOf(3), limits: { ...TEST_LIMITS, gossipSeenMs: 200 }, hasFastFinality: () => true };
+  const shared = { validators: validatorsOf(3), hasFastFinality: () => true };
   const relay = await startNode({ ...shared, self: ValidatorIndex.of(0) });
   const peers = [addressesOf(relay, 0)];
   const author = await startNode({ ...shared, self: ValidatorIndex.of(1), peers });
