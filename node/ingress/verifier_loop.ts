@@ -26,7 +26,7 @@ export type Verifier = Pick<TableVerifier, "verify" | "build">;
 
 let suite: SealingBackend | undefined;
 
-export async function runVerifier(createVerifier: (data: WorkerData, onOff: (reason: string) => void) => Verifier): Promise<never> {
+export async function runVerifier(createVerifier: (data: WorkerData, onOff: (reason: string) => void) => Verifier): Promise<void> {
   const data = workerData as WorkerData;
   assert(data.ringMemory instanceof SharedArrayBuffer, "the worker gets the ring's memory");
   assert(parentPort !== null, "this file runs as a worker");
@@ -34,7 +34,7 @@ export async function runVerifier(createVerifier: (data: WorkerData, onOff: (rea
   const urgent = openRing(data.urgentMemory);
   const verifier = createVerifier(data, (reason) => parentPort?.postMessage(reason));
   parentPort.postMessage(WORKER_READY);
-  for (let wakeCount = 0; ; ) {
+  for (let wakeCount = 0; !ordinary.isStopped(); ) {
     const ring = urgent.dueSlot() === undefined ? ordinary : urgent;
     const slot = ring.dueSlot();
     if (slot === undefined) {

@@ -185,9 +185,8 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
 
   function onDeath(thread: Thread, reason: string): void {
     if (!threads.delete(thread) || isStopped) return;
-    clearTimeout(thread.watchdog);
     for (const urgency of URGENCIES) for (const batch of thread.lanes[urgency].batches) orphans.push(...batch.items);
-    void thread.worker.terminate();
+    void stopThread(thread);
     tables?.setTableCount(thread.index, 0);
     const handle = setTimeout(() => {
       restarts.delete(handle);
@@ -316,8 +315,11 @@ function tablesOf({ tableSetup, hasTables, count }: VerifierPoolOptions): TableS
   return hasTables === true && count > 0 ? new TableState(createTableSetup(count)) : undefined;
 }
 
-function stopThread({ watchdog, worker }: Thread): Promise<number> {
+/** TH13: on Deno, `terminate` does not end a thread that waits for its ring. */
+function stopThread({ watchdog, worker, lanes }: Thread): Promise<number> {
   clearTimeout(watchdog);
+  lanes.ordinary.ring.stop();
+  lanes.ordinary.ring.wake();
   return worker.terminate();
 }
 
