@@ -12,15 +12,16 @@ import type { Threads } from "../threads/threads.ts";
 import { clientCoreOf } from "./client_calls.ts";
 import type { SharedCore } from "./crossings.ts";
 
-interface LedgerParts {
+export interface LedgerParts {
   readonly calls: Calls;
   readonly application: Pick<Application, "height">;
   readonly store: Pick<Store, "finalHeight">;
   /** Those that this thread has started. */
   readonly threads: Pick<Threads, "busySeconds">;
+  readonly engineSilentMs: () => number;
 }
 
-export function coreOfStub(stub: SharedCore, { application, store, threads, calls }: LedgerParts): EngineCore {
+export function coreOfStub(stub: SharedCore, { application, store, threads, calls, engineSilentMs }: LedgerParts): EngineCore {
   // The ledger may be ahead of a prefetched status, whose heights must fit its root and hash.
   const heights = {
     get executedHeight() {
@@ -34,6 +35,7 @@ export function coreOfStub(stub: SharedCore, { application, store, threads, call
   return extend(stub, {
     ...clientCoreOf(stub),
     createPrefetcher: () => createPrefetcher(calls),
+    engineSilentMs,
     exchanges: { ...stub.exchanges, ask },
     replica: extend(lazyStatusOf(stub), heights),
     whenStored: () => (store.finalHeight >= application.height ? undefined : stub.whenStored()),

@@ -21,6 +21,7 @@ export interface LedgerSetup extends Pick<LedgerOptions, "config" | "genesis" | 
   readonly storeEnd: ReadsEnd;
   /** That of the main thread's monotonic clock. */
   readonly timeOrigin: number;
+  readonly heartbeat: Int32Array;
 }
 
 /** The engine's first question has this name, and passes its `EngineEnd`. */
@@ -41,7 +42,8 @@ export interface EngineEnd {
 
 export const ENGINE_END: Crossings<EngineEnd> = { onReplies: "notice", onProofsVerified: "notice", chunkAt: "blocking" };
 
-export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp" | "createPrefetcher"> & ClientCalls;
+export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp" | "createPrefetcher" | "engineSilentMs"> &
+  ClientCalls;
 
 export interface LedgerEnd
   extends Omit<LedgerHost, "startModules" | "serve" | "outcomes" | "onFinal">,

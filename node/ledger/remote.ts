@@ -12,6 +12,7 @@ import { createStoreReads, type StoreReads } from "../history/thread/store_reads
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { Cleanup } from "../shutdown.ts";
 import { type CallMessage, Calls, createBlockingEnds } from "../threads/calls.ts";
+import { beat, createHeartbeat } from "../threads/heartbeat.ts";
 import { transferOf } from "../threads/port.ts";
 import { extend, share, stubOf } from "../threads/stubs.ts";
 import { clientCallsOf } from "./client_calls.ts";
@@ -83,9 +84,11 @@ async function startThread(options: LedgerOptions, { schedule }: HeldCalls, clea
   const [near, blocking] = createBlockingEnds();
   const storeReads = offerReads<StoreReads>(threads.fail);
   cleanups.push({ name: "reads for history", run: storeReads.close });
+  const heartbeat = createHeartbeat();
+  cleanups.push({ name: "heartbeat", run: beat(heartbeat) });
   const { port, started, stop } = threads.start<LedgerSetup, CallMessage, CallMessage>({
     name: "ledger",
-    setup: { config, genesis, connectionsMax, blocking, storeEnd: storeReads.end, timeOrigin: performance.timeOrigin },
+    setup: { config, genesis, connectionsMax, blocking, storeEnd: storeReads.end, timeOrigin: performance.timeOrigin, heartbeat },
     transfer: [blocking.wire, ...transferOf(storeReads.end)],
     bytesMax: LEDGER_QUEUE_LIMITS.bytesMax,
   });

@@ -9,10 +9,11 @@ import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { takesSealed } from "../machine/sealing_setup.ts";
 import { type Cleanup, runCleanups } from "../shutdown.ts";
 import { type CallMessage, Calls } from "../threads/calls.ts";
+import { watchHeartbeat } from "../threads/heartbeat.ts";
 import type { Part } from "../threads/interface.ts";
 import { extend, type Shared, share, stubOf } from "../threads/stubs.ts";
-import { createThreads, type Threads } from "../threads/threads.ts";
-import { coreOfStub } from "./core_stub.ts";
+import { createThreads } from "../threads/threads.ts";
+import { coreOfStub, type LedgerParts } from "./core_stub.ts";
 import { type EngineEnd, LEDGER_END, LEDGER_QUEUE_LIMITS, type LedgerEnd, type LedgerSetup, OPEN, type Opened } from "./crossings.ts";
 import { type Host, startLedgerHost } from "./host.ts";
 import type { ChainAccess } from "./interface.ts";
@@ -30,6 +31,7 @@ export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ 
   const threads = createThreads({ count: config.threads, modules, log });
   void threads.failed.then(fail);
   const calls = new Calls({ ...LEDGER_QUEUE_LIMITS, port, blocking, fail });
+  const engineSilentMs = watchHeartbeat(setup.heartbeat);
   const cleanups: Cleanup[] = [];
   calls.functions.set(OPEN, async (shared): Promise<Opened> => {
     const engine = stubOf(calls, shared as Shared<EngineEnd>);
@@ -37,7 +39,7 @@ export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ 
     // A block does not wait for all the requests that have arrived together.
     const beforeRequest = (): void => port.poll(MESSAGES_BEFORE_REQUEST);
     const host = await startLedgerHost({ ...setup, modules, bls, suite, threads, log, fail, onProofsVerified, beforeRequest }, cleanups);
-    const end = share(calls, "ledger", ledgerEndOf(host, { engine, calls, threads }), LEDGER_END);
+    const end = share(calls, "ledger", ledgerEndOf(host, { engine, calls, threads, engineSilentMs }), LEDGER_END);
     return { end, first: host.server.firstUpdate(), takesCandidates: host.started.application.application.takesCandidates };
   });
   return { stop: () => runCleanups(cleanups, log) };
@@ -61,7 +63,7 @@ function withLastKey(read: ChainAccess["sealingPublicKey"]): ChainAccess["sealin
 
 function ledgerEndOf(
   host: Host,
-  { engine, calls, threads }: { readonly engine: EngineEnd; readonly calls: Calls; readonly threads: Threads },
+  { engine, calls, threads, engineSilentMs }: { readonly engine: EngineEnd } & Omit<LedgerParts, "application" | "store">,
 ): LedgerEnd {
   const { application, gate, noteProven } = host.started.application;
   const replay = replayingWith(host.server, gate);
@@ -86,7 +88,10 @@ function ledgerEndOf(
     replay: (request) => replay(requestOf(request, application, engine.chunkAt)),
     endReplay: () => host.endReplay(),
     serve: (core, builder) =>
-      host.serve(coreOfStub(stubOf(calls, core), { application, store: access.store, threads, calls }), builder && stubOf(calls, builder)),
+      host.serve(
+        coreOfStub(stubOf(calls, core), { application, store: access.store, threads, calls, engineSilentMs }),
+        builder && stubOf(calls, builder),
+      ),
     stopFrom: (step) => host.stopFrom(step),
     readInquiry: (name, response) => host.readInquiry(name, response),
     respondToExchange: (protocol, request) => host.respondToExchange(protocol, request),

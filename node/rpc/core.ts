@@ -102,6 +102,8 @@ export interface NodeCore {
   readonly lookUp?: ((hash: TransactionHash, wait?: WaitOptions) => Promise<TransactionStatus | undefined>) | undefined;
   /** TH10. Undefined where the engine is on this thread. */
   readonly createPrefetcher?: (() => Prefetcher) | undefined;
+  /** TH12: for how long the engine's event loop has not turned. Undefined where the engine is on this thread. */
+  readonly engineSilentMs?: (() => number) | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
   /** What is pushed to pages. Undefined where the application is no ledger. */

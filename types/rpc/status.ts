@@ -165,11 +165,14 @@ export const statusRoute = defineRoute({
     .named("Status"),
 });
 
+export const notAlive = t.object({ status: t.literal("hung"), reason: t.string });
+
 export const healthRoute = defineRoute({
   method: "GET",
   path: "/health",
   summary: "Whether the process is alive",
   response: t.object({ status: t.literal("alive") }),
+  otherResponses: { 503: { description: "the node's main thread has not run for 10 seconds", schema: notAlive } },
 });
 
 export const notReady = t.object({ status: t.literal("notReady"), reason: t.string });

@@ -1,7 +1,7 @@
-/** Probes for supervisors and load balancers. `/health` says that the process responds. `/ready` says that the node has peers and the newest final
- *  blocks, and that blocks become final. */
+/** Probes for supervisors and load balancers. `/health` says that the engine and the RPC run. `/ready` says that the node has peers and the
+ *  newest final blocks, and that blocks become final. */
 
-import { healthRoute, notReady, readyRoute } from "../../../types/rpc/status.ts";
+import { healthRoute, notAlive, notReady, readyRoute } from "../../../types/rpc/status.ts";
 import { OVERDUE_MS_MAX } from "../../limits.ts";
 import { vouchedHeightOf } from "../../network/validator_links.ts";
 import type { NodeCore } from "../core.ts";
@@ -13,9 +13,16 @@ import { servePolled } from "../http/serve_polled.ts";
 
 /** Final blocks that a ready node may lack. Peers report their heights only periodically. */
 const BEHIND_MAX = 32;
+/** TH12: longer than any turn of a working engine, since a probe restarts the node. */
+export const ENGINE_SILENT_MS_MAX = 10_000;
 
 export const healthRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(healthRoute, () => ({ status: "alive" }) as const),
+  serve(healthRoute, (_, context) => {
+    const silentMs = core.engineSilentMs?.() ?? 0;
+    if (silentMs < ENGINE_SILENT_MS_MAX) return { status: "alive" } as const;
+    const reason = `the main thread has not run for ${Math.floor(silentMs / 1_000)} s; its disk may hang`;
+    return context.json(notAlive.write({ status: "hung", reason }) as object, 503);
+  }),
   servePolled(core, readyRoute, (_, context) => {
     const reason = signerMessage(core) ?? whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
     if (reason === undefined) return { status: "ready", height: core.replica.executedHeight } as const;
