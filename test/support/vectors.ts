@@ -3,8 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
-
-const DIRECTORY = path.resolve(import.meta.dirname, "..", "..", "..", "shared", "vectors");
+import { VECTORS_DIRECTORY } from "../../scripts/vectors/directory.ts";
 
 export interface Vectors<T> {
   /** The `skip` option of a test: why the file cannot be read, or false when it was. */
@@ -19,9 +18,9 @@ export const readVectors = <T>(name: string): Vectors<T> => read(name, (file) =>
 export const readVectorText = (name: string): Vectors<string> => read(name, (file) => gunzipSync(readFileSync(file)).toString("utf8"));
 
 function read<T>(name: string, parse: (file: string) => T): Vectors<T> {
-  const file = path.join(DIRECTORY, name);
+  const file = path.join(VECTORS_DIRECTORY, name);
   if (existsSync(file)) return { missing: false, vectors: parse(file) };
-  const missing = `published vectors ${name} are not beside this checkout`;
+  const missing = `published vectors ${name} are not beside this checkout: npm run vectors`;
   return {
     missing,
     get vectors(): T {
@@ -31,4 +30,4 @@ function read<T>(name: string, parse: (file: string) => T): Vectors<T> {
 }
 
 /** Where a file of vectors is, if it exists. */
-export const vectorPath = (name: string): string => path.join(DIRECTORY, name);
+export const vectorPath = (name: string): string => path.join(VECTORS_DIRECTORY, name);
