@@ -27,12 +27,13 @@ export const FOUR_VALIDATORS = `
   (define-fun lightest ((e Epoch)) Int 1)`;
 
 /** The fourth validator is faulty and has signed everything, as the simulator's check assumes. */
-const ONE_FAULTY = `fewFaulty
+const ONE_FAULTY = `fewFaulty authenticLinks
   (forall ((e Epoch) (v View)) (and (= (honest e) #x7) (in #x8 (timeouts e v)) (in #x8 (rejections e v)) (in #x8 (skips e v))))
   (forall ((b Block)) (and (in #x8 (prepareVotes b)) (in #x8 (fastVotes b)) (in #x8 (commits b)) (in #x8 (keeps b))))`;
+const STANDARD = "(forall ((b Block)) (= (fastVotes b) (keeps b) (skips (epoch b) (view b)) #x0))";
 
 function withoutPremise(id: PremiseId): Example {
-  const common = { name: `without ${id}`, without: id, blocks: 3, epochs: id.startsWith("E") ? 2 : 1 };
+  const common = { name: `without ${id}`, without: id, blocks: 3, epochs: id.startsWith("E") || id === "SP14.end" ? 2 : 1 };
   // With few faulty validators only one block of a view has a QC, so this premise then follows from the others.
   if (id === "R4.once")
     return { ...common, says: "Evidence against an honest validator.", formula: "(= (honest e0) #x3) (in #x1 (offenders e0))" };
@@ -59,9 +60,38 @@ export const EXAMPLES: readonly Example[] = [
   },
   { name: "the exception", says: "A fork by the unanimous case of FF17.", formula: `${ONE_FAULTY} fork`, blocks: 2, epochs: 1 },
   {
+    name: "unproven block",
+    says: "A block that is final for an honest validator, and has no CC.",
+    formula: "fewFaulty authenticLinks (not fork) (final b1) (not (proven b1))",
+    blocks: 1,
+    epochs: 1,
+  },
+  {
+    name: "forged link",
+    says: "A fork under standard finality with one faulty validator, if links are not authenticated.",
+    formula: `fewFaulty (= (honest e0) #x7) ${STANDARD} fork (forall ((e Epoch) (v View)) (in #x8 (timeouts e v)))
+      (forall ((b Block)) (and (in #x8 (prepareVotes b)) (in #x8 (commits b))))`,
+    blocks: 2,
+    epochs: 1,
+  },
+  {
+    name: "two faulty send",
+    says: "A fork of an unproven block under standard finality that leaves no evidence.",
+    formula: `authenticLinks (= (honest e0) #x3) ${STANDARD} fork (= (offenders e0) #x0) (= (culprits e0) #xc)`,
+    blocks: 2,
+    epochs: 1,
+  },
+  {
+    name: "two faulty sign",
+    says: "A fork of proven blocks under standard finality, with evidence against both.",
+    formula: `authenticLinks (= (honest e0) #x3) ${STANDARD} provenFork (= (offenders e0) #xc)`,
+    blocks: 2,
+    epochs: 1,
+  },
+  {
     name: "two faulty keep",
     says: "A fork under fast finality that leaves evidence only against the proposer.",
-    formula: `(= (honest e0) #x3) fork (= (offenders e0) #x8) (FC b1) (KC b2) (compete b1 b2) (proposed #x8 b1) (proposed #x8 b2)
+    formula: `(= (honest e0) #x3) provenFork (= (offenders e0) #x8) (FC b1) (KC b2) (compete b1 b2) (proposed #x8 b1) (proposed #x8 b2)
       (hasHonestFastVote b2) (forall ((v View)) (= (skips e0 v) #x0))`,
     blocks: 3,
     epochs: 1,
@@ -69,14 +99,14 @@ export const EXAMPLES: readonly Example[] = [
   {
     name: "two faulty skip",
     says: "A fork under fast finality that leaves no evidence.",
-    formula: "(= (honest e0) #x3) fork (= (offenders e0) #x0) (forall ((b Block)) (not (KC b)))",
+    formula: "(= (honest e0) #x3) provenFork (= (offenders e0) #x0) (forall ((b Block)) (not (KC b)))",
     blocks: 2,
     epochs: 1,
   },
   {
     name: "three faulty",
     says: "A fork under standard finality that leaves no evidence.",
-    formula: "(= (honest e0) #x1) fork (= (offenders e0) #x0) (forall ((b Block)) (= (fastVotes b) (keeps b) #x0))",
+    formula: "(= (honest e0) #x1) provenFork (= (offenders e0) #x0) (forall ((b Block)) (= (fastVotes b) (keeps b) #x0))",
     blocks: 2,
     epochs: 1,
   },

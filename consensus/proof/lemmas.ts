@@ -80,6 +80,12 @@ const CHAIN: readonly Lemma[] = [
     uses: "decided certified committedHasQC thresholdBounds",
   },
   {
+    name: "decidedIsUnavoidable",
+    of: "(b Block)",
+    claim: "(=> noFaultyQuorum noContest (decided b) (unavoidable b))",
+    uses: "unavoidable noContest decidedIsCertified",
+  },
+  {
     name: "certifiedIsJustified",
     of: "(b Block)",
     claim: `(=> noFaultyQuorum (certified b)
@@ -95,54 +101,61 @@ const CHAIN: readonly Lemma[] = [
     uses: "certifiedIsJustified hasCertifiedParent fitsEpochEnd ancestry naturalViews",
   },
   {
-    name: "decidedIsNotSkipped",
+    name: "unavoidableIsNotSkipped",
     of: "(d Block) (b Block)",
-    claim: `(=> noFaultyQuorum noContest (decided d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view b))
+    claim: `(=> noFaultyQuorum (unavoidable d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view b))
       (or (= b d) (<= (view d) (view (parent b)))))`,
-    uses: "noContest contested certifiedIsJustified skipsOnlyTCs",
+    uses: "unavoidable contested certifiedIsJustified skipsOnlyTCs",
   },
   {
     name: "parentIsInEpoch",
     of: "(d Block) (b Block)",
-    claim: `(=> noFaultyQuorum (hasOneBase (epoch d)) (decided d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view (parent b)))
+    claim: `(=> noFaultyQuorum (hasOneBase (epoch d)) (unavoidable d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view (parent b)))
       (not (isFirst b)))`,
-    uses: "decidedIsCertified descendsFromBase certifiedIsJustified hasOneBase",
+    uses: "unavoidable descendsFromBase certifiedIsJustified hasOneBase",
   },
   {
     name: "oneChainInEpoch",
     of: "(d Block) (b Block)",
-    claim: `(=> noFaultyQuorum noContest (hasOneBase (epoch d)) (decided d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view b))
+    claim: `(=> noFaultyQuorum (hasOneBase (epoch d)) (unavoidable d) (certified b) (= (epoch d) (epoch b)) (<= (view d) (view b))
       (and (isAncestor (head d) (head b)) (=> (endsEpoch d) (and (endsEpoch b) (= (head b) (head d))))))`,
     inductionOn: "(view b)",
-    uses: "decidedIsNotSkipped parentIsInEpoch certifiedIsJustified hasCertifiedParent fitsEpochEnd ancestry naturalViews",
+    uses: "unavoidableIsNotSkipped parentIsInEpoch certifiedIsJustified hasCertifiedParent fitsEpochEnd ancestry naturalViews",
   },
   {
     name: "oneEpochPerNumber",
     of: "(a Block) (e Epoch) (b Block) (g Epoch)",
     claim: "(=> noFaultyQuorum noContest (isBase a e) (isBase b g) (= (number e) (number g)) (and (= a b) (= e g)))",
     inductionOn: "(number e)",
-    uses: "isBase hasOneBase decidedIsCertified descendsFromBase oneChainInEpoch naturalEpochs",
+    uses: "isBase hasOneBase decidedIsUnavoidable decidedIsCertified descendsFromBase oneChainInEpoch naturalEpochs",
   },
   {
     name: "oneChainPerNumber",
     of: "(d Block) (b Block)",
-    claim: `(=> noFaultyQuorum noContest (decided d) (decided b) (= (number (epoch d)) (number (epoch b)))
+    claim: `(=> noFaultyQuorum noContest (unavoidable d) (unavoidable b) (= (number (epoch d)) (number (epoch b)))
       (or (<= (view d) (view b)) (endsEpoch b)) (isAncestor (head d) (head b)))`,
-    uses: "oneEpochPerNumber hasOneBase decidedIsCertified descendsFromBase oneChainInEpoch",
+    uses: "oneEpochPerNumber hasOneBase unavoidable descendsFromBase oneChainInEpoch",
   },
   {
     name: "oneChainAcrossEpochs",
     of: "(d Block) (b Block)",
-    claim: `(=> noFaultyQuorum noContest (decided d) (decided b) (< (number (epoch d)) (number (epoch b)))
+    claim: `(=> noFaultyQuorum noContest (unavoidable d) (unavoidable b) (< (number (epoch d)) (number (epoch b)))
       (isAncestor (head d) (head b)))`,
     inductionOn: "(number (epoch b))",
-    uses: "isBase decidedIsCertified descendsFromBase oneChainPerNumber ancestry naturalEpochs",
+    uses: "isBase decidedIsUnavoidable unavoidable descendsFromBase oneChainPerNumber ancestry naturalEpochs",
   },
   {
-    name: "forkNeedsContest",
+    name: "oneChain",
+    of: "(d Block) (c Block) (a Block) (b Block)",
+    claim: `(=> noFaultyQuorum noContest (unavoidable d) (unavoidable c) (isAncestor a (head d)) (isAncestor b (head c))
+      (or (isAncestor a b) (isAncestor b a)))`,
+    uses: "oneChainPerNumber oneChainAcrossEpochs ancestry oneParent",
+  },
+  {
+    name: "provenForkNeedsContest",
     of: "",
-    claim: "(=> noFaultyQuorum noContest (not fork))",
-    uses: "fork final oneChainPerNumber oneChainAcrossEpochs ancestry oneParent",
+    claim: "(=> noFaultyQuorum noContest (not provenFork))",
+    uses: "provenFork proven decidedIsUnavoidable oneChain",
   },
 ];
 
@@ -188,16 +201,16 @@ const CONVICTION: readonly Lemma[] = [
   },
   {
     name: "conviction",
-    says: "Unless a quorum is faulty, a fork leaves evidence against a third of the weight, or a third has kept or skipped without a proof.",
+    says: "Unless a quorum is faulty, proven blocks conflict only if a third has signed evidence, or kept or skipped without a proof.",
     of: "",
-    claim: "(=> noFaultyQuorum fork (exists ((b Block)) (or (convictsThird (epoch b)) (retracted b))))",
-    uses: "forkNeedsContest noContest contestConvicts",
+    claim: "(=> noFaultyQuorum provenFork (exists ((b Block)) (or (convictsThird (epoch b)) (retracted b))))",
+    uses: "provenForkNeedsContest noContest contestConvicts",
   },
   {
     name: "standardConviction",
-    says: "Under standard finality it always leaves that evidence.",
+    says: "Under standard finality a third has then always signed evidence.",
     of: "",
-    claim: "(=> noFaultyQuorum fork (forall ((b Block)) (not (FC b))) (exists ((e Epoch)) (convictsThird e)))",
+    claim: "(=> noFaultyQuorum provenFork (forall ((b Block)) (not (FC b))) (exists ((e Epoch)) (convictsThird e)))",
     uses: "conviction retracted",
   },
   {
@@ -206,6 +219,60 @@ const CONVICTION: readonly Lemma[] = [
     of: "(n Node) (e Epoch)",
     claim: "(=> (in n (honest e)) (not (in n (offenders e))))",
     uses: "offenders R1.once R2.once R4.once R8.timeout FF4.timeout FF9.keep",
+  },
+];
+
+/** SP14: the same for blocks that are final before the check. Commit votes that were only sent are no evidence. */
+const UNPROVEN: readonly Lemma[] = [
+  {
+    name: "earlyHasQC",
+    of: "(b Block)",
+    claim: "(=> noFaultyQuorum authenticLinks (finalEarly b) (and (QC b) (not (endsEpoch b)) (isQuorum (epoch b) (sentCommits b))))",
+    uses: "finalEarly authenticLinks quorumHasHonest SP14.quorum SP14.end R4.certified",
+  },
+  {
+    name: "forkNeedsContest",
+    of: "",
+    claim: "(=> noFaultyQuorum authenticLinks noContest fork (exists ((b Block)) (and (finalEarly b) (contested b))))",
+    uses: "fork final proven earlyHasQC certified unavoidable decidedIsUnavoidable oneChain",
+  },
+  {
+    name: "convictedAreBlamed",
+    of: "(e Epoch)",
+    claim: "(=> (convictsThird e) (blamesThird e))",
+    uses: "convictsThird blamesThird culprits subset",
+  },
+  {
+    name: "overlapBlames",
+    of: "(e Epoch) (s Group) (t Group)",
+    claim: "(=> (isQuorum e s) (isQuorum e t) (forall ((n Node)) (=> (in n s) (in n t) (in n (culprits e)))) (blamesThird e))",
+    uses: "blamesThird overlap subset intersection thresholdBounds",
+    hints: ["(weight e (both s t))"],
+  },
+  {
+    name: "sentAndGivenUp",
+    of: "(a Block) (b Block)",
+    claim: "(=> (sameView a b) (isQuorum (epoch b) (sentCommits b)) (or (KC a) (TC (epoch b) (view b))) (blamesThird (epoch b)))",
+    uses: "TC overlapBlames culprits offenders",
+  },
+  {
+    name: "earlyContestBlames",
+    of: "(b Block)",
+    claim: "(=> noFaultyQuorum authenticLinks (finalEarly b) (contested b) (blamesThird (epoch b)))",
+    uses: "earlyHasQC contested certified twoQCs convictedAreBlamed sentAndGivenUp",
+  },
+  {
+    name: "blame",
+    says: "If a block of the fork is unproven, that third may include validators that have only sent a commit vote without signing it.",
+    of: "",
+    claim: "(=> noFaultyQuorum authenticLinks fork (exists ((b Block)) (or (blamesThird (epoch b)) (retracted b))))",
+    uses: "forkNeedsContest noContest contestConvicts convictedAreBlamed earlyContestBlames",
+  },
+  {
+    name: "honestIsNoCulprit",
+    of: "(n Node) (e Epoch)",
+    claim: "(=> authenticLinks (in n (honest e)) (not (in n (culprits e))))",
+    uses: "authenticLinks culprits noSelfEvidence",
   },
 ];
 
@@ -230,23 +297,24 @@ const SAFETY: readonly Lemma[] = [
   },
   {
     name: "safety",
-    says: "No two conflicting blocks are final, in one epoch or across epochs, but for the exception of FF17's unanimous case.",
+    says: "No two conflicting blocks are final, proven or not, in one epoch or across epochs, but for the exception of FF17's unanimous case.",
     of: "",
-    claim: "(=> fewFaulty fork (exists ((b Block)) (exception b)))",
-    uses: "fewAreNoQuorum conviction convictsThird thirdHasHonest noSelfEvidence retractedIsUnanimous unanimousIsException",
+    claim: "(=> fewFaulty authenticLinks fork (exists ((b Block)) (exception b)))",
+    uses: "fewAreNoQuorum blame blamesThird thirdHasHonest honestIsNoCulprit retractedIsUnanimous unanimousIsException",
   },
   {
     name: "standardSafety",
     says: "Under standard finality there is no exception.",
     of: "",
-    claim: "(=> fewFaulty (forall ((b Block)) (not (hasHonestFastVote b))) (not fork))",
+    claim: "(=> fewFaulty authenticLinks (forall ((b Block)) (not (hasHonestFastVote b))) (not fork))",
     uses: "safety exception hasHonestFastVote thirdHasHonest thresholdBounds",
   },
   {
     name: "fastSafety",
     says: "Under fast finality there is none while no honest validator finds the block of its own fast vote invalid.",
     of: "",
-    claim: "(=> fewFaulty (forall ((n Node) (b Block)) (=> (isHonest n b) (in n (fastVotes b)) (not (in n (foundInvalid b))))) (not fork))",
+    claim: `(=> fewFaulty authenticLinks
+      (forall ((n Node) (b Block)) (=> (isHonest n b) (in n (fastVotes b)) (not (in n (foundInvalid b))))) (not fork))`,
     uses: "safety exception thirdHasHonest intersection",
   },
 ];
@@ -292,4 +360,4 @@ const PROGRESS: readonly Lemma[] = [
   },
 ];
 
-export const LEMMAS: readonly Lemma[] = [...WEIGHTS, ...CHAIN, ...CONVICTION, ...SAFETY, ...PROGRESS];
+export const LEMMAS: readonly Lemma[] = [...WEIGHTS, ...CHAIN, ...CONVICTION, ...UNPROVEN, ...SAFETY, ...PROGRESS];

@@ -15,7 +15,8 @@ export const GROUP_TERMS = `
   (declare-fun lightest (Epoch) Int)`;
 
 /** `named` is the closing block that a tail block names, and `next` the epoch that a closing block names. Every block is its own
- *  ancestor. `head` is the highest block that a CC or FC makes final (E6). */
+ *  ancestor. `head` is the highest block that a CC or FC makes final (E6). SP14: `commits` have signed a commit vote. `sentCommits` are
+ *  those over whose links one has come, whatever its signature, and `earlyFinalizers` have taken the block for final before the check. */
 export const HISTORY_TERMS = `
   (define-sort View () Int)
   (declare-const genesis Block)
@@ -35,6 +36,8 @@ export const HISTORY_TERMS = `
   (declare-fun prepareVotes (Block) Group)
   (declare-fun fastVotes (Block) Group)
   (declare-fun commits (Block) Group)
+  (declare-fun sentCommits (Block) Group)
+  (declare-fun earlyFinalizers (Block) Group)
   (declare-fun keeps (Block) Group)
   (declare-fun foundInvalid (Block) Group)
   (declare-fun timeouts (Epoch View) Group)
@@ -100,12 +103,19 @@ export const DEFINITIONS = {
   fewFaulty: { of: "", means: "(forall ((e Epoch)) (isQuorum e (honest e)))" },
   /** In every epoch, faulty validators have at most two thirds of the weight. */
   noFaultyQuorum: { of: "", means: "(forall ((e Epoch)) (> (weight e (honest e)) (f e)))" },
+  /** Links are authenticated: nobody else can send over an honest validator's link, and it sends only what it has signed. */
+  authenticLinks: { of: "", means: "(forall ((n Node) (b Block)) (=> (isHonest n b) (in n (sentCommits b)) (in n (commits b))))" },
 
   TC: { of: "(e Epoch) (v View)", means: "(or (isQuorum e (timeouts e v)) (isQuorum e (skips e v)))" },
   certified: { of: "(b Block)", means: "(or (QC b) (KC b))" },
   decided: { of: "(b Block)", means: "(or (CC b) (FC b))" },
   /** What is final under R7, FF3 and E6, whether or not anybody has collected the certificate. */
-  final: { of: "(b Block)", means: "(exists ((d Block)) (and (decided d) (isAncestor b (head d))))" },
+  proven: { of: "(b Block)", means: "(exists ((d Block)) (and (decided d) (isAncestor b (head d))))" },
+  /** SP14: an honest validator has taken the block for final before the check. No CC of it need ever exist. */
+  finalEarly: { of: "(b Block)", means: "(exists ((n Node)) (and (isHonest n b) (in n (earlyFinalizers b))))" },
+  /** What an honest node may execute and report as final. */
+  final: { of: "(b Block)", means: "(or (proven b) (exists ((d Block)) (and (finalEarly d) (isAncestor b d))))" },
+  provenFork: { of: "", means: "(exists ((a Block) (b Block)) (and (proven a) (proven b) (not (isAncestor a b)) (not (isAncestor b a))))" },
   fork: { of: "", means: "(exists ((a Block) (b Block)) (and (final a) (final b) (not (isAncestor a b)) (not (isAncestor b a))))" },
 
   /** Those who have voted against a block. */
@@ -139,9 +149,11 @@ export const DEFINITIONS = {
 
   /** A later leader could avoid this block. */
   contested: { of: "(b Block)", means: "(or (TC (epoch b) (view b)) (exists ((a Block)) (and (compete a b) (certified a))))" },
+  /** No later leader can avoid this block, whether or not it is decided. */
+  unavoidable: { of: "(b Block)", means: "(and (certified b) (not (contested b)))" },
   noContest: { of: "", means: "(forall ((b Block)) (=> (decided b) (not (contested b))))" },
 
-  /** Those who have signed a pair of R12 or FF11 in the epoch. */
+  /** Those who have signed a pair of R12 or FF11 in the epoch. Others may hold such a signature only as part of a certificate. */
   offenders: {
     of: "(e Epoch)",
     holds: `(exists ((a Block) (b Block)) (and (= (epoch b) e) (sameView a b) (or
@@ -151,8 +163,14 @@ export const DEFINITIONS = {
       (and (in n (commits b)) (or (timedOut n b) (in n (keeps a)) (rejected n b) (skipped n b)))
       (and (in n (fastVotes b)) (timedOut n b)))))`,
   },
-  /** Evidence exists against at least a third of the weight. */
+  /** At least a third of the weight has signed evidence. */
   convictsThird: { of: "(e Epoch)", means: "(>= (* 3 (weight e (offenders e))) (W e))" },
+  /** Offenders, and those who have sent a commit vote without signing it. Its receiver can tell that, but cannot prove it to others. */
+  culprits: {
+    of: "(e Epoch)",
+    holds: "(or (in n (offenders e)) (exists ((b Block)) (and (= (epoch b) e) (in n (sentCommits b)) (not (in n (commits b))))))",
+  },
+  blamesThird: { of: "(e Epoch)", means: "(>= (* 3 (weight e (culprits e))) (W e))" },
   /** Fast voters of a block that have also kept another block or signed a skip. That alone is no evidence. */
   retractors: {
     of: "(b Block)",

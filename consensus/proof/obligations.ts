@@ -82,14 +82,14 @@ export function exampleObligation({ name, says, formula, without, blocks, epochs
   const { terms, facts } = historyTheory([...sorts, FOUR_VALIDATORS].join("\n"));
   const isOneOf = (term: string, values: readonly string[]): string => `(or ${values.map((value) => `(= ${term} ${value})`).join(" ")})`;
   const shape = [
-    "(and (= genesis b0 (parent b0)) (= (view b0) 0) (not (endsEpoch b0)) (not (certified b0)) (not (decided b0)))",
+    "(and (= genesis b0 (parent b0)) (= (view b0) 0) (not (endsEpoch b0)) (not (certified b0)) (not (decided b0)) (not (finalEarly b0)))",
     "(forall ((a Block)) (= (isAncestor a b0) (= a b0)))",
     ...domains.Epoch.map((epoch, index) => `(= (number ${epoch}) ${index})`),
     ...domains.Block.slice(1).flatMap((block, index) => [
       isOneOf(`(parent ${block})`, domains.Block.slice(0, index + 1)),
       isOneOf(`(view ${block})`, domains.View.slice(1)),
       isOneOf(`(proposer ${block})`, domains.Node),
-      `(=> (isTail ${block}) (not (isClosing ${block})))`,
+      `(=> (isTail ${block}) (and (not (isClosing ${block})) (isClosing (named ${block}))))`,
       `(forall ((a Block)) (= (isAncestor a ${block}) (or (= a ${block}) (isAncestor a (parent ${block})))))`,
     ]),
   ];

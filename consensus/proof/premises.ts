@@ -1,5 +1,5 @@
-/** The premises of the proof: what an honest validator `n` signs. An id begins with its rule in the specification. The formulas use the
- *  terms of model.ts, and simulator/checks/premises.ts checks them under the same ids. */
+/** The premises of the proof: what an honest validator `n` signs, and takes for final. An id begins with its rule in the specification. The
+ *  formulas use the terms of model.ts, and simulator/checks/premises.ts checks them under the same ids. */
 
 export interface Premise {
   readonly says: string;
@@ -35,6 +35,14 @@ export const PREMISES = {
   "R8.timeout": {
     says: "It never signs a commit vote and a timeout in one view.",
     formula: "(not (and (in n (commits b)) (timedOut n b)))",
+  },
+  "SP14.quorum": {
+    says: "Without a CC or FC, it takes a block for final only if commit votes have come over the links of a quorum.",
+    formula: "(=> (in n (earlyFinalizers b)) (isQuorum (epoch b) (sentCommits b)))",
+  },
+  "SP14.end": {
+    says: "Without a CC or FC, it takes no closing or tail block for final.",
+    formula: "(=> (in n (earlyFinalizers b)) (not (endsEpoch b)))",
   },
   "FF4.timeout": {
     says: "It never signs a fast vote and a timeout in one view.",

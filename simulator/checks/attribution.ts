@@ -1,7 +1,8 @@
-/** Attribution (accountable safety): whenever agreement breaks, the signatures seen so far implicate at least a third of the weight, and
- *  no honest validator. Two quorums overlap in more than a third, so the two conflicting certificates identify the offenders: CC against
- *  CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. An FC counts like a CC, except against a
- *  KC of another block, where no pair of vote payloads need be evidence. R8, R12, FF11. */
+/** Attribution (accountable safety): when two proven blocks conflict, the signatures seen so far implicate at least a third of the weight,
+ *  and no honest validator. Two quorums overlap in more than a third, so the two conflicting certificates identify the offenders: CC
+ *  against CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. An FC counts like a CC, except against a
+ *  KC of another block, where no pair of vote payloads need be evidence. An unproven block can conflict without any evidence.
+ *  R8, R12, FF11, SP14. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
@@ -128,7 +129,7 @@ export function createAttributionChecker(
     observe(event) {
       gather(event);
       const conflict = isBroken ? undefined : claims.read(event);
-      if (conflict === undefined) return undefined;
+      if (conflict === undefined || conflict.first.isUnproven === true || conflict.second.isUnproven === true) return undefined;
       isBroken = true;
       return validate(conflict, event.atUs);
     },

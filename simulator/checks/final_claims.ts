@@ -10,6 +10,8 @@ export interface FinalClaim {
   readonly validator: number;
   /** The supporting certificate, as "CC of view 3"; undefined if the validator only saved or reported the block as final. */
   readonly proof: string | undefined;
+  /** SP14: nobody has shown a checked certificate for it yet. */
+  readonly isUnproven?: true;
 }
 
 export interface FinalConflict {
@@ -33,7 +35,7 @@ export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, sh
 
   function claim(height: number, next: FinalClaim): void {
     const first = claims[height];
-    if (first === undefined) claims[height] = next;
+    if (first === undefined || (first.isUnproven === true && first.blockHash === next.blockHash)) claims[height] = next;
     else if (first.blockHash !== next.blockHash) conflict ??= { height, first, second: next };
   }
 
@@ -51,7 +53,7 @@ export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, sh
       } else if (event.type === "ordered" && event.isUnproven === true && honest.has(event.validator)) {
         // SP14: clients see these results, and a crash may come before the block is saved.
         const { validator, blocks } = event;
-        for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, proof: undefined });
+        for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, proof: undefined, isUnproven: true });
       }
       for (const { certificate, fault, isFinality, name, validator } of shown.read(event)) {
         const { height, blockHash, view } = certificate.ballot;

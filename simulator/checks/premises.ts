@@ -1,5 +1,5 @@
-/** The premises of the machine-checked proof (consensus/proof/premises.ts), checked on each signature of an honest validator against all
- *  signatures so far. A run that passes is one of the histories that the proof covers. */
+/** The premises of the machine-checked proof (consensus/proof/premises.ts), checked against all signatures so far whenever an honest
+ *  validator signs, or takes a block for final before the check. A run that passes is one of the histories that the proof covers. */
 
 import { PREMISE_IDS, PREMISES, type PremiseId } from "../../consensus/proof/premises.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -15,6 +15,7 @@ import { brief, reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("premises", "safety");
 
+type By = { readonly atUs: number; readonly validator: number };
 type Test = (block: Named) => boolean;
 const everyVoted = ({ vote, fastVote }: Signed, test: Test): boolean => vote.every(test) && fastVote.every(test);
 const everySupported = (own: Signed, test: Test): boolean => everyVoted(own, test) && own.keep.every(test);
@@ -27,6 +28,8 @@ const HOLDS: Record<PremiseId, (own: Signed, history: SignedHistory, validator: 
   "R4.certified": ({ commit }, history) => commit.every((block) => history.hasQc(block)),
   "R4.once": ({ commit }) => commit.length <= 1,
   "R8.timeout": ({ commit, timeout }) => commit.length === 0 || timeout.length === 0,
+  "SP14.quorum": ({ finalEarly }, history) => finalEarly.every((block) => history.hasSentCommits(block)),
+  "SP14.end": ({ finalEarly }, history) => !finalEarly.some((block) => history.endsEpoch(block)),
   "FF4.timeout": ({ fastVote, timeout }) => fastVote.length === 0 || timeout.length === 0,
   "FF6.justified": ({ keep }, history) => keep.every((block) => history.hasCertifiedParent(block) && history.skipsOnlyTcs(block)),
   "FF6.proof": ({ fastVote, keep }, history) =>
@@ -52,18 +55,29 @@ export function createPremisesChecker(cluster: CheckedCluster, scenario: Pick<Sc
   const history = new SignedHistory({ genesisHash: cluster.genesisHash, honest, epochs: sets.epochs });
   const hashOf = createHeaderHasher();
 
-  function onSigned({ atUs, validator }: { atUs: number; validator: number }, payload: SignedPayload): Violation | undefined {
-    if (!honest.has(validator) || !history.addSignature(validator, payload)) return undefined;
-    const broken = brokenPremises(history, validator, payload);
+  function validate({ atUs, validator }: By, block: Named, verb: string): Violation | undefined {
+    const broken = brokenPremises(history, validator, block);
     if (broken.length === 0) return undefined;
-    const { kind, epoch, view, blockHash } = payload;
-    const what = `Validator ${validator} signed a ${kind} (${brief(blockHash)}) in view ${view} of epoch ${epoch}.`;
+    const what = `Validator ${validator} ${verb} (${brief(block.blockHash)}) in view ${block.view} of epoch ${block.epoch}.`;
     return reportViolation(atUs, [validator], [what, ...broken.map((id) => `That breaks ${id}: "${PREMISES[id].says}"`)].join(" "));
+  }
+
+  function onSigned(by: By, payload: SignedPayload): Violation | undefined {
+    if (!honest.has(by.validator) || !history.addSignature(by.validator, payload)) return undefined;
+    return validate(by, payload, `signed a ${payload.kind}`);
+  }
+
+  function onFinalEarly(by: By, blockHash: string): Violation | undefined {
+    const { atUs, validator } = by;
+    if (!honest.has(validator)) return undefined;
+    const block = history.addFinalEarly(validator, blockHash);
+    if (block !== undefined) return validate(by, block, "executed an unproven block");
+    return reportViolation(atUs, [validator], `Validator ${validator} executed block ${brief(blockHash)}, which nobody has stored.`);
   }
 
   return {
     invariant: "premises",
-    interests: ["signedVote", "signedProposal", "saved", "validated", "fault", "signer"],
+    interests: ["signedVote", "signedProposal", "ordered", "saved", "validated", "fault", "signer"],
     observe(event) {
       if (event.type === "signedVote") return onSigned(event, event.vote.ballot);
       if (event.type === "signedProposal") {
@@ -72,6 +86,8 @@ export function createPremisesChecker(cluster: CheckedCluster, scenario: Pick<Sc
         history.addHeader(blockHash, header);
         return onSigned(event, { kind: "proposal", epoch: header.epoch, view: header.view, height: header.height, blockHash });
       }
+      if (event.type === "ordered" && event.isUnproven === true)
+        return event.blocks.map(({ blockHash }) => onFinalEarly(event, blockHash)).find((violation) => violation !== undefined);
       sets.read(event);
       if (event.type === "saved") for (const { blockHash, block } of event.durable.blocks) history.addHeader(blockHash, block.header);
       if (event.type === "validated" && (event.verdict === "invalid" || event.verdict === "tooMuchGas"))

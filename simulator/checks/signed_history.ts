@@ -18,8 +18,8 @@ export interface Named {
   readonly blockHash: string;
 }
 
-/** What one validator has signed in one view. */
-export type Signed = Record<SignedPayload["kind"] | "rejection" | "skip", readonly Named[]>;
+/** What one validator has signed in one view, and the blocks that it has taken for final before the check (SP14). */
+export type Signed = Record<SignedPayload["kind"] | "rejection" | "skip" | "finalEarly", readonly Named[]>;
 
 type InView = Pick<Named, "epoch" | "view">;
 type Header = Pick<BlockHeader, "epoch" | "view" | "height" | "parentHash" | "parentView" | "end">;
@@ -32,7 +32,17 @@ export interface HistoryOptions {
   readonly epochs: readonly Pick<CheckedCluster, "weights" | "domain">[];
 }
 
-const NOTHING: Signed = { proposal: [], vote: [], fastVote: [], commit: [], timeout: [], keep: [], rejection: [], skip: [] };
+const NOTHING: Signed = {
+  proposal: [],
+  vote: [],
+  fastVote: [],
+  commit: [],
+  timeout: [],
+  keep: [],
+  rejection: [],
+  skip: [],
+  finalEarly: [],
+};
 
 export const isSame = (left: Named, right: Named): boolean => left.blockHash === right.blockHash && left.height === right.height;
 
@@ -64,15 +74,15 @@ export class SignedHistory {
 
   /** Returns false for a repetition. */
   addSignature(validator: number, payload: SignedPayload): boolean {
-    const { epoch, view } = payload;
-    this.#signed[epoch] ??= new RecentMap(VIEWS_MAX);
-    const all = this.#signed[epoch].get(view) ?? [];
-    this.#signed[epoch].set(view, all);
-    all[validator] ??= { ...NOTHING };
-    const kind = kindOf(payload);
-    if (includes(all[validator][kind], payload)) return false;
-    all[validator][kind] = [...all[validator][kind], payload];
-    return true;
+    return this.#add(validator, kindOf(payload), payload);
+  }
+
+  /** Returns the block, or undefined if its header is not known. */
+  addFinalEarly(validator: number, blockHash: string): Named | undefined {
+    const header = this.#headers.get(blockHash);
+    const block = header && { epoch: header.epoch, view: header.view, height: header.height, blockHash };
+    if (block !== undefined) this.#add(validator, "finalEarly", block);
+    return block;
   }
 
   addInvalid(validator: number, blockHash: string): void {
@@ -89,6 +99,15 @@ export class SignedHistory {
 
   hasQc(block: Named): boolean {
     return this.#hasQuorum("vote", block) || this.#hasQuorum("fastVote", block);
+  }
+
+  /** An honest validator sends what it signs, so this also asks that nobody else's commit vote has passed for an honest one. */
+  hasSentCommits(block: Named): boolean {
+    return this.#hasQuorum("commit", block);
+  }
+
+  endsEpoch({ blockHash }: Named): boolean {
+    return this.#headers.get(blockHash)?.end !== undefined;
   }
 
   hasNoFcProof(block: Named): boolean {
@@ -137,6 +156,17 @@ export class SignedHistory {
     const base = this.#headers.get(header.parentHash);
     if (base?.view !== header.parentView || base.end?.nextSetHash !== this.#options.epochs[epoch]?.domain.validatorSetHash) return false;
     return (this.#ends.get(header.parentHash) ?? []).some((end) => end.epoch === epoch - 1 && this.#isDecided(end));
+  }
+
+  #add(validator: number, kind: keyof Signed, block: Named): boolean {
+    const { epoch, view } = block;
+    this.#signed[epoch] ??= new RecentMap(VIEWS_MAX);
+    const all = this.#signed[epoch].get(view) ?? [];
+    this.#signed[epoch].set(view, all);
+    all[validator] ??= { ...NOTHING };
+    if (includes(all[validator][kind], block)) return false;
+    all[validator][kind] = [...all[validator][kind], block];
+    return true;
   }
 
   #isFirst({ epoch, parentHash }: Header): boolean {

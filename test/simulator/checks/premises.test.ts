@@ -12,7 +12,7 @@ import { assert } from "../../../types/assert.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { rejectionPayload } from "../../../types/votes/skip.ts";
 import { A, B, blockOver, fastDriver, transactionHashes } from "../../consensus/fast_support.ts";
-import { payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
+import { directly, payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import { feedBack, quorumOf } from "../../support/core_driver.ts";
 import { fixtureOf } from "./history.ts";
 
@@ -45,12 +45,13 @@ const onCore =
       certificate: watched(plain.certificate, (ballot, signers) => signers.map((signer) => voted(signer, ballot))),
     };
     function start(recovered, { isValid = true } = {}) {
-      const driver = fastDriver({ fixture, self, recovered, isStarted: false });
+      const driver = fastDriver({ fixture, self, recovered, isStarted: false, config: { proofDelayMs: 100 } });
       const step = driver.core.step.bind(driver.core);
       driver.core.step = (input, moment) => {
         if (input.type === "bodyChecked" && !input.isValid) observe("validated", self, { blockHash: input.blockHash, verdict: "invalid" });
         const effects = step(input, moment);
-        for (const { type, ballot, header } of effects) {
+        for (const { type, ballot, header, blockHash } of effects) {
+          if (type === "committed") observe("ordered", self, { blocks: [{ blockHash }], isUnproven: true });
           if (type === "castVote") voted(self, ballot);
           if (type === "castProposal") proposed(header);
         }
@@ -135,6 +136,15 @@ const CASES = {
   "R8.timeout": onCore((driver, restart) => {
     driver.giveUp();
     certifyAndOffer(restart(), A);
+  }),
+  "SP14.quorum": onCore((driver) => {
+    certifyAndOffer(driver, A);
+    const vote = driver.fixture.vote(3, payloadOf("commit", A));
+    for (const validator of [1, 2, 3]) driver.step({ type: "vote", from: directly(3), vote: { ...vote, validator } });
+  }),
+  "SP14.end": onCore((driver) => {
+    certifyAndOffer(driver, CLOSING);
+    for (const validator of [1, 2]) driver.vote(validator, payloadOf("commit", CLOSING));
   }),
   "FF4.timeout": onCore((driver) => {
     driver.offer(A);

@@ -69,7 +69,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   noHonestAccused: { holds: "Evidence and peer penalties never hit an honest validator.", broken: "An honest validator was accused" },
   attribution: {
-    holds: "If agreement breaks, signatures identify at least a third of the weight as Byzantine.",
+    holds: "If two proven blocks conflict, signatures identify at least a third of the weight as Byzantine.",
     broken: "Agreement broke, and the signatures do not identify the Byzantine validators",
   },
   conservation: { holds: "The supply of every asset is conserved.", broken: "The supply of an asset is not conserved" },
