@@ -94,7 +94,8 @@ export type FaultAction =
   | { readonly type: "lateStart"; readonly validator: number }
   /** The store is gone: the operator starts it again without its key, as an observer. */
   | { readonly type: "wipe"; readonly validator: number }
-  | { readonly type: "diskFull"; readonly validator: number }
+  /** With `only`, the other files of a real validator can still be written. A simulated one has no index, and ignores it. */
+  | { readonly type: "diskFull"; readonly validator: number; readonly only?: "index" }
   | { readonly type: "slowDisk"; readonly validator: number; readonly syncMs: readonly [number, number] }
   /** Corruption that the next start must detect. The validator refuses to start and stays down. */
   | { readonly type: "bitFlip"; readonly validator: number }

@@ -151,7 +151,10 @@ function faultsWith<Extra extends Shape>(naming: typeof INDICES, extra: Extra, f
     fault("bitFlip", "Flips one bit in the store. The validator must refuse to start.", one),
     fault("truncate", "Cuts the end off the store. The validator must refuse to start.", one),
     fault("rollback", "Replaces the store with an older state.", { ...one, ...rollback }),
-    fault("diskFull", "The disk has no free space.", one),
+    fault("diskFull", "The disk has no free space.", {
+      ...one,
+      only: oneOf(["index"]).exactOptional().describe("Only the writes of this file fail. In the simulator, all do."),
+    }),
     fault("slowDisk", "Each durable write takes this long.", { ...one, by: durationRange(60_000) }, { by: "syncMs" }),
     fault("clockSkew", "The clock is ahead, or behind.", { ...one, by: wholeDuration(-DELAY_MS_MAX, DELAY_MS_MAX) }, { by: "offsetMs" }),
     fault("clockDrift", "The clock runs fast, or slow. Simulator only.", { ...one, partsPerMillion: integer(-500_000, 500_000) }),

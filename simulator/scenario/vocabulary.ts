@@ -43,8 +43,10 @@ export type FaultInput =
   | ({ readonly type: "bandwidth"; readonly bytesPerSecond: number | string } & Links)
   /** SIGKILL. With `unsynced: "torn"`, half of a last write is on disk. */
   | { readonly type: "kill"; readonly validator: number; readonly unsynced?: "kept" | "lost" | "torn" }
-  /** stop: a clean shutdown. restart: a clean shutdown and a start. pause: SIGSTOP. diskFull: writes fail. */
-  | { readonly type: "stop" | "restart" | "pause" | "diskFull"; readonly validator: number }
+  /** stop: a clean shutdown. restart: a clean shutdown and a start. pause: SIGSTOP. */
+  | { readonly type: "stop" | "restart" | "pause"; readonly validator: number }
+  /** Writes fail: all, or `only` those of the index. */
+  | { readonly type: "diskFull"; readonly validator: number; readonly only?: "index" }
   /** Empties or corrupts the store of a validator that is not running. */
   | { readonly type: "wipe" | "bitFlip" | "truncate"; readonly validator: number }
   /** Takes the last `saves` writes from the store of a validator that is not running. Without `saves`, restores its backup. */

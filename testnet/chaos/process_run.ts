@@ -21,6 +21,7 @@ import type { TestnetModule } from "../module_testnet.ts";
 import { nowUs } from "../trace/now.ts";
 import { prepareAcross } from "./across.ts";
 import { type Attached, attachClients } from "./attach.ts";
+import { type AttachedHistory, attachHistory } from "./attach_history.ts";
 import { describeGuilty } from "./audit.ts";
 import { awaitParticipation } from "./await_participation.ts";
 import type { Clients } from "./clients.ts";
@@ -87,6 +88,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
   if (impure !== undefined) return { findings: [impure], checks: probed, finalHeight: 0, transactionsFinal: 0, faults: [] };
   let attached: Attached | undefined;
+  let history: AttachedHistory | undefined;
   const chaos = { ...plan.chaos, presentWeights: () => attached?.present.weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
@@ -119,19 +121,22 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const { tell, healNow } = options;
     const chaosRun = createChaosRun(testnet, { plan, tell, ...attached, output, signal: ended, healNow, runAcross });
     schedule = chaosRun.schedule;
+    history = attachHistory(testnet, plan);
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
     output.live("checking the invariants");
     const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
+    const served = await untilAborted(history.checks(), ended);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return {
       ...result,
-      checks: [...checks, ...probed],
+      checks: [...checks, ...served, ...probed],
       speed: clients.readSpeed(),
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };
   } finally {
     attached?.clients.stop();
+    history?.stop();
     await kept.end();
   }
 }

@@ -5,6 +5,7 @@
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import type { OpenStore } from "../../node/machine/recovery_start.ts";
 import { createStream, type Stream } from "../../simulator/trace/streams.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -20,6 +21,7 @@ const SAVE = "before sync journal";
 /** The steps that need free space. */
 const GROWING = /^before (append|create|write|replace) /;
 const ROOM = "room";
+const INDEX_FILE = /\/index(-\d+)?\.sqlite$/;
 
 /** `directory` is the validator's own, outside its store. */
 export function createFaultyDisk(
@@ -30,16 +32,22 @@ export function createFaultyDisk(
   const store = join(directory, "data");
   /** The ids of the faults that fill the disk. */
   let filling: readonly number[] = [];
+  /** The ids of those that only the index meets. */
+  let fillingIndex: readonly number[] = [];
+  let isWrapped = false;
   let isSmall = false;
   let slow: { readonly id: number; readonly syncMs: readonly [number, number]; readonly stream: Stream } | undefined;
 
   feed.follow((faults) => {
     const own = faults.filter(({ action }) => "validator" in action && action.validator === self);
-    filling = own.filter(({ action }) => action.type === "diskFull").map(({ id }) => id);
+    const idsOf = (only: FaultOf<"diskFull">["only"]): readonly number[] =>
+      own.filter(({ action }) => action.type === "diskFull" && action.only === only).map(({ id }) => id);
+    [filling, fillingIndex] = [idsOf(undefined), idsOf("index")];
+    if (fillingIndex.length > 0 && !isWrapped) beforeIndexCommits(refuseIndex);
+    isWrapped ||= fillingIndex.length > 0;
     isSmall = isSmallDisk(store);
-    if (!isSmall) setRoom(room, filling.length === 0);
-    else if (filling.length > 0) fillDisk(store);
-    else emptyDisk(store);
+    setRoom(room, fillingIndex.length === 0 && (isSmall || filling.length === 0));
+    if (isSmall) (filling.length > 0 ? fillDisk : emptyDisk)(store);
     const found = own.find(({ action }) => action.type === "slowDisk");
     slow = found && { id: found.id, syncMs: (found.action as FaultOf<"slowDisk">).syncMs, stream: createStream(found.id, "disk") };
   });
@@ -47,6 +55,12 @@ export function createFaultyDisk(
   function countRefusal(error: unknown): never {
     if (fullDiskOf(error) !== undefined) for (const id of filling) feed.countEffect(id);
     throw error;
+  }
+
+  function refuseIndex(): void {
+    if (fillingIndex.length === 0) return;
+    for (const id of fillingIndex) feed.countEffect(id);
+    throw Object.assign(new Error("database or disk is full"), { code: "ERR_SQLITE_ERROR", errcode: 13, path: join(room, "index") });
   }
 
   function onDurableWrite(_: number, label: string): void {
@@ -61,6 +75,15 @@ export function createFaultyDisk(
   return async (options) => {
     const opening = openFileStore({ ...options, onDurableWrite });
     return isSmall ? withFailures(await opening.catch(countRefusal), countRefusal) : opening;
+  };
+}
+
+/** SQLite writes by itself, and not through the store's files. */
+function beforeIndexCommits(call: () => void): void {
+  const { exec } = DatabaseSync.prototype;
+  DatabaseSync.prototype.exec = function (this: DatabaseSync, sql) {
+    if (sql === "COMMIT" && INDEX_FILE.test(this.location() ?? "")) call();
+    exec.call(this, sql);
   };
 }
 

@@ -1,16 +1,21 @@
-# One validator loses power right after a vote, and later all do: unsynced writes are lost, and nothing final is.
+# Under trading load, validators lose power after a vote, after a snapshot, and all at once: each serves all that it served.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: power_cut
 seed: 940
 validators: 4
-protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
-workload: { perSecond: 20, mix: { transfer: 1 } }
+protocol: { deltaMsMin: 100, deltaMsMax: 2000, commonHeightsApart: 32, snapshotBlocks: 32 }
+workload: { perSecond: 10, mix: { transfer: 1 } }
+markets: {}
+modules:
+  perSecond: 4
+  genesis: [{ name: venue }, { name: oracles }, { name: margin }]
 faults:
   - { type: powerCut, validator: 1, when: { on: save, validator: 1, content: vote, edge: after, nth: 10 }, for: 1s }
-  - { type: powerCut, validator: 0, at: 8s, for: 1s }
-  - { type: powerCut, validator: 1, at: 8s, for: 1s }
-  - { type: powerCut, validator: 2, at: 8s, for: 1s }
-  - { type: powerCut, validator: 3, at: 8s, for: 1s }
-phases: { faultsMs: 12s, settleMsMax: 1m }
+  - { type: powerCut, validator: 0, when: { on: height, height: 70, validator: 0 }, for: 1s }
+  - { type: powerCut, validator: 0, at: 10s, for: 1s }
+  - { type: powerCut, validator: 1, at: 10s, for: 1s }
+  - { type: powerCut, validator: 2, at: 10s, for: 1s }
+  - { type: powerCut, validator: 3, at: 10s, for: 1s }
+phases: { faultsMs: 13s, settleMsMax: 1m }
 expect: pass

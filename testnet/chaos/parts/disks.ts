@@ -16,7 +16,7 @@ export const disksPart: ScenarioPart = {
       kindOf(action.type)?.takesProcess === true && "validator" in action ? [action.validator] : [],
     );
     const full = faults.flatMap(({ action }) =>
-      action.type === "diskFull" && !ending.includes(action.validator) ? [action.validator] : [],
+      action.type === "diskFull" && action.only === undefined && !ending.includes(action.validator) ? [action.validator] : [],
     );
     return { smallDisks: phases.faultsMs <= SHORT_MS ? [...new Set(full)] : [] };
   },

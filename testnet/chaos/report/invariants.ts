@@ -102,6 +102,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   bids: { holds: "Blocks contain only valid bids of builders.", broken: "A block contains an invalid bid" },
   bonds: { holds: "Builders pay what they bid.", broken: "A builder did not pay what it bid" },
+  servedHistory: {
+    holds: "After a restart, a validator serves the receipts, proofs, fills and events that it served before.",
+    broken: "A validator lost a part of its history",
+  },
   allJudged: {
     holds: "No trace events were dropped, so the verdict covers the whole run.",
     broken: "Trace events were dropped, so only a part of the run was checked",
