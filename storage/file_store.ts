@@ -116,6 +116,7 @@ class FileStore implements Store {
     const checked = checkDurable(durable, this.#context);
     if (this.#parts.evidence.isFull) this.#rewriteEvidence();
     try {
+      this.#index.checkHealth();
       this.#parts.raiseFormatFor(durable);
       for (const proof of durable.boundaries ?? []) this.#parts.boundaries.save(proof);
       this.#write(checked, durable);

@@ -70,13 +70,13 @@ export class ModuleEvents extends ChainDatabase {
     }));
   }
 
-  /** Deletes a few heights below `below` or before a gap; false when none is left. */
+  /** Deletes a few heights below `below`; false when none is left. */
   forgetSome(below: Height, heightsMax: number = HEIGHTS_FORGOTTEN_AT_ONCE): boolean {
     const { oldest, forgetEvents, forgetKeys } = this.#statements;
     if (below > this.first) this.setFirst(below);
-    const from = Number(oldest.get()?.height ?? this.first);
-    if (from >= this.first) return false;
-    const to = Math.min(this.first, from + heightsMax);
+    const from = Number(oldest.get()?.height ?? below);
+    if (from >= below) return false;
+    const to = Math.min(below, from + heightsMax);
     inTransaction(this.#database, () => {
       forgetKeys.run(to);
       forgetEvents.run(to);

@@ -194,7 +194,7 @@ function openDatabase({ directory, file, schema = "" }: Pick<SqliteOptions<unkno
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     database = new DatabaseSync(join(directory, file));
-    database.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
+    database.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
       BEGIN EXCLUSIVE; ${SCHEMA} ${schema}; COMMIT;`);
     return database;
   } catch (cause) {

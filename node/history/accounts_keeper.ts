@@ -19,12 +19,12 @@ interface Context extends KeeperContext {
 
 export const ACCOUNTS_KEEPER: KeeperKind<DecodingModules, AccountsKeeper, Context> = {
   name: "accounts",
-  open(first, { dataDirectory: directory, store, contents, ledger, log }) {
+  open(first, { dataDirectory: directory, store, contents, ledger, log, fail }) {
     const { known } = ledger.modules;
     const apisOf = (modules: DecodingModules) =>
       modules?.flatMap(({ id, version }) => known.find((api) => api.id === id && api.version === version) ?? []);
     let apis = apisOf(first);
-    const indexer = startHistory({ directory, store, contents, declarations: () => apis, log });
+    const indexer = startHistory({ directory, store, contents, declarations: () => apis, log, fail });
     const { noteFinal } = indexer;
     return Object.assign(indexer, {
       noteFinal(modules: DecodingModules) {

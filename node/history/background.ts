@@ -1,13 +1,22 @@
 /** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them.
  *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. */
 
-import { messageOf } from "../command/failure.ts";
+import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
 import { blockedMs } from "../threads/blocked_time.ts";
 
 export interface BackgroundWork {
   /** Signals that there is more work. */
   noteMore(): void;
+  /** Runs a piece of the work now, also after `stop`. False if it failed, which is handled like the failure of a step. */
+  attempt(run: () => void): boolean;
   stop(): void;
+}
+
+/** HK5: the error that makes the node wait for free space. Undefined for any other failure. */
+export function fullDiskFailureOf(cause: unknown): CommandFailure | undefined {
+  if (fullDiskOf(cause)?.isWorthWaiting !== true) return undefined;
+  return new CommandFailure("environment", `a history could not be written: ${messageOf(cause)}; free space on the disk`, { cause });
 }
 
 /** A step ends with the first piece of work that exceeds this time. It then rests for a multiple of its duration. */
@@ -20,7 +29,7 @@ const LATE_REST_FACTOR = 3;
 const LATE_STEP_MS_MAX = 20;
 /** Blocks that become final soon after each other are read together. */
 const FOLLOW_MS = 50;
-/** The delay after a failure, such as a full disk or a missing file. */
+/** The delay after a failure, such as a locked or missing file. */
 const RETRY_MS = 30_000;
 
 /** Its steps still end, so that reads get their turn. */
@@ -51,34 +60,50 @@ export function createBackgroundWork(options: {
   readonly proceed: () => boolean;
   /** The number of heights that wait. Work without it is never late. */
   readonly lag?: () => number;
-  /** Called once for each distinct reason. The work is retried. */
+  /** Called when the work begins to fail, or fails for another reason. It is retried. */
   readonly onFailure: (reason: string) => void;
+  /** HK5: called once, in place of `onFailure`. Nothing is done afterwards. Without it, a full disk is a failure like any other. */
+  readonly onFullDisk?: (error: unknown) => void;
 }): BackgroundWork {
   const { proceed, onFailure } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let hasStopped = false;
+  let isDiskFull = false;
   let complaint = "";
   let endedMs = performance.now();
   let blockedBeforeMs = blockedMs();
   const pace = createPace();
   const extraMs = (): number => (hasRests ? 0 : Math.min(EXTRA_MS_MAX, blockedMs() - blockedBeforeMs));
 
+  function attempt(run: () => void): boolean {
+    if (isDiskFull) return false;
+    try {
+      run();
+      complaint = "";
+      return true;
+    } catch (error) {
+      const full = options.onFullDisk && fullDiskFailureOf(error);
+      const reason = messageOf(error);
+      isDiskFull = full !== undefined;
+      if (isDiskFull) options.onFullDisk?.(full);
+      else if (reason !== complaint) onFailure(reason);
+      complaint = reason;
+      return false;
+    }
+  }
+
   function step(): void {
     timer = undefined;
     const startMs = performance.now();
-    try {
+    const isDone = attempt(() => {
       const { stepMs, restFactor } = hasRests ? pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs }) : UNRESTED;
       let isBusy = true;
       while (isBusy && performance.now() - startMs < stepMs + extraMs()) isBusy = proceed();
       blockedBeforeMs = blockedMs();
       endedMs = performance.now();
       if (isBusy) schedule(restFactor * (endedMs - startMs));
-    } catch (error) {
-      const reason = messageOf(error);
-      if (reason !== complaint) onFailure(reason);
-      complaint = reason;
-      schedule(RETRY_MS);
-    }
+    });
+    if (!isDone) schedule(RETRY_MS);
   }
 
   function schedule(afterMs: number): void {
@@ -89,6 +114,7 @@ export function createBackgroundWork(options: {
 
   return {
     noteMore: () => schedule(FOLLOW_MS),
+    attempt,
     stop() {
       hasStopped = true;
       clearTimeout(timer);

@@ -1,12 +1,11 @@
 /** Records what blocks leave for a module's file, behind execution. Executing a block only queues its rows. They are written by a timer,
- *  before a read, and before a snapshot, so replaying blocks after a crash restores whatever was lost. */
+ *  before a read, and durably before a snapshot, so replaying blocks after a crash restores whatever was lost. */
 
 import type { ExecutionResult } from "../../types/application.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
-import { messageOf } from "../command/failure.ts";
 import type { ModuleService, ServiceContext } from "../modules/service.ts";
-import { createBackgroundWork } from "./background.ts";
-import { type Keeper, type KeeperContext, type KeeperKind, openKeeper } from "./keeper.ts";
+import { type KeeperContext, type KeeperKind, openKeeper } from "./keeper.ts";
+import { type Recorded, type RecordedFile, startRecording } from "./recording.ts";
 
 export interface RowsOfBlock<Row> {
   readonly height: Height;
@@ -14,13 +13,12 @@ export interface RowsOfBlock<Row> {
   readonly entries: readonly Row[];
 }
 
-export interface RowFile<Row> {
+export interface RowFile<Row> extends RecordedFile {
   readonly bytes: number;
   /** Appends blocks in ascending order, atomically, and skips those that it has. */
   write(blocks: readonly RowsOfBlock<Row>[]): void;
   /** Deletes up to `count` of the oldest rows, if they are below the height. Returns false if it found none. */
   forgetSome(below: Height, count: number): boolean;
-  close(): void;
 }
 
 export interface BlockRecorder<Reads> extends ModuleService {
@@ -28,17 +26,16 @@ export interface BlockRecorder<Reads> extends ModuleService {
   file(): Reads;
 }
 
-interface RowKeeper<Row> extends Keeper {
+interface RowKeeper<Row> extends Recorded {
   note(block: RowsOfBlock<Row> & { readonly bytes: number }): void;
   noteFinal(): void;
-  flush(): void;
 }
 
 export type RowKeeperKind<Row, Reads> = KeeperKind<ChainId, RowKeeper<Row> & Reads>;
 
-interface Recording<File, Reads> extends Pick<KeeperContext, "store" | "log"> {
-  /** For the log, such as "the entries of namespaces". */
-  readonly what: string;
+interface RowOptions<File, Reads> extends Pick<KeeperContext, "store" | "log" | "fail"> {
+  /** For the log and the status. */
+  readonly history: string;
   open(): File;
   /** `file` writes the queue first. */
   readsOf(file: () => File): Reads;
@@ -48,7 +45,7 @@ interface Recording<File, Reads> extends Pick<KeeperContext, "store" | "log"> {
 const QUEUED_BYTES_MAX = 16 * 1024 * 1024;
 /** In one write of the timer. A block is never split. */
 const WRITTEN_BYTES = 128 * 1024;
-/** What a row counts beside its data. */
+/** What a block counts, and a row beside its data. */
 const ROW_BYTES = 512;
 const FORGOTTEN_AT_ONCE = 64;
 
@@ -58,16 +55,19 @@ export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Re
   rowsOf: (result: ExecutionResult) => readonly Row[],
 ): BlockRecorder<Reads> {
   const kept = openKeeper<ChainId, RowKeeper<Row>, KeeperContext>(kind, context.chainId, context);
-  const flush = (): void => kept.call.flush();
   return {
     file: () => kept.call as Reads,
     onExecuted({ height, timeMs }, result) {
       const entries = rowsOf(result);
-      const bytes = entries.reduce((sum, { data }) => sum + ROW_BYTES + data.length, 0);
-      if (entries.length > 0) kept.tell(bytes).note({ height, timeMs, entries, bytes });
+      const bytes = entries.reduce((sum, { data }) => sum + ROW_BYTES + data.length, ROW_BYTES);
+      // HK7: blocks without rows are noted too, or they could not be told from a gap.
+      kept.tell(bytes).note({ height, timeMs, entries, bytes });
     },
     onFinal: () => kept.tell(0).noteFinal(),
-    beforeSnapshot: flush,
+    beforeSnapshot: () => kept.call.sync(),
+    get gaps() {
+      return kept.gaps;
+    },
     get bytes() {
       return kept.bytes;
     },
@@ -75,10 +75,10 @@ export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Re
   };
 }
 
-export function keepRows<Row, File extends RowFile<Row>, Reads>(recording: Recording<File, Reads>): RowKeeper<Row> & Reads {
-  const { store, log, what } = recording;
+export function keepRows<Row, File extends RowFile<Row>, Reads>(options: RowOptions<File, Reads>): RowKeeper<Row> & Reads {
+  const { store } = options;
   let opened: File | undefined;
-  const file = (): File => (opened ??= recording.open());
+  const file = (): File => (opened ??= options.open());
   const queue: (RowsOfBlock<Row> & { readonly bytes: number })[] = [];
   let [queuedBytes, oldestSeen] = [0, -1];
 
@@ -95,43 +95,40 @@ export function keepRows<Row, File extends RowFile<Row>, Reads>(recording: Recor
     return true;
   }
 
-  const complain = (reason: string): void => log.warn({ height: queue[0]?.height, reason }, `${what} cannot be written`);
-  const proceed = (): boolean => write(WRITTEN_BYTES) || file().forgetSome(store.oldestHeight, FORGOTTEN_AT_ONCE);
-  const work = createBackgroundWork({ proceed, onFailure: complain });
-
-  function flush(): void {
-    try {
-      write(Number.POSITIVE_INFINITY);
-    } catch (error) {
-      complain(messageOf(error));
-    }
-  }
+  const recording = startRecording({
+    ...options,
+    file: () => opened,
+    oldestHeight: () => store.oldestHeight,
+    writeSome: () => write(WRITTEN_BYTES),
+    writeAll: () => write(Number.POSITIVE_INFINITY),
+    forgetSome: () => file().forgetSome(store.oldestHeight, FORGOTTEN_AT_ONCE),
+  });
+  const { flush, sync, stop } = recording;
 
   return {
-    ...recording.readsOf(() => {
-      write(Number.POSITIVE_INFINITY);
+    ...options.readsOf(() => {
+      if (!flush()) throw new Error(`the history of ${options.history} cannot be written; the log says why`);
       return file();
     }),
     note(block) {
       queue.push(block);
       queuedBytes += block.bytes;
-      work.noteMore();
+      recording.noteMore();
       if (queuedBytes < QUEUED_BYTES_MAX) return;
       flush();
       [queue.length, queuedBytes] = [0, 0];
     },
     noteFinal() {
-      if (store.oldestHeight !== oldestSeen) work.noteMore();
+      if (store.oldestHeight !== oldestSeen) recording.noteMore();
       oldestSeen = store.oldestHeight;
     },
-    flush,
+    sync,
+    stop,
     get bytes() {
       return opened?.bytes ?? 0;
     },
-    stop() {
-      work.stop();
-      flush();
-      opened?.close();
+    get gaps() {
+      return recording.gaps;
     },
   };
 }

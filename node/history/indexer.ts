@@ -42,6 +42,7 @@ export function startHistory(options: {
   /** The declarations that decode long operations, to find the accounts that they name. */
   readonly declarations?: () => readonly ModuleApi[] | undefined;
   readonly log: Pick<Logger, "warn">;
+  readonly fail: (error: unknown) => void;
 }): HistoryIndexer {
   const { directory, store, log } = options;
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
@@ -87,6 +88,7 @@ export function startHistory(options: {
     proceed,
     lag: () => store.finalHeight - Math.max(history.height, store.oldestHeight),
     onFailure: (reason) => log.warn({ height: history.height, reason }, "the history of accounts stands still and is tried again"),
+    onFullDisk: options.fail,
   });
   work.noteMore();
   return {

@@ -3,12 +3,16 @@
 
 import type { AccountId, BlockHash, Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { HistoryGap } from "../../types/rpc/status.ts";
 import type { Logger } from "../operator/logger.ts";
+import { fullDiskFailureOf } from "./background.ts";
 
 /** A plain object. Its other methods and getters are its own interface. */
 export interface Keeper {
   /** The size of its files. */
   readonly bytes: number;
+  /** HK7: left out if its files can be derived again. */
+  readonly gaps?: readonly HistoryGap[];
   stop(): void;
 }
 
@@ -16,6 +20,8 @@ export interface KeeperContext {
   readonly dataDirectory: string;
   readonly store: { readonly oldestHeight: Height; finality(height: Height): { readonly blockHash: BlockHash } | undefined };
   readonly log: Pick<Logger, "warn">;
+  /** HK5: ends the node. */
+  readonly fail: (error: unknown) => void;
   readonly ledger: { readonly modules: { readonly known: readonly ModuleApi[] } };
 }
 
@@ -42,8 +48,9 @@ export interface Kept<K extends Keeper> {
   /** Calls that hold up this thread until the keeper has answered, such as the write before a snapshot (HK3).
    *  A property is read again only after the next `tell`. */
   readonly call: K;
-  /** It may be a second old. */
+  /** These two may be a second old. */
   readonly bytes: number;
+  readonly gaps: readonly HistoryGap[];
 }
 
 export interface HistoryThread {
@@ -55,20 +62,31 @@ export interface LedgerReads {
   accountsOfKeys(keys: readonly AccountId[]): readonly AccountId[];
 }
 
-/** Throws what the kind's `open` throws. */
+/** Throws what the kind's `open` throws. HK5: a full disk also ends the node. */
 export function openKeeper<Setup, K extends Keeper, Context>(
   kind: KeeperKind<Setup, K, Context>,
   setup: Setup,
-  context: NoInfer<Context> & { readonly historyThread?: HistoryThread | undefined },
+  context: NoInfer<Context> & Pick<KeeperContext, "fail"> & { readonly historyThread?: HistoryThread | undefined },
 ): Kept<K> {
-  if (context.historyThread !== undefined) return context.historyThread.open(kind, setup);
-  const keeper = kind.open(setup, context);
+  try {
+    return context.historyThread?.open(kind, setup) ?? keptHere(kind.open(setup, context));
+  } catch (error) {
+    const full = fullDiskFailureOf(error);
+    if (full !== undefined) context.fail(full);
+    throw error;
+  }
+}
+
+function keptHere<K extends Keeper>(keeper: K): Kept<K> {
   return {
     tell: () => keeper as unknown as Told<K>,
     ask: keeper as unknown as Asked<K>,
     call: keeper,
     get bytes() {
       return keeper.bytes;
+    },
+    get gaps() {
+      return keeper.gaps ?? [];
     },
   };
 }

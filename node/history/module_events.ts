@@ -1,5 +1,5 @@
 /** Records the events of declared modules, behind execution: executing a block only queues its events, and a timer writes them. All are
- *  written before a snapshot is taken, so replaying blocks after a crash restores whatever was lost. */
+ *  synced before a snapshot is taken, so replaying blocks after a crash restores whatever was lost. */
 
 import { join } from "node:path";
 import { sha256 } from "../../crypto/hashes.ts";
@@ -11,10 +11,8 @@ import type { ModuleEvent } from "../../types/modules/event.ts";
 import { indexedFieldsOf } from "../../types/rpc/module_routes.ts";
 import type { EventPosition } from "../../types/rpc/values.ts";
 import { encodeUtf8 } from "../../types/schema/utf8.ts";
-import { messageOf } from "../command/failure.ts";
-import type { Logger } from "../operator/logger.ts";
-import { createBackgroundWork } from "./background.ts";
-import type { KeeperKind } from "./keeper.ts";
+import type { KeeperContext, KeeperKind } from "./keeper.ts";
+import { type Recorded, startRecording } from "./recording.ts";
 
 export interface EventSelection {
   readonly module: number;
@@ -44,14 +42,11 @@ export interface ExecutedEvents {
   readonly events: readonly ModuleEvent[];
 }
 
-export interface ModuleEventRecorder extends ModuleEventHistory {
-  /** The size on disk. */
-  readonly bytes: number;
+export interface ModuleEventRecorder extends ModuleEventHistory, Recorded {
   /** Called for every executed block while a module is active, in order. */
   note(block: ExecutedEvents): void;
   /** Writes everything that is queued. */
   flush(): void;
-  stop(): void;
 }
 
 /** Once so many events and blocks are queued, execution writes them itself. If that fails they are dropped, and the history resumes after a gap. */
@@ -62,9 +57,9 @@ const KEY_BYTES = 16;
 
 export const EVENTS_KEEPER: KeeperKind<ChainId, ModuleEventRecorder> = {
   name: "events of modules",
-  open(chainId, { dataDirectory, ledger, store, log }) {
+  open(chainId, { dataDirectory, ledger, store, log, fail }) {
     const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
-    return createModuleEventRecorder({ open, known: ledger.modules.known, oldestHeight: () => store.oldestHeight, log });
+    return createModuleEventRecorder({ open, known: ledger.modules.known, oldestHeight: () => store.oldestHeight, log, fail });
   },
 };
 
@@ -75,9 +70,10 @@ export function createModuleEventRecorder(options: {
   readonly known: readonly ModuleApi[];
   /** Events below the store's oldest block are deleted. */
   readonly oldestHeight: () => Height;
-  readonly log: Pick<Logger, "warn">;
+  readonly log: KeeperContext["log"];
+  readonly fail: KeeperContext["fail"];
 }): ModuleEventRecorder {
-  const { known, log } = options;
+  const { known } = options;
   let opened: ModuleEvents | undefined;
   const file = (): ModuleEvents => (opened ??= options.open());
   const queue: ExecutedEvents[] = [];
@@ -98,19 +94,15 @@ export function createModuleEventRecorder(options: {
     return queue.length > 0;
   }
 
-  const complain = (reason: string): void => log.warn({ height: queue[0]?.height, reason }, "the events of modules cannot be written");
-  const work = createBackgroundWork({
-    proceed: () => write(WRITTEN_AT_ONCE) || file().forgetSome(options.oldestHeight()),
-    onFailure: complain,
+  const recording = startRecording({
+    ...options,
+    history: "events",
+    file: () => opened,
+    writeSome: () => write(WRITTEN_AT_ONCE),
+    writeAll: () => write(Number.POSITIVE_INFINITY),
+    forgetSome: () => file().forgetSome(options.oldestHeight()),
   });
-
-  function flush(): void {
-    try {
-      write(Number.POSITIVE_INFINITY);
-    } catch (error) {
-      complain(messageOf(error));
-    }
-  }
+  const { flush, sync, stop } = recording;
 
   return {
     get first() {
@@ -129,17 +121,17 @@ export function createModuleEventRecorder(options: {
     note(block) {
       queue.push(block);
       queued += 1 + block.events.length;
-      work.noteMore();
+      recording.noteMore();
       if (queued < QUEUED_MAX) return;
       flush();
       [queue.length, queued] = [0, 0];
     },
-    flush,
-    stop() {
-      work.stop();
-      flush();
-      opened?.close();
+    get gaps() {
+      return recording.gaps;
     },
+    flush,
+    sync,
+    stop,
   };
 }
 

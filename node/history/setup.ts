@@ -26,14 +26,15 @@ export function startNodeHistory(options: {
   readonly suite: SealingBackend | undefined;
   readonly historyThread: HistoryThread | undefined;
   readonly log: Logger;
+  readonly fail: (error: unknown) => void;
 }): NodeHistory {
-  const { config, access, suite, historyThread, log } = options;
+  const { config, access, suite, historyThread, log, fail } = options;
   const { ledger } = options.application;
   if (ledger === undefined) return { contents: undefined, indexer: undefined };
   const decode = createContents({ chainId: ledger.chainId, sealing: suite && { suite, publicKey: access.sealingPublicKey } });
   const contents = withAccounts(decode, (key) => ledger.query("accountOfKey", key));
   if (!config.rpc.history) return { contents, indexer: undefined };
-  const context = { dataDirectory: config.dataDirectory, store: access.store, contents, ledger, historyThread, log };
+  const context = { dataDirectory: config.dataDirectory, store: access.store, contents, ledger, historyThread, log, fail };
   const declarations = () => declarationsOf(ledger.modules)?.map(({ id, version }) => ({ id, version }));
   try {
     const indexer = openKeeper(ACCOUNTS_KEEPER, declarations(), context);

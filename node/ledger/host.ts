@@ -1,8 +1,11 @@
 /** TH7: the ledger's half of a node. It is the same code on the main thread and on its own. */
 
+import { join } from "node:path";
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
+import { lastHeightIn } from "../../storage/indexes/chain_database.ts";
 import { assert } from "../../types/assert.ts";
 import { fees } from "../../types/fees/fees.ts";
+import type { Height } from "../../types/ids.ts";
 import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
 import { startFeed } from "../feed/setup.ts";
@@ -124,9 +127,9 @@ export class Host implements LedgerHost, LedgerFacts {
   }
 
   /** The modules listen from the first replayed block on. */
-  async startModules(access: ChainAccess): Promise<void> {
+  async startModules(access: ChainAccess): Promise<readonly Height[]> {
     this.#cleanupBefore.set("startModules", this.#cleanups.at(-1)?.name);
-    const { config, bls, log } = this.#options;
+    const { config, bls, log, fail } = this.#options;
     const { parts, chain, application } = this.started;
     const { ledger, certified, noteProofAwaited, loadModules } = application;
     const { genesis, chainId, switches } = chain;
@@ -140,6 +143,7 @@ export class Host implements LedgerHost, LedgerFacts {
       certified,
       store,
       log,
+      fail,
       dataDirectory,
       forecastStepMs,
       shardWorkers,
@@ -151,6 +155,8 @@ export class Host implements LedgerHost, LedgerFacts {
     application.listen(modules);
     this.#running = { access, modules };
     this.#cleanups.push({ name: "modules", run: async () => modules.stop() });
+    const files = config.rpc.history ? parts.flatMap(({ node }) => node.databases ?? []) : [];
+    return files.flatMap((name) => lastHeightIn(join(dataDirectory, name)) ?? []);
   }
 
   async #startHistoryThread(access: ChainAccess): Promise<HistoryThread | undefined> {
@@ -189,9 +195,9 @@ export class Host implements LedgerHost, LedgerFacts {
   async serve(engine: EngineCore, builderAccess: BuilderAccess | undefined): Promise<string> {
     assert(this.#running !== undefined, "the modules start first");
     const { access, modules } = this.#running;
-    const { config, genesis, suite, log } = this.#options;
+    const { config, genesis, suite, log, fail } = this.#options;
     const { application } = this.started;
-    const history = startNodeHistory({ config, application, access, suite, historyThread: this.#historyThread, log });
+    const history = startNodeHistory({ config, application, access, suite, historyThread: this.#historyThread, log, fail });
     this.#history = history;
     this.#cleanups.push({ name: "history", run: async () => history.indexer?.call.stop() });
     this.#cleanupBefore.set("serve", this.#cleanups.at(-1)?.name);

@@ -8,6 +8,7 @@ import type { Exchange, Inquiry } from "../../p2p/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { Height } from "../../types/ids.ts";
 import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import type { NodeConfig } from "../config/config.ts";
@@ -58,7 +59,8 @@ export interface ModuleProtocols {
 
 /** The first three methods are the steps of a start, in order. The replay comes after the first. */
 export interface LedgerHost {
-  startModules(access: ChainAccess): Promise<void>;
+  /** HK6: resolves to the last height of each history that only execution produces. */
+  startModules(access: ChainAccess): Promise<readonly Height[]>;
   endReplay(): Promise<ModuleProtocols>;
   /** Resolves to the URL of the RPC server. */
   serve(core: EngineCore, builder: BuilderAccess | undefined): Promise<string>;

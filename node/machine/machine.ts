@@ -38,7 +38,7 @@ import type { Cleanup } from "../shutdown.ts";
 import { createThreads, type Threads } from "../threads/threads.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
-import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
+import { type OpenStore, openStoreAt, recoverFromStore, replayForHistories } from "./recovery_start.ts";
 import { createSealingOptions, sealingKeyInUse } from "./sealing_setup.ts";
 
 export interface MachineOptions {
@@ -114,7 +114,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const sealing =
     identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
   cleanups.push({ name: "modules", run: () => ledger.host.stopFrom("startModules") });
-  await ledger.host.startModules(chainAccessOf({ identity, store, remoteSigner, keygen: sealing?.keygen }));
+  const recorded = await ledger.host.startModules(chainAccessOf({ identity, store, remoteSigner, keygen: sealing?.keygen }));
+  replayForHistories(store, recorded, log);
   const epochMachine = startEpochMachine(application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, ledger, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, application, genesis: validators.set, store, remoteSigner });

@@ -16,6 +16,7 @@ import type { LedgerReply, LedgerRequest } from "../../engine/replica/ledger/mes
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
 import type { Application } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
@@ -96,6 +97,27 @@ export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "rec
   store.recoverBelow(certifiedHeight);
   // A pruned store may have no snapshot that old. A block with content looks back only so far (R2).
   store.recoverBelow(Height.of(Math.max(certifiedHeight, finalHead.height + 1 - EXECUTION_LAG_MAX)));
+}
+
+/** A replay from genesis may be as long as one from the oldest snapshot that a store keeps. */
+const GENESIS_REPLAY_BLOCKS_MAX = STORE_LIMITS.commonSnapshotsKept * STORE_LIMITS.commonHeightsApart;
+
+/** HK6: makes recovery begin at a snapshot that every history has reached. `recorded` has their last heights. A history that ends below all
+ *  snapshots is left out, and gets a gap. */
+export function replayForHistories(
+  store: Pick<Store, "recovered" | "recoverBelow" | "oldestHeight" | "finalHeight"> & {
+    readonly snapshots: Pick<Store["snapshots"], "heights">;
+  },
+  recorded: readonly Height[],
+  log: Pick<Logger, "warn">,
+): void {
+  const newest = store.recovered.snapshot?.height ?? 0;
+  const starts = [...(store.finalHeight <= GENESIS_REPLAY_BLOCKS_MAX ? [0] : []), ...store.snapshots.heights];
+  const earliest = starts.find((height) => height + 1 >= store.oldestHeight) ?? newest;
+  const reached = Math.min(...recorded.filter((height) => height >= earliest));
+  if (reached >= newest) return;
+  log.warn({ height: reached, snapshot: newest }, "a history ends below the newest snapshot, and is completed by a longer replay");
+  store.recoverBelow(Height.of(reached));
 }
 
 /** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,

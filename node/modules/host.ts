@@ -13,7 +13,7 @@ export interface NodePart {
   readonly node: NodeModule;
 }
 
-export interface ModuleHost extends Required<Omit<ModuleService, "changedAccounts">> {
+export interface ModuleHost extends Required<Omit<ModuleService, "changedAccounts" | "gaps">> {
   /** In list order. */
   readonly hosted: readonly HostedModule[];
   /** Starts the parts whose module has become active or planned. Call it after a snapshot was restored; executing a block calls it too. */

@@ -8,6 +8,7 @@ import type { ExecutableBlock, ExecutionResult } from "../../types/application.t
 import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
+import type { HistoryGap } from "../../types/rpc/status.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
@@ -64,6 +65,8 @@ export interface ServiceContext {
     readonly snapshots: Pick<Store["snapshots"], "heights" | "at" | "part" | "parts">;
   };
   readonly log: Pick<Logger, "info" | "warn">;
+  /** Ends the node. If the error's cause is a full disk, it waits for free space and starts again. */
+  readonly fail: (error: unknown) => void;
 }
 
 /** The calls are synchronous and on the path of execution, also while blocks are replayed at a start. They should note what happened and write
@@ -71,7 +74,7 @@ export interface ServiceContext {
 export interface ExecutionListener {
   beforeBlock?(height: Height): void;
   onExecuted?(block: ExecutableBlock, result: ExecutionResult): void;
-  /** Write everything now: after a crash only the blocks above the newest snapshot are replayed. */
+  /** Write and sync everything now: after a crash only the blocks above the newest snapshot are replayed. */
   beforeSnapshot?(): void;
 }
 
@@ -80,6 +83,8 @@ export interface ModuleService extends ExecutionListener {
   onFinal?(): void;
   /** The size of its files. It counts against `history` of the configuration, so the service must forget heights below `store.oldestHeight`. */
   readonly bytes?: number;
+  /** HK7: the heights that its history lacks, for the status. */
+  readonly gaps?: readonly HistoryGap[];
   /** FE11: the priority transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
   expectedUrgentPerSecond?(): number | undefined;
   /** PF5: the accounts that the last block has changed without a declared event or a change of their balance. */

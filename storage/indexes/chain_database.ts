@@ -1,13 +1,25 @@
-/** SQLite files that hold what executing one chain produced. Each has a table `marks` with its format version, chain id, first and last height. */
+/** SQLite files that hold what executing one chain produced. Each has a table `marks` with its format version, chain id, first and last height.
+ *  HK7: the table `gaps` has the heights that are missing between its rows. */
 
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { isSqliteUnavailable } from "./sqlite.ts";
+import { isSqliteUnavailable, syncDatabase } from "./sqlite.ts";
 
 const USED_BYTES_SQL =
   "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
+
+/** Releases up to 0.5.0 have no such table. A row without an end stands for a damaged file that this one has replaced. */
+const GAPS_SCHEMA = "CREATE TABLE IF NOT EXISTS gaps (from_height INTEGER PRIMARY KEY, to_height INTEGER)";
+/** The newest are reported. */
+const GAPS_MAX = 16;
+
+/** Both heights are missing too. */
+export interface HeightGap {
+  readonly fromHeight: Height;
+  readonly toHeight: Height;
+}
 
 /** The base of such a file: it knows which heights the file holds, and appends blocks. */
 export abstract class ChainDatabase {
@@ -16,14 +28,22 @@ export abstract class ChainDatabase {
   readonly #setMarks: StatementSync;
   #first: Height;
   #height: Height;
+  #syncedHeight = Height.ZERO;
+  #gaps: readonly HeightGap[];
+  #hasGapsTable: boolean;
+  readonly #wasSparse: boolean;
 
-  protected constructor(database: DatabaseSync) {
+  /** `wasSparse`: releases up to 0.5.0 appended only the blocks that had rows, so their last height shows no gap. */
+  protected constructor(database: DatabaseSync, { wasSparse } = { wasSparse: false }) {
+    this.#wasSparse = wasSparse;
     this.#database = database;
     this.#measure = database.prepare(USED_BYTES_SQL);
     this.#setMarks = database.prepare("UPDATE marks SET first = ?, height = ?");
     const marks = database.prepare("SELECT first, height FROM marks").get();
     this.#first = Height.of(Number(marks?.first));
     this.#height = Height.of(Number(marks?.height));
+    this.#hasGapsTable = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'gaps'").get() !== undefined;
+    this.#gaps = this.#readGaps();
   }
 
   /** The file holds all heights from this one to `height`. */
@@ -40,23 +60,57 @@ export abstract class ChainDatabase {
     return Number(this.#measure.get()?.bytes);
   }
 
+  /** Ascending. The list is replaced when a gap is added. */
+  get gaps(): readonly HeightGap[] {
+    return this.#gaps;
+  }
+
+  /** HK3: a power cut can no longer take the appended blocks. */
+  sync(): void {
+    if (this.#syncedHeight === this.#height) return;
+    syncDatabase(this.#database);
+    this.#syncedHeight = this.#height;
+  }
+
   close(): void {
     this.#database.close();
   }
 
-  /** Appends blocks in ascending order, all or none. After a gap, `first` moves to the block behind it. */
+  /** Appends blocks in ascending order, all or none. After a gap, `first` moves to the block behind it. Earlier rows stay. */
   protected append<Block extends { readonly height: Height }>(blocks: readonly Block[], insert: (block: Block) => void): void {
+    if (blocks.length === 0) return;
     let [first, height] = [this.#first, this.#height];
     inTransaction(this.#database, () => {
+      if (!this.#hasGapsTable) this.#database.exec(GAPS_SCHEMA);
       for (const block of blocks) {
         assert(block.height > height, "heights are written in order");
-        if (block.height !== height + 1) first = block.height;
+        if (block.height !== height + 1) {
+          first = block.height;
+          this.#noteGap({ fromHeight: Height.next(height), toHeight: Height.previous(first) });
+        }
         height = block.height;
         insert(block);
       }
       this.#setMarks.run(first, height);
     });
-    [this.#first, this.#height] = [first, height];
+    const hasSkipped = first !== this.#first;
+    [this.#first, this.#height, this.#hasGapsTable] = [first, height, true];
+    if (hasSkipped) this.#gaps = this.#readGaps();
+  }
+
+  /** A new file begins wherever its module does, which is a gap only if it replaces a damaged one. */
+  #noteGap({ fromHeight, toHeight }: HeightGap): void {
+    if (fromHeight === 1) this.#database.prepare("UPDATE gaps SET to_height = ?").run(toHeight);
+    else if (this.#hasGapsTable || !this.#wasSparse) this.#database.prepare("INSERT INTO gaps VALUES (?, ?)").run(fromHeight, toHeight);
+  }
+
+  #readGaps(): readonly HeightGap[] {
+    if (!this.#hasGapsTable) return [];
+    return this.#database
+      .prepare("SELECT from_height, to_height FROM gaps WHERE to_height IS NOT NULL ORDER BY from_height DESC LIMIT ?")
+      .all(GAPS_MAX)
+      .map((row) => ({ fromHeight: Height.of(Number(row.from_height)), toHeight: Height.of(Number(row.to_height)) }))
+      .reverse();
   }
 
   protected setFirst(first: Height): void {
@@ -75,6 +129,7 @@ export function openChainDatabase(options: {
 }): DatabaseSync {
   const { file, chainId, version } = options;
   let database: DatabaseSync | undefined;
+  let isDamaged = false;
   try {
     database = new DatabaseSync(file);
     database.exec(options.settings);
@@ -87,13 +142,35 @@ export function openChainDatabase(options: {
       database?.close();
       throw error;
     }
+    isDamaged = !error.message.includes("no such table");
   }
   database?.close();
   for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
   const fresh = new DatabaseSync(file);
-  fresh.exec(options.schema);
-  fresh.prepare("INSERT INTO marks VALUES (?, ?, 1, 0)").run(version, chainId);
+  try {
+    fresh.exec(`${options.schema}; ${GAPS_SCHEMA}`);
+    if (isDamaged) fresh.exec("INSERT INTO gaps VALUES (1, NULL)");
+    fresh.prepare("INSERT INTO marks VALUES (?, ?, 1, 0)").run(version, chainId);
+  } catch (error) {
+    fresh.close();
+    throw error;
+  }
   return fresh;
+}
+
+/** HK6: the last height in such a file. Undefined if it has none, or cannot be read, which its keeper reports. */
+export function lastHeightIn(file: string): Height | undefined {
+  if (!existsSync(file)) return undefined;
+  let database: DatabaseSync | undefined;
+  try {
+    database = new DatabaseSync(file);
+    const height = Number(database.prepare("SELECT height FROM marks").get()?.height);
+    return height > 0 ? Height.of(height) : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    database?.close();
+  }
 }
 
 /** Commits all that `write` does, or nothing if it throws. */

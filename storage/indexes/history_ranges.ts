@@ -126,7 +126,15 @@ export class HistoryRanges {
 
   /** Writes what is in memory, so that the next start need not read it again. The last run is not written if it ends within a height. */
   close(): void {
-    for (const { history } of this.#ranges) history.close();
+    const failures: unknown[] = [];
+    for (const { history } of this.#ranges) {
+      try {
+        history.close();
+      } catch (error) {
+        failures.push(error);
+      }
+    }
+    if (failures.length > 0) throw failures[0];
   }
 
   get #newest(): Range {

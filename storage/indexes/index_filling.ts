@@ -4,6 +4,7 @@
 import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
 import type { Files } from "../files/files.ts";
+import { fullDiskOf } from "../files/full_disk.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { FrameLocation, LogPosition } from "../logs/segmented_log.ts";
 import type { StoreParts } from "../recovery.ts";
@@ -36,7 +37,10 @@ export function openIndex(options: IndexOptions): StoreIndex {
       }
     } catch (error) {
       // SQLite found damage in the index. Damage in our own logs recurs in the last attempt, and is thrown there.
-      if (!(error instanceof Error)) throw error;
+      if (!(error instanceof Error) || fullDiskOf(error) !== undefined) {
+        for (const { database } of found) database.close();
+        throw error;
+      }
     }
     newest.database.close();
     removeDatabase(options.files, `${options.directory}/${newest.name}`);

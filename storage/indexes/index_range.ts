@@ -56,7 +56,6 @@ export class IndexRange {
   }
 
   addFinality(entries: readonly StoredFinality[]): void {
-    if (this.#failure !== undefined) return;
     for (const { entry } of entries) {
       this.#blocks.set(entry.blockHash, entry.height);
       this.#queue.push({ type: "block", height: entry.height, blockHash: entry.blockHash });
@@ -66,7 +65,6 @@ export class IndexRange {
   }
 
   addOperations(operations: readonly StoredOperation[]): void {
-    if (this.#failure !== undefined) return;
     for (const { entry, location } of operations) {
       this.#operations.set(entry.height, location);
       this.#addTransactions(entry);
@@ -77,18 +75,15 @@ export class IndexRange {
   }
 
   heightOf(blockHash: BlockHash): Height | undefined {
-    this.#checkHealth();
     return this.#blocks.get(blockHash) ?? this.#database.heightOf(blockHash);
   }
 
   operationAt(height: Height): FrameLocation | undefined {
-    this.#checkHealth();
     return this.#operations.get(height) ?? this.#database.operationAt(height);
   }
 
   /** Yields all candidate locations of the transaction, earliest first. The older ones are on disk. */
   *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
-    this.#checkHealth();
     yield* this.#database.findTransaction(hash, filters);
     for (const run of this.#runs) {
       const location = run.find(hash);
@@ -96,16 +91,16 @@ export class IndexRange {
     }
   }
 
-  /** False if `findTransaction` would certainly yield nothing, and would not throw. */
+  /** False if `findTransaction` would certainly yield nothing. */
   mayHold(hashes: HashColumn, position: number, filters: PageFilters): boolean {
-    if (this.#failure !== undefined || this.#runs.some((run) => run.hasAt(hashes, position))) return true;
+    if (this.#runs.some((run) => run.hasAt(hashes, position))) return true;
     return this.#database.mayHold({ high: hashes.wordAt(position, 0) >>> 0, low: hashes.wordAt(position, 1) >>> 0 }, filters);
   }
 
   /** Writes everything pending, except the transactions of an incomplete run. Throws StoreError "writeFailed". */
   flush(): void {
     while (this.#isWorkDue && this.#failure === undefined) this.#tryWork();
-    this.#checkHealth();
+    this.checkHealth();
   }
 
   /** Ends the current run early, so that it is written like the others. */
@@ -120,12 +115,12 @@ export class IndexRange {
     this.#database.close();
   }
 
-  /** A failing index stops lookups by hash, but never a save. It is derived data, and a restart rebuilds it. */
-  #checkHealth(): void {
+  /** I9: throws StoreError "writeFailed" once a write has failed. Lookups go on, since unwritten entries stay in memory. */
+  checkHealth(): void {
     if (this.#failure === undefined) return;
     const message =
-      "The index (index.sqlite) could not be written; lookups by hash are off, consensus goes on. " +
-      "It is the operator's move: check the disk and its free space, then restart the node, which completes the index from the logs.";
+      `The index (index.sqlite) could not be written (${this.#failure instanceof Error ? this.#failure.message : this.#failure}). ` +
+      "It is the operator's move: check the disk and its free space, and remove the file if it is damaged. A start completes the index from the logs.";
     throw new StoreError({ code: "writeFailed", message, cause: this.#failure });
   }
 
@@ -173,8 +168,6 @@ export class IndexRange {
       } else this.#database.runs.mergeSome();
     } catch (error) {
       this.#failure = error;
-      this.#queue = [];
-      this.#runs = [new PendingRun(this.#database.runs.end)];
     }
   }
 

@@ -1,9 +1,23 @@
-/** What all SQLite databases of a store share: their settings, and how their errors are told apart on Node and Deno. */
+/** What all SQLite databases of a store share: their settings, how they become durable, and how their errors are told apart on Node and Deno. */
+
+import type { DatabaseSync } from "node:sqlite";
 
 /** WAL with NORMAL: a killed process loses nothing, and a power cut loses recent rows and never the structure. On macOS that holds only with
  *  `fullfsync`, because a plain fsync does not flush the drive there; other systems ignore it. */
 export function sqliteSettings(cacheKiB: number): string {
   return `PRAGMA fullfsync = ON; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -${cacheKiB}`;
+}
+
+/** Makes all earlier commits durable, with one sync of the write-ahead log. A checkpoint would not do: it skips the sync while a reader,
+ *  such as a backup, holds it up. SQLite syncs only a commit that writes a page, and setting `user_version` always does. */
+export function syncDatabase(database: DatabaseSync): void {
+  const version = Number(database.prepare("PRAGMA user_version").get()?.user_version);
+  database.exec("PRAGMA synchronous = FULL");
+  try {
+    database.exec(`PRAGMA user_version = ${version}`);
+  } finally {
+    database.exec("PRAGMA synchronous = NORMAL");
+  }
 }
 
 /** SQLite reports ENOSPC with this code. It reports a full quota as an I/O error, and the store's own next write then names the cause. */

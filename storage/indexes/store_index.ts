@@ -94,6 +94,11 @@ export class StoreIndex {
     for (const { range } of this.#ranges) range.flush();
   }
 
+  /** I9: throws StoreError "writeFailed" if a write has failed. */
+  checkHealth(): void {
+    for (const { range } of this.#ranges) range.checkHealth();
+  }
+
   /** Like `flush`, but also writes the incomplete run, so that the next opening has nothing to read again. */
   finish(): void {
     this.#newest.range.endRun();

@@ -7,10 +7,12 @@ import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { MarketEvents } from "../../modules/markets/node/event_store.ts";
 import { writeError } from "../../storage/errors.ts";
+import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
 import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
-import { CHAIN_ID } from "./fixtures.ts";
+import { failCommits, sqliteFull } from "../support/synced_databases.ts";
+import { CHAIN_ID, describeStore, EMPTY, IDENTITY, scriptedSaves } from "./fixtures.ts";
 
 const { EDQUOT, EFBIG, EIO } = os.constants.errno;
 
@@ -50,6 +52,34 @@ t.test("fullDiskOf: a full database is recognised in the errors of exec and of r
   t.equal(fullDiskOf(thrownBy(() => database.prepare(insert).run()))?.isWorthWaiting, true);
   t.equal(fullDiskOf(thrownBy(() => database.exec("SELECT * FROM missing"))), undefined);
 });
+
+t.test(
+  "I9: the index meets a full disk first: lookups go on, the next save fails as on a full disk, and a start completes it",
+  async (t) => {
+    const root = t.testdir();
+    const open = (name: string) => openFileStore({ identity: IDENTITY, directory: `${root}/${name}`, limits: { indexQueueRowsMax: 0 } });
+    const [store, twin] = [await open("full"), await open("twin")];
+    const saves = scriptedSaves(6);
+    const lastWithRows = saves.findLastIndex(({ operations }) => operations.length > 0);
+    for (const save of saves.slice(0, lastWithRows + 1)) await twin.save(save);
+    let isFull = false;
+    failCommits(t, () => (isFull ? sqliteFull() : undefined));
+    for (const [index, save] of saves.slice(0, lastWithRows + 1).entries()) {
+      isFull = index === lastWithRows;
+      await store.save(save);
+    }
+    const expected = describeStore(twin, 6);
+    t.equal(describeStore(store, 6), expected);
+    const isWaitedFor = (done: Promise<unknown>) => done.catch((error) => fullDiskOf(error)?.isWorthWaiting);
+    t.equal(await isWaitedFor(store.save(EMPTY)), true);
+    await store.close();
+    t.equal(await isWaitedFor(open("full")), true);
+    isFull = false;
+    const again = await open("full");
+    t.equal(describeStore(again, 6), expected);
+    for (const each of [again, twin]) await each.close();
+  },
+);
 
 t.test("sqliteSettings: a sync flushes the drive on macOS too", async (t) => {
   const database = new DatabaseSync(":memory:");

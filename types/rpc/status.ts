@@ -1,7 +1,7 @@
 /** Routes that report on the node itself: its status, its health and its metrics. */
 
 import type { ChainId } from "../ids.ts";
-import { t } from "../schema/index.ts";
+import { type Infer, t } from "../schema/index.ts";
 import { defineRoute } from "./route.ts";
 import { blockHash, builtBy, count, documentedAs, height, LIST_MAX, validator, validators } from "./values.ts";
 
@@ -106,6 +106,9 @@ export const signerStatus = t.object({
   why: t.nullable(t.string).describe("why this node can neither sign nor take over; null: it can"),
 });
 
+const historyGap = t.object({ history: t.string, fromHeight: height, toHeight: height });
+export type HistoryGap = Infer<typeof historyGap>;
+
 export const statusRoute = defineRoute({
   method: "GET",
   path: "/v1/status",
@@ -127,6 +130,7 @@ export const statusRoute = defineRoute({
       executedHeight: height.describe("the same as `finalHeight`"),
       stateRoot: t.hash,
       oldestHeight: height.describe("the lowest block that this node has"),
+      historyGaps: t.optional(t.list(historyGap, LIST_MAX)).describe("heights of stored blocks that a history lacks; absent: none"),
       joining: t
         .nullable(t.object({ phase: t.literal("loading"), height, partsLoaded: count, parts: count }))
         .describe("progress of state sync; null: none is running"),

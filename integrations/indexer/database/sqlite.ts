@@ -4,6 +4,7 @@
 import { existsSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
+import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { addDecimals } from "../decimals.ts";
 import { type Cell, conflictClauseOf, type Database, type Dialect, PAGE_ROWS, type Row, Unavailable } from "./database.ts";
 import { TABLES } from "./tables.ts";
@@ -20,8 +21,7 @@ const SQLITE: Dialect = {
 };
 
 /** A power cut may lose the last commits, but each together with its cursor. */
-const WRITER_SETTINGS =
-  "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32768; PRAGMA wal_autocheckpoint = 16384";
+const WRITER_SETTINGS = `${sqliteSettings(32_768)}; PRAGMA wal_autocheckpoint = 16384`;
 
 export function openSqlite(file: string, access: "read" | "write"): Database {
   if (access === "read" && !existsSync(file))

@@ -101,7 +101,7 @@ export class MarginHistory extends ChainDatabase {
     return this.#statements.findBlockFills.all(height).map(fillOf);
   }
 
-  /** Deletes a few heights below `below` or before a gap. Returns false when none is left. The hours of contracts stay, as candles do. */
+  /** Deletes a few heights below `below`. Returns false when none is left. The hours of contracts stay, as candles do. */
   forgetSome(below: Height, heightsMax: number = HEIGHTS_FORGOTTEN_AT_ONCE): boolean {
     const { setKnown, findOldest, forget } = this.#statements;
     const first = Height.of(Math.min(below, this.height));
@@ -110,12 +110,14 @@ export class MarginHistory extends ChainDatabase {
       this.setFirst(first);
     }
     const from = Number(findOldest.get()?.height ?? this.first);
-    const to = Math.min(this.first, from + heightsMax);
+    // HK7: all that lies before a gap stays until it is pruned.
+    if (from >= first && from < this.first) return false;
+    const to = Math.min(first, from + heightsMax);
     if (from < to)
       inTransaction(this.#database, () => {
         for (const statement of forget) statement.run(to);
       });
-    return this.funding.forgetSome(firstHourOf(this.knownFromMs)) || from < to;
+    return from < to || this.funding.forgetSome(firstHourOf(this.knownFromMs));
   }
 
   /** Triggers may have ended in the gap, and their rows would stay for ever. */

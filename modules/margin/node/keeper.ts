@@ -1,9 +1,8 @@
 /** Keeps the history of margin accounts: a block is only queued, and a timer writes it. It knows no ledger (HK1). */
 
 import { join } from "node:path";
-import { messageOf } from "../../../node/command/failure.ts";
-import { createBackgroundWork } from "../../../node/history/background.ts";
-import type { Keeper, KeeperContext, KeeperKind } from "../../../node/history/keeper.ts";
+import type { KeeperContext, KeeperKind } from "../../../node/history/keeper.ts";
+import { type Recorded, startRecording } from "../../../node/history/recording.ts";
 import type { ChainId, Height } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { HOUR_MS } from "../wire/history_routes.ts";
@@ -11,11 +10,10 @@ import type { ContractSample, MarginBlock } from "./block_notes.ts";
 import { type Accrual, firstHourOf } from "./funding_store.ts";
 import { MARGIN_FILE, MarginHistory } from "./history_store.ts";
 
-export interface MarginKeeper extends Keeper, ReturnType<typeof readsOf> {
+export interface MarginKeeper extends Recorded, ReturnType<typeof readsOf> {
   /** With the queue written, as far as it can be. */
   readonly heights: Pick<MarginHistory, "first" | "height">;
   note(block: MarginBlock): void;
-  flush(): void;
 }
 
 /** Once so many rows are queued, they are written at once. If that fails they are dropped, and the history resumes after a gap. */
@@ -28,7 +26,7 @@ export const history: KeeperKind<ChainId, MarginKeeper> = {
   open: (chainId, context) => record(MarginHistory.open({ file: join(context.dataDirectory, MARGIN_FILE), chainId }), context),
 };
 
-function record(file: MarginHistory, { store, log }: KeeperContext): MarginKeeper {
+function record(file: MarginHistory, { store, log, fail }: KeeperContext): MarginKeeper {
   const queue: MarginBlock[] = [];
   let queued = 0;
   const latestSamples = new Map<number, ContractSample>();
@@ -48,20 +46,18 @@ function record(file: MarginHistory, { store, log }: KeeperContext): MarginKeepe
     return queue.length > 0;
   }
 
-  const complain = (reason: string): void => log.warn({ height: file.height, reason }, "the history of margin accounts cannot be written");
-  const work = createBackgroundWork({
-    proceed: () => write(WRITTEN_AT_ONCE) || file.forgetSome(store.oldestHeight),
+  const recording = startRecording({
+    history: "margin",
+    file: () => file,
+    oldestHeight: () => store.oldestHeight,
+    writeSome: () => write(WRITTEN_AT_ONCE),
+    writeAll: () => write(Number.POSITIVE_INFINITY),
+    forgetSome: () => file.forgetSome(store.oldestHeight),
     lag: () => queue.length,
-    onFailure: complain,
+    log,
+    fail,
   });
-
-  function flush(): void {
-    try {
-      write(Number.POSITIVE_INFINITY);
-    } catch (error) {
-      complain(messageOf(error));
-    }
-  }
+  const { flush, sync, stop } = recording;
 
   return {
     ...readsOf(file, flush),
@@ -76,21 +72,20 @@ function record(file: MarginHistory, { store, log }: KeeperContext): MarginKeepe
       hasGap = false;
       queue.push(block);
       queued += rowsOf(block);
-      work.noteMore();
+      recording.noteMore();
       if (queued < QUEUED_MAX) return;
       flush();
       hasGap = queue.length > 0;
       queue.length = 0;
       queued = 0;
     },
-    flush,
+    sync,
+    stop,
     get bytes() {
       return file.bytes;
     },
-    stop() {
-      work.stop();
-      flush();
-      file.close();
+    get gaps() {
+      return recording.gaps;
     },
   };
 }

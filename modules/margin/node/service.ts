@@ -1,4 +1,4 @@
-/** Records the history of margin accounts behind execution: a block is only queued, and a timer writes it. The queue is written before each
+/** Records the history of margin accounts behind execution: a block is only queued, and a timer writes it. The file is synced before each
  *  snapshot, so whatever a crash loses is produced again when the blocks after that snapshot are replayed (X233). */
 
 import { messageOf } from "../../../node/command/failure.ts";
@@ -37,7 +37,10 @@ function record(history: Kept<MarginKeeper>, { ledger }: ServiceContext): Margin
       const noted = block.height > recordedHeight ? notes.end(block, result) : undefined;
       if (noted !== undefined) history.tell(ROW_BYTES * rowsOf(noted)).note(noted);
     },
-    beforeSnapshot: () => history.call.flush(),
+    beforeSnapshot: () => history.call.sync(),
+    get gaps() {
+      return history.gaps;
+    },
     get bytes() {
       return history.bytes;
     },

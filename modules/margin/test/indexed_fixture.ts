@@ -15,7 +15,9 @@ export const HOUR_MS = 3_600_000;
 export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
   mkdirSync(folder, { recursive: true });
   const store = { oldestHeight: 1, finality: (height) => ({ blockHash: height.toString(16).padStart(64, "0") }) };
-  const log = { info() {}, warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
+  const [loggedGaps, failures] = [[], []];
+  const warn = (fields, message) => (/has a gap/.test(message) ? loggedGaps.push(fields) : t.fail(JSON.stringify([fields, message])));
+  const log = { info() {}, warn };
   const context = {
     ledger,
     genesis,
@@ -24,6 +26,7 @@ export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
     keepsHistory: true,
     store,
     log,
+    fail: (error) => failures.push(error),
     historyThread,
     certified() {},
   };
@@ -43,6 +46,9 @@ export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
   }
   return {
     store,
+    log,
+    loggedGaps,
+    failures,
     services,
     app,
     get,

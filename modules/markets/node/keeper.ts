@@ -2,7 +2,9 @@
 
 import { join } from "node:path";
 import { messageOf } from "../../../node/command/failure.ts";
-import type { Keeper, KeeperContext, KeeperKind } from "../../../node/history/keeper.ts";
+import { fullDiskFailureOf } from "../../../node/history/background.ts";
+import type { KeeperContext, KeeperKind } from "../../../node/history/keeper.ts";
+import type { Recorded } from "../../../node/history/recording.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { HISTORY_LIMITS } from "../../../storage/limits.ts";
 import type { BlockEvents, ExecutableBlock } from "../../../types/application.ts";
@@ -27,10 +29,9 @@ export interface NotedBlock extends Pick<ExecutableBlock, "height" | "timeMs"> {
   readonly edge: readonly Uint8Array[] | undefined;
 }
 
-export interface MarketsKeeper extends Keeper, MarketHistory, Omit<AccountHistory, "trades"> {
+export interface MarketsKeeper extends Recorded, MarketHistory, Omit<AccountHistory, "trades"> {
   note(block: NotedBlock): void;
   noteFinal(): void;
-  flush(): void;
   /** Call it once, before any read of `AccountHistory`. False if the index cannot be made. */
   openAccounts(): boolean;
   readonly accountTrades: AccountHistory["trades"];
@@ -42,7 +43,7 @@ const WAITING_BYTES_MAX = 2 ** 26;
 
 export const history: KeeperKind<ChainId, MarketsKeeper> = { name: "markets", open };
 
-function open(chainId: ChainId, { dataDirectory: directory, store, log }: KeeperContext): MarketsKeeper {
+function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: KeeperContext): MarketsKeeper {
   const oldestHeight = () => store.oldestHeight;
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
   const events = MarketEvents.open({ file: join(directory, MARKETS_FILE), chainId });
@@ -50,8 +51,8 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log }: Keeper
   const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
   const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };
   const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
-  const recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: WAITING_BYTES_MAX });
-  const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
+  const recorder = createMarketRecorder({ events, oldestHeight, log, fail, waitingBytesMax: WAITING_BYTES_MAX });
+  const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log, fail });
   let traders: { readonly places: HistoryRanges; readonly index: AccountIndex; readonly history: AccountHistory } | undefined;
 
   function accountHistory(): AccountHistory {
@@ -68,13 +69,18 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log }: Keeper
       index.noteFinal();
       traders?.index.noteFinal();
     },
-    flush: recorder.flush,
+    sync: recorder.sync,
+    get gaps() {
+      return recorder.gaps;
+    },
     openAccounts() {
       try {
         const trading = HistoryRanges.open({ name: "trading", positionsMax: EVENTS_MAX, ...shared });
-        const accounts = startAccountIndex({ places: trading, recorder, blockHashAt, oldestHeight, log });
+        const accounts = startAccountIndex({ places: trading, recorder, blockHashAt, oldestHeight, log, fail });
         traders = { places: trading, index: accounts, history: createAccountHistory({ events, recorder, index, accounts }) };
       } catch (error) {
+        const full = fullDiskFailureOf(error);
+        if (full !== undefined) fail(full);
         log.warn({ reason: messageOf(error) }, "the orders of accounts are not listed: their index cannot be made");
       }
       return traders !== undefined;

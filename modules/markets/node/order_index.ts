@@ -2,6 +2,7 @@
  *  Quotes are indexed only by their trades. */
 
 import { hash } from "node:crypto";
+import { messageOf } from "../../../node/command/failure.ts";
 import { createBackgroundWork } from "../../../node/history/background.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
 import type { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
@@ -42,6 +43,7 @@ export interface IndexOptions {
   /** The node's oldest block. The index forgets everything below it. */
   readonly oldestHeight: () => Height;
   readonly log: Pick<Logger, "warn">;
+  readonly fail: (error: unknown) => void;
 }
 
 /** The most events of one block that are indexed. Only cancelling nearly all orders of a full chain makes more; streams and proofs still have those. */
@@ -91,6 +93,7 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
     proceed,
     lag: () => recorder.height - places.height,
     onFailure: (reason) => log.warn({ height: places.height, reason }, "the index of orders stands still and is tried again"),
+    onFullDisk: options.fail,
   });
   work.noteMore();
   return {
@@ -108,7 +111,11 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
     },
     stop() {
       work.stop();
-      places.close();
+      try {
+        places.close();
+      } catch (error) {
+        log.warn({ reason: messageOf(error) }, "the end of the index of orders was not written; the next start reads it again");
+      }
     },
   };
 }

@@ -1,9 +1,8 @@
 /** Records the events of the markets without delaying execution: executing a block only queues its events, and a timer writes them. The queue is
- *  written before each snapshot, so whatever a crash loses is produced again when the blocks after that snapshot are replayed. */
+ *  synced before each snapshot, so whatever a crash loses is produced again when the blocks after that snapshot are replayed. */
 
-import { messageOf } from "../../../node/command/failure.ts";
-import { createBackgroundWork } from "../../../node/history/background.ts";
-import type { Logger } from "../../../node/operator/logger.ts";
+import type { KeeperContext } from "../../../node/history/keeper.ts";
+import { type Recording, startRecording } from "../../../node/history/recording.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import type { Height } from "../../../types/ids.ts";
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
@@ -13,7 +12,7 @@ import { noteEdge, noteEntry } from "./event_trees.ts";
 
 type Names = Pick<MarketsReader, "subaccountAt">;
 
-export interface MarketRecorder {
+export interface MarketRecorder extends Omit<Recording, "noteMore"> {
   /** All heights from here to `height` are known. */
   readonly first: Height;
   readonly height: Height;
@@ -21,12 +20,9 @@ export interface MarketRecorder {
   prepare(height: Height, historyEdge: () => readonly Uint8Array[] | undefined): void;
   /** Call it after each executed block, in order. */
   note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: Names | undefined): void;
-  /** Writes everything now. */
-  flush(): void;
   /** Undefined: this node has no events of that height. */
   blockAt(height: Height): MarketBlock | undefined;
   nameOf(slot: number, height: Height): SubaccountId | undefined;
-  stop(): void;
 }
 
 const BLOCKS_AT_ONCE = 64;
@@ -35,7 +31,8 @@ export function createMarketRecorder(options: {
   readonly events: MarketEvents;
   /** The node's oldest block. Everything below it is deleted, except candles. */
   readonly oldestHeight: () => Height;
-  readonly log: Pick<Logger, "warn">;
+  readonly log: KeeperContext["log"];
+  readonly fail: KeeperContext["fail"];
   /** The approximate bound on the queue. */
   readonly waitingBytesMax: number;
 }): MarketRecorder {
@@ -76,19 +73,15 @@ export function createMarketRecorder(options: {
     return waiting.size > 0;
   }
 
-  const work = createBackgroundWork({
-    proceed: () => write(BLOCKS_AT_ONCE) || events.forgetSome(options.oldestHeight()),
-    onFailure: (reason) =>
-      log.warn({ height: events.height, reason }, "what happens in the markets is not written down, and is tried again"),
+  const recording = startRecording({
+    ...options,
+    history: "markets",
+    file: () => events,
+    writeSome: () => write(BLOCKS_AT_ONCE),
+    writeAll: () => write(waiting.size),
+    forgetSome: () => events.forgetSome(options.oldestHeight()),
   });
-
-  function flush(): void {
-    try {
-      write(waiting.size);
-    } catch (error) {
-      log.warn({ height: events.height, reason: messageOf(error) }, "the last events of the markets were not written down");
-    }
-  }
+  const { flush, sync, stop } = recording;
 
   /** While the file cannot be written, the queue is dropped whenever it is full. Recording then resumes after a gap. */
   function boundQueue(): void {
@@ -125,9 +118,11 @@ export function createMarketRecorder(options: {
       const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
       waitingBytes += bytesOf(block);
-      work.noteMore();
+      recording.noteMore();
     },
     flush,
+    sync,
+    stop,
     blockAt: (height) => waiting.get(height) ?? events.blockAt(height),
     nameOf(slot, height) {
       const latest = names.get(slot);
@@ -135,10 +130,8 @@ export function createMarketRecorder(options: {
       const later = [...waiting.values()].filter((block) => block.height <= height);
       return later.flatMap((block) => block.names).findLast((name) => name.slot === slot) ?? events.nameOf(slot, height);
     },
-    stop() {
-      work.stop();
-      flush();
-      events.close();
+    get gaps() {
+      return recording.gaps;
     },
   };
 }

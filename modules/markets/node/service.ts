@@ -121,7 +121,10 @@ export function startMarkets(context: ServiceContext): MarketsService {
       if (events !== undefined) byOwner.note({ height, timeMs, events: bytes }, { subaccountAt: (slot) => names.get(slot) });
       for (const halt of reader.halts()) log.warn({ height, ...halt }, "a check failed, so this market is halted");
     },
-    beforeSnapshot: () => kept?.call.flush(),
+    beforeSnapshot: () => kept?.call.sync(),
+    get gaps() {
+      return kept?.gaps ?? [];
+    },
     onFinal() {
       accountsIfDue();
       kept?.tell(0).noteFinal();

@@ -42,7 +42,7 @@ export class EntryFile extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database);
+    super(database, { wasSparse: true });
     this.#statements = prepareStatements(database);
   }
 

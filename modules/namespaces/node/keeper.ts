@@ -8,11 +8,12 @@ export type EntryReads = Pick<EntryFile, "read" | "firstFrom">;
 
 export const history: RowKeeperKind<EntriesOfBlock["entries"][number], EntryReads> = {
   name: "namespaces",
-  open: (chainId, { dataDirectory, store, log }) =>
+  open: (chainId, { dataDirectory, store, log, fail }) =>
     keepRows({
       store,
       log,
-      what: "the entries of namespaces",
+      fail,
+      history: "namespaces",
       open: () => EntryFile.open({ file: join(dataDirectory, ENTRY_FILE), chainId }),
       readsOf: (file): EntryReads => ({ read: (range) => file().read(range), firstFrom: (name, index) => file().firstFrom(name, index) }),
     }),

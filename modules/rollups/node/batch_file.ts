@@ -26,7 +26,7 @@ export class BatchFile extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database);
+    super(database, { wasSparse: true });
     this.#statements = prepareStatements(database);
   }
 

@@ -8,11 +8,12 @@ export type BatchReads = Pick<BatchFile, "read">;
 
 export const history: RowKeeperKind<BatchRow, BatchReads> = {
   name: "rollups",
-  open: (chainId, { dataDirectory, store, log }) =>
+  open: (chainId, { dataDirectory, store, log, fail }) =>
     keepRows({
       store,
       log,
-      what: "the batches of rollups",
+      fail,
+      history: "rollups",
       open: () => BatchFile.open({ file: join(dataDirectory, BATCH_FILE), chainId }),
       readsOf: (file): BatchReads => ({ read: (range) => file().read(range) }),
     }),

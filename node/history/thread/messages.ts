@@ -1,6 +1,7 @@
 /** What the history thread is started with, and what it exchanges with the ledger's thread. */
 
 import type { ChainId } from "../../../types/ids.ts";
+import type { Keeper } from "../keeper.ts";
 import type { Outcome, ReadsEnd } from "./reads.ts";
 
 export interface HistorySetup {
@@ -22,4 +23,6 @@ export interface KeeperRequest {
 
 export type Members = readonly { readonly name: string; readonly isMethod: boolean }[];
 
-export type KeeperResponse = ({ readonly id: number } & Outcome) | { readonly bytesByKeeper: ReadonlyMap<string, number> };
+export type StateByKeeper = ReadonlyMap<string, Required<Pick<Keeper, "bytes" | "gaps">>>;
+
+export type KeeperResponse = ({ readonly id: number } & Outcome) | { readonly stateByKeeper: StateByKeeper };

@@ -29,7 +29,7 @@ export const runHistory: Part<HistorySetup, KeeperRequest, KeeperResponse> = asy
   const store = createRemoteStore(readStore);
   const contents = withRemoteAccounts(await decoderOf(setup, readStore), openReads<LedgerReads>(setup.ledgerEnd, fail));
   const known = withAllVersions(modules).map(({ api }) => api);
-  const context = { dataDirectory: setup.dataDirectory, store, log, contents, ledger: { modules: { known } } };
+  const context = { dataDirectory: setup.dataDirectory, store, log, fail, contents, ledger: { modules: { known } } };
   const keepers = new Map<string, Keeper>();
 
   function open(name: string, given: unknown): Members {
@@ -55,7 +55,7 @@ export const runHistory: Part<HistorySetup, KeeperRequest, KeeperResponse> = asy
 
   function sendSizes(): void {
     // A file that cannot be read keeps its last size. Its keeper reports the failure when it writes.
-    outcomeOf(() => port.trySend({ bytesByKeeper: new Map([...keepers].map(([name, { bytes }]) => [name, bytes])) }));
+    outcomeOf(() => port.trySend({ stateByKeeper: new Map([...keepers].map(([name, { bytes, gaps = [] }]) => [name, { bytes, gaps }])) }));
   }
 
   port.listen((request) => {

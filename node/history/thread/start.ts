@@ -4,7 +4,7 @@ import { CommandFailure } from "../../command/failure.ts";
 import { type Port, transferOf } from "../../threads/port.ts";
 import type { Threads } from "../../threads/threads.ts";
 import type { HistoryThread, Keeper, Kept, LedgerReads } from "../keeper.ts";
-import type { HistorySetup, KeeperRequest, KeeperResponse, Members } from "./messages.ts";
+import type { HistorySetup, KeeperRequest, KeeperResponse, Members, StateByKeeper } from "./messages.ts";
 import { type Outcome, offerReads, type ReadsEnd, type ServedReads, unwrap } from "./reads.ts";
 import type { StoreReads } from "./store_reads.ts";
 
@@ -66,7 +66,7 @@ interface CallerOptions extends HistoryLimits, Pick<Threads, "fail"> {
 }
 
 class Caller {
-  bytesByKeeper: ReadonlyMap<string, number> = new Map();
+  stateByKeeper: StateByKeeper = new Map();
   readonly #port: Port<KeeperRequest, KeeperResponse>;
   readonly #options: CallerOptions;
   readonly #open = new Map<number, (outcome: Outcome) => void>();
@@ -79,7 +79,7 @@ class Caller {
       if ("id" in response) {
         this.#open.get(response.id)?.(response);
         this.#open.delete(response.id);
-      } else this.bytesByKeeper = response.bytesByKeeper;
+      } else this.stateByKeeper = response.stateByKeeper;
     });
   }
 
@@ -149,7 +149,10 @@ function openRemote<K extends Keeper>(caller: Caller, keeper: string, setup: unk
     ask: standIn((request) => caller.ask(request)),
     call: standIn((request) => caller.call(request), readOnce),
     get bytes() {
-      return caller.bytesByKeeper.get(keeper) ?? 0;
+      return caller.stateByKeeper.get(keeper)?.bytes ?? 0;
+    },
+    get gaps() {
+      return caller.stateByKeeper.get(keeper)?.gaps ?? [];
     },
   };
 }

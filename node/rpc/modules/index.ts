@@ -49,7 +49,10 @@ function start(context: ServiceContext): ModulesCore {
       const bare = moduleEvents.map(({ attachment: _, ...event }) => event);
       events.tell(bare.reduce((sum, { payload }) => sum + EVENT_BYTES + payload.length, 0)).note({ height, timeMs, events: bare });
     },
-    beforeSnapshot: () => events?.call.flush(),
+    beforeSnapshot: () => events?.call.sync(),
+    get gaps() {
+      return events?.gaps ?? [];
+    },
     get bytes() {
       return events?.bytes ?? 0;
     },

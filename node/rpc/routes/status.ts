@@ -36,10 +36,16 @@ export function statusRoutes(core: NodeCore, modules: readonly HostedModule[]): 
     modules.map(({ node }) => node.status?.fields),
   );
   const ofModules = () => Object.assign({}, ...modules.map((hosted) => hosted.node.status?.read(viewOf(hosted, core))));
-  return [servePolled(core, route, () => statusOf(core, ofModules()))];
+  return [servePolled(core, route, () => statusOf(core, { ...ofModules(), historyGaps: historyGapsOf(core, modules) }))];
 }
 
 type Status = ResponseOf<typeof statusRoute>;
+
+/** HK7 */
+function historyGapsOf({ oldestHeight }: NodeCore, modules: readonly HostedModule[]): Status["historyGaps"] {
+  const gaps = modules.flatMap(({ service }) => service?.gaps ?? []).filter(({ toHeight }) => toHeight >= oldestHeight);
+  return gaps.length === 0 ? undefined : gaps;
+}
 
 function sharedChecksOf({ sharedChecks }: NodeCore): Status["sharedChecks"] {
   if (sharedChecks === undefined) return undefined;
@@ -47,7 +53,7 @@ function sharedChecksOf({ sharedChecks }: NodeCore): Status["sharedChecks"] {
   return { isTrusting, checked: Object.values(checked).reduce((sum, count) => sum + count, 0), attested, attestationCount };
 }
 
-function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMarkets">): Status {
+function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMarkets" | "historyGaps">): Status {
   const { replica, peers, identity, genesis, epochs } = core;
   const closed = core.network?.closed;
   const cpu = process.cpuUsage();

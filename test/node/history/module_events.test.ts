@@ -18,7 +18,7 @@ function recorderOn(t: Test, file: string, { isBroken = () => false, chain = cha
   const warnings: unknown[] = [];
   let events: ModuleEvents | undefined;
   const open = (): ModuleEvents => {
-    if (isBroken()) throw new Error("the disk is full");
+    if (isBroken()) throw new Error("the file is locked");
     events = ModuleEvents.open({ file, chainId: chain });
     return events;
   };
@@ -67,7 +67,7 @@ t.test("events survive a restart, replayed blocks add none, and a later version 
   t.equal(recorderOn(t, file, { chain: "cd".repeat(32) as ChainId }).positionsOf(1), "", "the file of another chain is replaced");
 });
 
-t.test("E34: pruning and a gap move the first height, and the rows below it give their space back", async (t) => {
+t.test("E34, HK7: pruning and a gap move the first height, and only pruning deletes rows", async (t) => {
   const { recorder, note, positionsOf, file } = recorderOn(t, join(t.testdir(), "events.sqlite"));
   for (let height = 1; height <= 40; height++) note(height, [height === 40 || height === 2 ? 1 : 0, ...Array(50).fill(2)]);
   t.equal(positionsOf(1), "40-0,2-0");
@@ -79,6 +79,8 @@ t.test("E34: pruning and a gap move the first height, and the rows below it give
   note(100, [1]);
   t.equal(positionsOf(1), "100-0");
   t.equal(recorder.first, 100);
+  t.same(recorder.gaps, [{ history: "events", fromHeight: 41, toHeight: 99 }]);
+  t.same([file().forgetSome(Height.of(39)), file().forgetSome(Height.of(40))], [false, true]);
 });
 
 t.test("a file that cannot be written stops no block: events wait up to a bound, and the history resumes after a gap", async (t) => {
@@ -87,7 +89,7 @@ t.test("a file that cannot be written stops no block: events wait up to a bound,
   note(1, Array(70_000).fill(1));
   note(2, [1]);
   recorder.flush();
-  t.match(warnings, [{ height: 1, reason: "the disk is full" }, { height: 2 }]);
+  t.match(warnings, [{ history: "events", reason: "the file is locked" }]);
   isBroken = false;
   t.equal(positionsOf(1), "2-0");
   t.equal(recorder.first, 2);

@@ -1,0 +1,97 @@
+/** What all recorded histories share, on the files of namespaces and of events: syncs, gaps, and the start of a replay. */
+
+import { writeFileSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
+import t, { type Test } from "tap";
+import { history } from "../../../modules/namespaces/node/keeper.ts";
+import { startBlockRecorder } from "../../../node/history/block_recorder.ts";
+import { replayForHistories } from "../../../node/machine/recovery_start.ts";
+import { kernelNode } from "../../../node/rpc/modules/index.ts";
+import { lastHeightIn } from "../../../storage/indexes/chain_database.ts";
+import { failCommits, keepSyncedDatabases, sqliteFull } from "../../support/synced_databases.ts";
+
+const chainId = "ab".repeat(32);
+
+function servicesIn(dataDirectory: string) {
+  const failures: unknown[] = [];
+  const ledger = { modules: { known: [], active: [{ api: {} }] } };
+  const store = { oldestHeight: 1 };
+  const context = { chainId, dataDirectory, ledger, store, keepsHistory: true, log: { warn() {} }, fail: (error) => failures.push(error) };
+  const services = [startBlockRecorder(history, context, () => []), kernelNode.start(context)];
+  return {
+    failures,
+    /** Executes these heights, and takes a snapshot. */
+    run(...heights: number[]): void {
+      for (const service of services) {
+        for (const height of heights) service.onExecuted({ height, timeMs: height }, {});
+        service.beforeSnapshot();
+      }
+    },
+    /** Returns the gaps. */
+    stop(): string[] {
+      for (const service of services) service.stop();
+      return services.flatMap(({ gaps }) => gaps.map((gap) => Object.values(gap).join()));
+    },
+  };
+}
+
+function runIn(directory: string, ...heights: number[]): string[] {
+  const services = servicesIn(directory);
+  services.run(...heights);
+  return services.stop();
+}
+
+const heightsIn = (directory: string) => ["namespaces", "events"].map((name) => lastHeightIn(`${directory}/${name}.sqlite`));
+
+t.test("HK3: after a snapshot the files have durably reached its height, also without rows", async (t: Test) => {
+  const directory = t.testdir();
+  keepSyncedDatabases(t, `${directory}/cut`);
+  t.same(runIn(directory, 5, 6, 7), [], "a new file begins anywhere");
+  t.same(heightsIn(`${directory}/cut`), [7, 7]);
+});
+
+t.test("HK5: after a full disk nothing more is written, and any other failure is tried again", async (t) => {
+  let failure: Error | undefined;
+  failCommits(t, () => failure);
+  const directory = t.testdir();
+  const services = servicesIn(directory);
+  for (const [height, error] of [undefined, new Error("disk I/O error"), undefined, sqliteFull(), undefined].entries()) {
+    failure = error;
+    services.run(height + 1);
+    t.equal(services.failures.length, height < 3 ? 0 : 2);
+  }
+  services.stop();
+  t.same(heightsIn(directory), [3, 3]);
+});
+
+t.test("HK7: a damaged file leaves a gap, and the last row of a file of 0.5.0 does not", async (t) => {
+  const directory = t.testdir();
+  runIn(directory, 1, 2);
+  for (const name of ["namespaces", "events"]) {
+    using database = new DatabaseSync(`${directory}/${name}.sqlite`);
+    database.exec("DROP TABLE gaps");
+  }
+  t.same(runIn(directory, 10), ["events,3,9"]);
+  writeFileSync(`${directory}/events.sqlite`, "no database".repeat(99));
+  t.same(runIn(directory, 20), ["namespaces,11,19", "events,1,19"]);
+});
+
+t.test("HK6: replayForHistories begins where every history that can be completed has arrived", async (t) => {
+  const young = { oldestHeight: 1, finalHeight: 3_100, heights: [2_048, 3_072] };
+  const old = { oldestHeight: 1, finalHeight: 50_000, heights: [36_864, 48_128, 49_152] };
+  const cases = [
+    ["all have reached the snapshot", young, [3_072, 3_090], undefined],
+    ["no history", young, [], undefined],
+    ["the lowest counts", young, [3_090, 3_000, 2_100], 2_100],
+    ["from genesis", young, [74], 74],
+    ["not from genesis on a long chain", old, [74, 40_000], 40_000],
+    ["not below the first block", { ...young, oldestHeight: 3_073 }, [2_100], undefined],
+  ] as const;
+  for (const [name, { heights, ...chain }, recorded, expected] of cases) {
+    const asked: number[] = [];
+    const recoverBelow = (height: number): void => void asked.push(height);
+    const store = { ...chain, snapshots: { heights }, recovered: { snapshot: { height: heights.at(-1) } }, recoverBelow };
+    replayForHistories(store, recorded, { warn() {} });
+    t.equal(asked[0], expected, name);
+  }
+});
