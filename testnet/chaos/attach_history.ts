@@ -34,8 +34,9 @@ export function attachHistory(testnet: Pick<LiveTestnet, "serving">, { scenario,
     (validator: number): Ask =>
     async (path) => {
       const target = testnet.serving.find((each) => each.validator === validator);
-      const response = await (target && rpc.get(target.rpc, path, REQUEST_MS).catch(() => undefined));
-      return response && { status: response.status, json: JSON.parse(response.text) as Json };
+      const response = target && rpc.get(target.rpc, path, REQUEST_MS);
+      // It may be down because of a fault, or be cut off within a response.
+      return response?.then(({ status, text }) => ({ status, json: JSON.parse(text) as Json })).catch(() => undefined);
     };
   const history = watchServedHistory({
     validators: () => [...scenario.weights.keys()].filter((each) => !left.includes(each) && chaos.exempt?.includes(each) !== true),

@@ -133,7 +133,8 @@ t.test("a validator with namespaces", async (t) => {
 t.test("SQ6: entries are on disk before a snapshot, a replay adds none, and gaps and pruning are named", async (t) => {
   const [dataDirectory, chainId, hash] = [temporary(t), "c".repeat(64), "1".repeat(64)];
   const store = { oldestHeight: 1 };
-  const service = startRecorder({ chainId, dataDirectory, store, log: { warn: t.fail } });
+  const warnings: unknown[] = [];
+  const service = startRecorder({ chainId, dataDirectory, store, log: { warn: (fields) => warnings.push(fields) } });
   const { appended } = api.events;
   const execute = (height) => {
     const payload = encodePayload(appended, {
@@ -165,4 +166,5 @@ t.test("SQ6: entries are on disk before a snapshot, a replay adds none, and gaps
   t.match([page(0, 1).message, heightsOf(page(7, 1))], ["0 to 6", [8]]);
   t.match(readPage({ core, service: undefined }, { name: "a" }), { code: "notFound", advice: "rpc.history" });
   service.stop();
+  t.same(warnings, [{ history: "namespaces", fromHeight: 4, toHeight: 6 }]);
 });
