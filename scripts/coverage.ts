@@ -3,7 +3,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
-import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
 import { helpOf, readOptionsAndWords } from "../node/command/options.ts";
@@ -12,6 +11,7 @@ import { findRuntime, PROJECT_ROOT, type Runtime } from "../node/command/runtime
 import { describeFolders, type FileCoverage, testsOfFolder } from "./gate/coverage.ts";
 import { readDurations } from "./gate/durations.ts";
 import { jobsOfFiles, longestFirst } from "./gate/jobs.ts";
+import { readJobCount } from "./gate/options.ts";
 import { endAllProcesses, runBounded } from "./gate/processes.ts";
 import { describeOutcome, describeTotal } from "./gate/report.ts";
 import { type Outcome, runJob } from "./gate/run_job.ts";
@@ -22,9 +22,12 @@ const DEFAULT_FOLDERS = ["consensus", "engine", "storage"];
 const REPORT = join(PROJECT_ROOT, ".sealstone", "coverage");
 const COUNTS = join(REPORT, "v8");
 
-const OPTIONS = { help: { type: "boolean", short: "h", about: "this text" } } as const;
+const OPTIONS = {
+  jobs: { type: "string", value: "N", about: "processes at a time (one for each core)" },
+  help: { type: "boolean", short: "h", about: "this text" },
+} as const;
 const USAGE = helpOf(OPTIONS, {
-  usage: "npm run coverage -- [FOLDER ...]",
+  usage: "npm run coverage -- [options] [FOLDER ...]",
   about: `Runs the tests of these source folders (${DEFAULT_FOLDERS.join(", ")}) on Node, and prints how much of each subfolder they run.`,
   examples: ["npm run coverage", "npm run coverage -- ledger modules/lending"],
 });
@@ -35,6 +38,7 @@ async function main(args: readonly string[]): Promise<number> {
     print(USAGE);
     return EXIT_CODES.ok;
   }
+  const workers = readJobCount(values.jobs);
   const node = findRuntime("node");
   if (node === undefined) throw new CommandFailure("environment", "coverage is measured on Node, which npm ci installs");
   const folders = words.length === 0 ? DEFAULT_FOLDERS : words.map((word) => word.replace(/^\.\/|\/$/g, ""));
@@ -44,14 +48,14 @@ async function main(args: readonly string[]): Promise<number> {
     throw usageFailure(`${JSON.stringify(unknown)} is no source folder with tests, such as ledger or modules/lending`);
 
   rmSync(REPORT, { recursive: true, force: true });
-  const outcomes = await runTests(node, [...new Set(folders.flatMap((folder) => testsOfFolder(folder, all)))].sort());
+  const outcomes = await runTests(node, [...new Set(folders.flatMap((folder) => testsOfFolder(folder, all)))].sort(), workers);
   const table = describeFolders(writeReport(node, folders));
   const lines = [...describeSkips(outcomes, []), ...table, `each line: ${relative(PROJECT_ROOT, REPORT)}/index.html`];
   for (const line of [...lines, describeTotal(outcomes)]) print(line);
   return outcomes.some(({ failed }) => failed > 0) ? 1 : EXIT_CODES.ok;
 }
 
-async function runTests(node: Runtime, files: readonly string[]): Promise<Outcome[]> {
+async function runTests(node: Runtime, files: readonly string[], workers: number): Promise<Outcome[]> {
   // Only processes that start from now on read these. Code from the compile cache has no counters for its blocks.
   Object.assign(process.env, { NODE_V8_COVERAGE: COUNTS, NODE_DISABLE_COMPILE_CACHE: "1" });
   const interruption = new AbortController();
@@ -70,7 +74,7 @@ async function runTests(node: Runtime, files: readonly string[]): Promise<Outcom
   const run = { endMs: Number.POSITIVE_INFINITY, report, signal: interruption.signal };
   await runBounded(
     jobs.map((job) => () => runJob(job, run)),
-    availableParallelism(),
+    workers,
   );
   if (interruption.signal.aborted) await new Promise(() => undefined);
   delete process.env.NODE_V8_COVERAGE;

@@ -70,7 +70,7 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
     throw usageFailure("--shard splits a complete run; give it without --only and filters");
   if (values.results !== undefined && values.list === true) throw usageFailure("--list runs nothing, so it has no --results");
   const isQuick = !isAll && only.length === 0 && words.length === 0;
-  const count = integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: Math.min(availableParallelism(), JOBS_MAX) });
+  const count = readJobCount(values.jobs);
   const optional = (name: "budget" | "turn", max: number): number | undefined =>
     values[name] === undefined ? undefined : integerOf(values[name], { name: `--${name}`, min: 0, max, fallback: 0 });
   return {
@@ -87,6 +87,10 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
     keepsProgress: isAll,
     isRecording,
   };
+}
+
+export function readJobCount(text: string | undefined): number {
+  return integerOf(text, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: Math.min(availableParallelism(), JOBS_MAX) });
 }
 
 function readShard(text: string): Shard {
