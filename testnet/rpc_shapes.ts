@@ -81,9 +81,9 @@ export async function fetchStatus(client: RpcClient, base: string, deadlineMs: n
   };
 }
 
-/** Final blocks from `from` on, ascending, at most BLOCKS_PER_REQUEST_MAX. `transactionCount` counts only the open transactions of users. */
-export async function fetchBlocks(client: RpcClient, base: string, from: number, deadlineMs: number) {
-  const path = urlOf(blocksRoute, { from: from as Height, count: BLOCKS_PER_REQUEST_MAX });
+/** Final blocks from `from` on, ascending, at most `count`. `transactionCount` counts only the open transactions of users. */
+export async function fetchBlocks(client: RpcClient, base: string, from: number, deadlineMs: number, count = BLOCKS_PER_REQUEST_MAX) {
+  const path = urlOf(blocksRoute, { from: from as Height, count });
   const response = await fetchAs(blocks, { client, base, path, deadlineMs });
   return response.blocks.map(({ keygenCount, sealedFailed = 0, bundleTransactions = 0, ...block }) => ({
     ...block,

@@ -16,7 +16,6 @@ import { HUB } from "../../../../types/shards/limits.ts";
 import { shardsRoute } from "../../../../types/shards/routes.ts";
 import { shards as api } from "../../api.ts";
 import { runPlanner } from "../../commands/planner.ts";
-import { PLANNER_DEFAULTS } from "../../planner/decide.ts";
 import { countLostOrders, moneyOf } from "./audit.ts";
 import { type MakerTally, restingOrder, startMaker } from "./maker.ts";
 
@@ -40,9 +39,10 @@ const MARKETS = [MOVING, STEADY];
 const ASSETS = [FEE_ASSET, ...MARKETS.map(baseAssetOf)];
 const STAYING_ORDERS = { hot: 10_000, plain: 400 };
 const BATCH = 625;
-/** Operations per second of all makers. Both markets together are above 80 % of the target while one is hot, and below 40 % otherwise. */
+/** Operations per second of all makers. Both markets together are above the target while one is hot. */
 const GAS = { target: 1_000, hot: 900, calm: 40, steady: 120 };
-const PLANNER = { ...PLANNER_DEFAULTS, busyMs: 1_000, calmMs: 1_000 };
+/** Each transaction also costs gas on the hub, up to half the target in all. By the default shares, the hub would never be calm. */
+const PLANNER = { busyShare: 1, busyMs: 1_000, calmShare: 0.85, calmMs: 1_000 };
 const REQUEST_DEADLINE_MS = 10_000;
 
 export async function startShards({ count, hasHotMarket }: ShardsSettings, context: ModuleContext): Promise<ModuleRun> {

@@ -29,6 +29,8 @@ const TAKEOVER_MS_MAX = 5_000;
 /** A busy machine can miss a time limit once or twice. A fault of the node misses it every time. */
 const ATTEMPTS = 3;
 const IN_STEP_BLOCKS = 16;
+/** On an overloaded machine, a node with threads takes longer for a full page than it keeps a silent connection. */
+const PAGE_BLOCKS = 64;
 
 export const command = (stage: Stage, line: string): Promise<unknown> => stage.act(line, [0], { type: "named", words: line.split(" ") });
 
@@ -112,5 +114,5 @@ async function requireEqualRoots(stage: Stage): Promise<void> {
 
 export async function blocksFrom(url: string, height: number): Promise<readonly BlockSummary[]> {
   const client = createRpcClient();
-  return fetchBlocks(client, url, height, WAIT_MS_MAX).finally(() => client.close());
+  return fetchBlocks(client, url, height, WAIT_MS_MAX, PAGE_BLOCKS).finally(() => client.close());
 }
