@@ -8,6 +8,7 @@ import { isParentKind } from "../types/votes/fast_finality.ts";
 import { isSkip } from "../types/votes/skip.ts";
 import { type Certificate, timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
+import { forwardCertificate, noteShown } from "./forwarding.ts";
 import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
 
@@ -25,6 +26,7 @@ export function absorbCertificate(
   if (ballot.epoch !== machine.epoch) return "invalid";
   if (source.from.type === "validator")
     machine.pacemaker.noteForwarded({ view: ballot.view, sender: source.from.validator }, machine.nowMs);
+  if (source.from.type === "validator") noteShown(machine, source.from.validator, certificate);
   // One certificate per vote payload is enough, unless a second one shows a signature of ours that we did not record (R17).
   if (isForeignIn(machine, certificate) && !showsOwnSignature(machine, certificate, source.from)) return "invalid";
   const compared = machine.certificates.compare(certificate);
@@ -76,7 +78,7 @@ function acceptCertificate(machine: Machine, certificate: Certificate): void {
   machine.certificates.add(certificate);
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
-  if (!isResponse && machine.self !== undefined) emit(machine, { type: "forwardCertificate", certificate });
+  if (!isResponse) forwardCertificate(machine, certificate);
   switch (ballot.kind) {
     case "vote":
     case "fastVote":

@@ -7,6 +7,7 @@ import { Height, type Moment, type View } from "../types/ids.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { askForSignatures, endDoubleSignCheck, heldSignaturesOf, onHeldSignatures, retryDoubleSignCheck } from "./double_sign_check.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
+import { sendOwedCertificates } from "./forwarding.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { castKeeps } from "./keep_flow.ts";
 import { knownChainOf } from "./known_chain.ts";
@@ -152,6 +153,7 @@ function isBeforeGenesis(machine: Machine): boolean {
 }
 
 function decide(machine: Machine): void {
+  sendOwedCertificates(machine);
   askWhenDue(machine);
   retryDoubleSignCheck(machine);
   if (!machine.hasEnded) finalizeCertified(machine);

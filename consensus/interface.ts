@@ -78,8 +78,10 @@ export type ConsensusEffect =
       readonly blockHash: BlockHash;
       readonly justification: Justification;
     } & ProposalContents)
-  /** R3: forward a certificate, once, to all validators. */
-  | { readonly type: "forwardCertificate"; readonly certificate: Certificate }
+  /** R3: forward a certificate, once, to all peers but the validators in `except`. */
+  | { readonly type: "forwardCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
+  /** R3: send a certificate to a validator that was left out, and may lack it. */
+  | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }
   /** Build a block on `parentHash` for `view`; answer with `built` (in the same or a later step). `timeMsMin` is R14's bound. */
   | {
       readonly type: "build";

@@ -60,6 +60,15 @@ export interface Keeping {
   hasOwnNoFcProof: boolean;
 }
 
+/** R3: a certificate that not every validator has been sent. */
+export interface OwedCertificate {
+  readonly certificate: Certificate;
+  readonly payload: VotePayload;
+  /** Those that have not been sent it, and have sent us neither a vote for `payload` nor the certificate. They get it at `dueMs`. */
+  readonly silent: Set<ValidatorIndex>;
+  readonly dueMs: number;
+}
+
 export interface Machine {
   readonly options: ConsensusOptions;
   readonly epoch: Epoch;
@@ -117,6 +126,7 @@ export interface Machine {
   /** View of the last CC for which `behind` was emitted. */
   behindView: View;
   bestParent: BestParent | undefined;
+  owed: OwedCertificate[];
   /** When we last sent a certificate to a lagging validator. */
   helpedAtMs: number;
   /** When we last requested missing data, or had none missing. */

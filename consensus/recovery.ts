@@ -90,6 +90,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     timeoutsAsked: undefined,
     behindView: View.ZERO,
     bestParent: undefined,
+    owed: [],
     helpedAtMs: 0,
     askedAtMs: 0,
     nowMs: MonotonicMs.of(0),

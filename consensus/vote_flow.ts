@@ -12,6 +12,7 @@ import { isRejection, isSkip, namesBlock, rejectionPayload, skipPayload } from "
 import { Signers } from "../types/votes/validator_set.ts";
 import { type SignedVote, VOTE_KINDS, type VotePayload } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
+import { noteShown } from "./forwarding.ts";
 import { postponeCheck } from "./link_finality.ts";
 import { blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize, reportEvidence } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";
@@ -22,6 +23,7 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   if (ballot.epoch !== machine.epoch || !isPayloadShaped(ballot)) return;
   if (!isReservedKeepShaped(vote)) return;
   if (validator >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
+  if (isDirect(from, vote)) noteShown(machine, validator, ballot);
   if (ballot.view < finalViewOf(machine) || ballot.view > machine.view + FUTURE_VIEWS_MAX) return;
   if (isViewOver(machine, ballot.view)) return;
   if (validator === machine.self && from.type !== "self") return void onOwnVote(machine, from, vote);

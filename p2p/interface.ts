@@ -125,8 +125,9 @@ export interface Network {
   readonly validatorSeenMs: number;
   /** Undefined for a node that admits everybody. */
   readonly closed?: ClosedStatus | undefined;
-  /** Queues `message` for every direct link that carries its kind; a proposal leaves at once (V9), other frames at the turn's end. */
-  broadcast(message: Message): void;
+  /** Queues `message` for every direct link that carries its kind; a proposal leaves at once (V9), other frames at the turn's end.
+   *  The links with the validators in `except` are left out. */
+  broadcast(message: Message, except?: ReadonlySet<ValidatorIndex>): void;
   /** Nothing is queued where there is no link, or for a link that does not carry this kind (`link_roles.ts`). */
   send(validator: ValidatorIndex, message: Message): void;
   /** Spreads transactions to all, on direct links or by gossip; in batches under load, at once when idle. Giving their `hashes`

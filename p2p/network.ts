@@ -197,9 +197,9 @@ class LibP2pNetwork implements Network {
     this.#report("listening", this.addresses.join(" "), undefined);
   }
 
-  broadcast(message: Message): void {
+  broadcast(message: Message, except?: ReadonlySet<ValidatorIndex>): void {
     const body = this.#encode(message);
-    this.#links.broadcast(message, body);
+    this.#links.broadcast(message, body, except);
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
     else this.#fullNodeRelay.publish(message, body);
     if (message.type === "proposal") this.#turnEnd.now(); // Followers validate it while the leader stores it (V9).

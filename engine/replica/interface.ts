@@ -55,8 +55,19 @@ export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blo
 /** sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
  *  opening: what the decryption of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
- *  hedge: an open request is sent to another peer too. lease: RS14. */
-export type ReplicaTimer = ConsensusTimer | "sync" | "bodies" | "republish" | "lists" | "opening" | "overdue" | "relay" | "hedge" | "lease";
+ *  hedge: an open request is sent to another peer too. lease: RS14. keygen: KG10. */
+export type ReplicaTimer =
+  | ConsensusTimer
+  | "sync"
+  | "bodies"
+  | "republish"
+  | "lists"
+  | "opening"
+  | "overdue"
+  | "relay"
+  | "hedge"
+  | "lease"
+  | "keygen";
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or a response to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
@@ -198,7 +209,8 @@ export type ReplicaEffect =
     } & ProposalContents &
       RemoteBallot)
   | LeaseEffect
-  | { readonly type: "broadcastCertificate"; readonly certificate: Certificate }
+  | { readonly type: "broadcastCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
+  | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }
   /** Over the direct link to validator `to`, or to all validators when undefined; nobody else needs it, and nothing is lost if it is. */
   | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage | ProposalMessage }
   /** R17: signing stopped or resumed; for the operator's log. */

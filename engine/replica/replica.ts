@@ -242,7 +242,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
       else requestProposal(context, context.lease, effect);
       return;
     case "forwardCertificate":
-      effects.push({ type: "broadcastCertificate", certificate: effect.certificate });
+      effects.push({ ...effect, type: "broadcastCertificate" });
       return;
     case "build": {
       const { domain, self } = context.epochContext;
@@ -274,6 +274,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return onCertified(context, effect);
     case "enteredView":
       return onEnteredView(context, effect);
+    case "sendCertificate":
     case "askSignatures":
     case "tellSignatures":
     case "penalize":

@@ -61,7 +61,7 @@ export async function openRenewable(
     get closed() {
       return current.closed;
     },
-    broadcast: (message) => current.broadcast(message),
+    broadcast: (message, except) => current.broadcast(message, except),
     send: (validator, message) => current.send(validator, message),
     publishTransactions: (...published) => current.publishTransactions(...published),
     request: (peer, request, options) => current.request(peer, request, options),

@@ -33,8 +33,8 @@ export interface Links {
   onPeer(peer: Peer): void;
   /** libp2p's handler of inbound consensus streams. Never rejects. */
   accept(stream: Stream, connection: Connection): Promise<void>;
-  /** Queues a message, whose frame is `body`, for every link that carries its kind. */
-  broadcast(message: Message, body: Uint8Array): void;
+  /** Queues a message, whose frame is `body`, for every link that carries its kind, but those with the validators in `except`. */
+  broadcast(message: Message, body: Uint8Array, except?: ReadonlySet<number>): void;
   /** SP6: a batch of ours has been queued for the links. */
   noteBatch(hashes: HashColumn): void;
   tick(nowMs: number): void;
@@ -97,12 +97,13 @@ export function createLinks(options: LinksOptions): Links {
     drop(peer, detail);
   }
 
-  function broadcast(message: Message, body: Uint8Array): void {
+  function broadcast(message: Message, body: Uint8Array, except?: ReadonlySet<number>): void {
     const frame = lengthPrefixed(body);
     const shortened = message.type === "proposal" ? runs.shorten(message.proposal, () => body) : undefined;
     const short = shortened && lengthPrefixed(shortened);
     for (const { link, linkRole, identity } of peers.all) {
       if (link === undefined || linkRole === undefined || !isCarried(linkRole, message.type)) continue;
+      if (identity.validator !== undefined && except?.has(identity.validator) === true) continue;
       const takesRuns = link.isOutboundV3 && identity.validator !== undefined && runs.takesRuns(identity.validator);
       if (short !== undefined && takesRuns) link.queueFrame(message.type, short);
       else if (isLowPriority(linkRole, message)) link.queueAlong(message.type, frame);

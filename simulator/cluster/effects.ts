@@ -90,11 +90,11 @@ export function createEffects(parts: EffectsParts): Effects {
   const owner = validatorOfNode(host.fixture.scenario, validator);
   const remote = host.connectSigner({ ...parts, node: validator, boundary: (epoch) => parts.store.boundary(epoch), cast: castSigned });
 
-  function broadcast(message: Message): void {
+  function broadcast(message: Message, except?: ReadonlySet<number>): void {
     parts.latest.note(message);
     const count = isForBuilders(message) ? nodeCount : validatorCount;
     const versionFor = runs.versionsOf(message);
-    for (let to = 0; to < count; to++) if (to !== validator) parts.send(to, versionFor(to));
+    for (let to = 0; to < count; to++) if (to !== validator && except?.has(to) !== true) parts.send(to, versionFor(to));
   }
 
   function castVote(payload: VotePayload, isResend: boolean, feed: (input: ReplicaInput) => void): void {
@@ -269,7 +269,9 @@ export function createEffects(parts: EffectsParts): Effects {
           return remote ? undefined : castProposal(effect, feed);
         case "broadcastCertificate":
           host.emit({ type: "certificate", atUs: host.scheduler.nowUs, validator, certificate: effect.certificate });
-          return broadcast({ type: "certificate", certificate: effect.certificate });
+          return broadcast({ type: "certificate", certificate: effect.certificate }, effect.except);
+        case "sendCertificate":
+          return parts.send(effect.to, { type: "certificate", certificate: effect.certificate });
         case "sendDirect":
           if (owner === undefined) return;
           for (let to = 0; to < (isForBuilders(effect.message) ? nodeCount : validatorCount); to++) {

@@ -203,9 +203,9 @@ function hookNetwork(
     (message.type === "vote" && hookState.keptBack.has(message.vote)) ||
     (message.type === "proposal" && hookState.keptBack.has(message.proposal));
   return withInstead(network, {
-    broadcast(message) {
+    broadcast(message, except) {
       if (isKeptBack(message)) return;
-      if (hookState.strategies === undefined) network.broadcast(message);
+      if (hookState.strategies === undefined) network.broadcast(message, except);
       else hookState.broadcast(message);
     },
     send(to, message) {

@@ -130,7 +130,7 @@ function faultyRequests(
     get closed() {
       return network.closed;
     },
-    broadcast: (message) => network.broadcast(message),
+    broadcast: (message, except) => network.broadcast(message, except),
     send: (validator, message) => network.send(validator, message),
     publishTransactions: (...published) => network.publishTransactions(...published),
     exchange: (...request) => network.exchange(...request),

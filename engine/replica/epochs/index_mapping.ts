@@ -49,6 +49,10 @@ export function mapEffectsToLinks(context: Context): void {
 /** Undefined if that validator has no link. */
 function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEffect | undefined {
   switch (effect.type) {
+    case "broadcastCertificate":
+      if (effect.except === undefined) return effect;
+      return { ...effect, except: new Set([...effect.except].flatMap((validator) => linkOfIndex(context, validator) ?? [])) };
+    case "sendCertificate":
     case "sendDirect":
     case "tellSignatures": {
       if (effect.to === undefined) return effect;
