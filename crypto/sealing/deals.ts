@@ -7,9 +7,11 @@
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
+import { runAll } from "../../types/pieces.ts";
 import { type KeyDeal, SEALING_SIZES, type SealingBackend } from "../../types/sealing/sealing.ts";
+import { areDealtShares, combineDeals, commitmentsOf, fitsCommitments } from "./commitments.ts";
 import { type DleqStatement, proveDleq, verifyDleq } from "./dleq.ts";
-import { type EncodedPoint, encoded, type Group, parseAllEncoded, parseEncoded } from "./group.ts";
+import { type EncodedPoint, encoded, type Group, parseEncoded } from "./group.ts";
 import { evaluationPointOf, type LagrangeAtZero } from "./lagrange.ts";
 import { DLEQ_CONTEXTS, hashInputs, hashToScalar, SEALING_TAGS, uint32Bytes } from "./transcript.ts";
 
@@ -22,10 +24,11 @@ export type Deals = Pick<
   | "isDealWellFormed"
   | "receiveShare"
   | "dealtShareOf"
-  | "isDealtShare"
+  | "areDealtShares"
   | "discloseShare"
   | "validateDisclosure"
   | "combineDeals"
+  | "combineDealsInPieces"
   | "combineReceived"
   | "isDealOfShare"
 >;
@@ -44,9 +47,9 @@ export function createDeals<Point, Scalar>(group: Group<Point, Scalar>, lagrange
    *  for it. */
   function unmask(
     given: MaskInput<Point> & { readonly deal: KeyDeal },
-  ): { readonly share: Scalar; readonly commitments: readonly EncodedPoint<Point>[] } | undefined {
+  ): { readonly share: Scalar; readonly commitments: readonly Point[] } | undefined {
     const masked = group.parseScalar(given.deal.sealedShares[given.recipient] ?? new Uint8Array(0));
-    const commitments = parseAllEncoded(group, given.deal.commitments);
+    const commitments = commitmentsOf(group, given.deal);
     if (masked === undefined || commitments === undefined || commitments.length === 0) return undefined;
     return { share: group.subtractScalars(masked, maskOf(group, given)), commitments };
   }
@@ -75,12 +78,7 @@ export function createDeals<Point, Scalar>(group: Group<Point, Scalar>, lagrange
       return group.encodeScalar(evaluate(group, coefficients, evaluationPointOf(recipient)));
     },
 
-    isDealtShare({ deal, recipient, share }) {
-      const scalar = group.parseScalar(share);
-      const commitments = parseAllEncoded(group, deal.commitments);
-      if (scalar === undefined || commitments === undefined || commitments.length === 0) return false;
-      return fitsCommitments(group, { share: scalar, commitments, recipient });
-    },
+    areDealtShares: (given) => areDealtShares(group, given),
 
     discloseShare({ deal, secretKey, context }) {
       const [threshold, recipients] = [deal.commitments.length, deal.sealedShares.length];
@@ -108,24 +106,8 @@ export function createDeals<Point, Scalar>(group: Group<Point, Scalar>, lagrange
       return fitsCommitments(group, { ...own, recipient }) ? "groundless" : "dealerCheated";
     },
 
-    combineDeals({ deals, dealers, isResharing, recipients }) {
-      assert(deals.length > 0, "a key comes from at least one deal");
-      assert(deals.length === dealers.length, "each deal has its dealer");
-      const lists = deals.map(({ commitments }) => commitmentsOf(group, commitments));
-      const weights = isResharing ? lagrange(dealers) : undefined;
-      const sums = (lists[0] as Point[]).map((_, degree) => {
-        const points = lists.map((list) => {
-          const point = list[degree];
-          assert(point !== undefined, "all deals have the same threshold");
-          return point;
-        });
-        return weights === undefined ? sumOf(group, points) : group.combinePublic(points, weights);
-      });
-      const shareKeys = Array.from({ length: recipients }, (_, index) =>
-        group.encodePoint(evaluateCommitments(group, sums, evaluationPointOf(index as ValidatorIndex))),
-      );
-      return { publicKey: group.encodePoint(sums[0] as Point), shareKeys };
-    },
+    combineDeals: (given) => runAll(combineDeals(group, lagrange, given)),
+    combineDealsInPieces: (given) => combineDeals(group, lagrange, given),
 
     combineReceived({ shares, dealers, isResharing }) {
       assert(shares.length > 0, "a share comes from at least one deal");
@@ -244,11 +226,11 @@ function isDealWellFormed<Point, Scalar>(
   if (deal.commitments.length !== threshold || deal.sealedShares.length !== recipients) return false;
   if (deal.proof.length !== SEALING_SIZES.dealProof) return false;
   if (deal.sealedShares.some((share) => group.parseScalar(share) === undefined)) return false;
-  const commitments = parseAllEncoded(group, deal.commitments);
+  const commitments = commitmentsOf(group, deal);
   const ephemeral = group.parsePoint(deal.ephemeral);
   const challenge = group.parseScalar(deal.proof.subarray(0, 32));
   const responses = [group.parseScalar(deal.proof.subarray(32, 64)), group.parseScalar(deal.proof.subarray(64))] as const;
-  const constant = commitments?.[0]?.point;
+  const constant = commitments?.[0];
   if (constant === undefined || ephemeral === undefined || challenge === undefined) return false;
   if (responses[0] === undefined || responses[1] === undefined) return false;
   const commitmentOf = (response: Scalar, point: Point): Point =>
@@ -267,33 +249,8 @@ function disclosureStatement<Point, Scalar>(
   return { context: DLEQ_CONTEXTS.disclosure, seed, key, inputs: [ephemeral], outputs: [shared] };
 }
 
-/** share·G = F(j + 1)·G? */
-function fitsCommitments<Point, Scalar>(
-  group: Group<Point, Scalar>,
-  given: { readonly share: Scalar; readonly commitments: readonly EncodedPoint<Point>[]; readonly recipient: ValidatorIndex },
-): boolean {
-  const points = given.commitments.map(({ point }) => point);
-  const expected = evaluateCommitments(group, points, evaluationPointOf(given.recipient));
-  return bytesEqual(group.encodePoint(group.multiplyBase(given.share)), group.encodePoint(expected));
-}
-
 /** F(at) by Horner's rule. */
 function evaluate<Point, Scalar>(group: Group<Point, Scalar>, coefficients: readonly Scalar[], at: number): Scalar {
   const factor = group.scalarOf(at);
   return coefficients.reduceRight((value, coefficient) => group.addScalars(group.multiplyScalars(value, factor), coefficient));
-}
-
-/** F(at)·G by Horner's rule; commitments are public, and the factors small. */
-function evaluateCommitments<Point, Scalar>(group: Group<Point, Scalar>, commitments: readonly Point[], at: number): Point {
-  return commitments.reduceRight((value, commitment) => group.add(group.multiplySmall(value, at), commitment));
-}
-
-function sumOf<Point, Scalar>(group: Group<Point, Scalar>, points: readonly Point[]): Point {
-  return points.reduce((sum, point) => group.add(sum, point));
-}
-
-function commitmentsOf<Point, Scalar>(group: Group<Point, Scalar>, commitments: readonly Uint8Array[]): Point[] {
-  const points = parseAllEncoded(group, commitments);
-  assert(points !== undefined, "deals that count are well-formed");
-  return points.map(({ point }) => point);
 }

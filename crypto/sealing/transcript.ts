@@ -30,6 +30,7 @@ export const SEALING_TAGS = {
   dealMask: tag("deal/mask"),
   dealNonce: tag("deal/nonce"),
   dealChallenge: tag("deal/challenge"),
+  revealChallenge: tag("reveal/challenge"),
 } as const;
 
 /** Context strings of the DLEQ proofs (RFC 9497 calls them contextString). */

@@ -138,6 +138,10 @@ export const isEpochClosing = ({ blocks: { execution } }: Context): boolean =>
 /** EL4: the last height that the DKG has taken. Its key is the one to seal to. */
 export const keyHeightOf = ({ blocks: { execution } }: Context): Height => (execution.running?.header ?? execution.final).height;
 
+/** The final block whose contents are all here, and whose execution has begun. */
+export const begunBlockOf = ({ blocks }: Context): { readonly blockHash: BlockHash } | undefined =>
+  blocks.execution.running ?? blocks.preparing;
+
 /** E25: below the checkpoint a certificate alone proves nothing. */
 export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);
 

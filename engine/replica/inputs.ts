@@ -115,6 +115,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "bodies") onBodiesTimer(context);
   else if (timer === "republish") republish(context);
   else if (timer === "hedge") sendDueCopies(context);
+  else if (timer === "keygen") drainFinalQueue(context);
   else if (timer === "opening") onDecryptionTimer(context);
   // These only trigger a step; lists are sent, work is reported and a lease is released at the end of every step.
   else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease") return;

@@ -11,10 +11,17 @@ export interface Outbox {
   readonly effects: ReplicaEffect[];
   /** So many of the first effects name connection ids already. The rest name validators by their index in the current epoch. */
   mappedCount: number;
+  /** KG10: the cost of the DKG's work in this step. */
+  keygenPoints: number;
 }
 
 export function createOutbox(): Outbox {
-  return { durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] }, effects: [], mappedCount: 0 };
+  return {
+    durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] },
+    effects: [],
+    mappedCount: 0,
+    keygenPoints: 0,
+  };
 }
 
 export function toStep({ durable, effects }: Outbox): Step {

@@ -2,6 +2,7 @@
  *  is not synced with each block, so it may end early; the missing entries are written again. Uncertified results are replaced if they
  *  differ, so a validator that was configured with different markets (X8) recovers once its configuration is fixed. */
 
+import { setImmediate } from "node:timers/promises";
 import {
   certifiedHeightOf,
   type RecoveredReplica,
@@ -133,7 +134,10 @@ export function replayStore(options: ReplayOptions & { readonly application: App
 async function replay(options: StoreRecoveryOptions): Promise<RecoveryResult> {
   const steps = recoverySteps(withSource(options));
   let step = steps.next();
-  while (step.done !== true) step = steps.next(await options.ask(step.value));
+  while (step.done !== true) {
+    if (step.value === "pause") await setImmediate();
+    step = step.value === "pause" ? steps.next() : steps.next(await options.ask(step.value));
+  }
   return step.value;
 }
 

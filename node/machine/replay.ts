@@ -14,6 +14,7 @@ import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledg
 import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import type { ReplayBlock } from "../../storage/logs/replay_codec.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
+import { runAll } from "../../types/pieces.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { readStateFile } from "../config/state_file.ts";
 import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
@@ -66,7 +67,7 @@ export async function openReplayer(chain: ApplicationChain, audit?: LedgerOption
       return (
         ledger.restore(snapshot) &&
         restoreCandidates(snapshot, ledger.query("candidates")) &&
-        restoreMachines({ application, sealing, epochs }, snapshot)
+        runAll(restoreMachines({ application, sealing, epochs }, snapshot, "untrusted"))
       );
     },
     async execute({ block, operation: { openings, stateRoot } }) {

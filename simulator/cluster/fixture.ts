@@ -244,6 +244,7 @@ const REAL_ED25519: Ed25519Backend = { publicKeyOf: ed25519PublicKeyOf, sign: si
 /** Wraps a DKG so that it sends nothing in the phases in which its owner is silent. */
 function withSilence(keygen: Keygen, cheat: KeygenCheat): Keygen {
   return {
+    prepare: (block) => keygen.prepare(block),
     apply: (block) => keygen.apply(block),
     check: (message) => keygen.check(message),
     signatureCheckOf: (message) => keygen.signatureCheckOf(message),
@@ -259,6 +260,7 @@ function withSilence(keygen: Keygen, cheat: KeygenCheat): Keygen {
     },
     encode: () => keygen.encode(),
     restore: (bytes) => keygen.restore(bytes),
+    restoreInPieces: (bytes, source) => keygen.restoreInPieces(bytes, source),
   };
 }
 

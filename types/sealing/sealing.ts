@@ -4,6 +4,7 @@
 
 import type { Brand } from "../brand.ts";
 import type { ValidatorIndex } from "../ids.ts";
+import type { Pieces } from "../pieces.ts";
 
 /** Names a sealing key and everything that belongs to it (suite, threshold, Y and all Y_i): 32 bytes, hex. ZERO_HASH: no key yet. */
 export type KeyId = Brand<string, "KeyId">;
@@ -179,8 +180,13 @@ export interface SealingBackend {
   }): Uint8Array | undefined;
   /** What the dealer of this deal dealt to one recipient, in the clear: F(j + 1). Takes what `deal` took. */
   dealtShareOf(given: Parameters<SealingBackend["deal"]>[0] & { readonly recipient: ValidatorIndex }): Uint8Array;
-  /** Is this the share that the commitments of a well-formed deal give to the recipient? Nothing else of the deal is asked. */
-  isDealtShare(given: { readonly deal: KeyDeal; readonly recipient: ValidatorIndex; readonly share: Uint8Array }): boolean;
+  /** Are these the shares that the commitments of a well-formed deal give to the recipients, in that order? Nothing else of the deal is
+   *  asked. */
+  areDealtShares(given: {
+    readonly deal: KeyDeal;
+    readonly recipients: readonly ValidatorIndex[];
+    readonly shares: readonly Uint8Array[];
+  }): boolean;
   discloseShare(given: {
     readonly deal: KeyDeal;
     readonly recipient: ValidatorIndex;
@@ -204,6 +210,8 @@ export interface SealingBackend {
     readonly isResharing: boolean;
     readonly recipients: number;
   }): { readonly publicKey: Uint8Array; readonly shareKeys: readonly Uint8Array[] };
+  /** `combineDeals` in pieces, whose cost is the number of points that they read. */
+  combineDealsInPieces(given: Parameters<SealingBackend["combineDeals"]>[0]): Pieces<ReturnType<SealingBackend["combineDeals"]>>;
   /** x_i from the received shares of the qualified dealers, in the same order. */
   combineReceived(given: {
     readonly shares: readonly Uint8Array[];

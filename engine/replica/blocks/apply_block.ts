@@ -27,7 +27,7 @@ import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import { type Outcome, outcomesOf, ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { Keygen, KeygenBlock } from "../../sealing/keygen/interface.ts";
 import { orderOfExecution } from "../../sealing/lane_draw.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
 import { isBeforeMembers } from "../epochs/before_members.ts";
@@ -99,10 +99,9 @@ export function prepareBlock(parts: ExecutionParts, block: ApplicableBlock): Pre
   const { height, timeMs, rules } = header;
   assert(opened.length === decryptionCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
   const protocolMessages = objectsOf(transactions).filter(isMessage);
-  const messages = protocolMessages.flatMap((transaction) => transaction.keygen ?? []);
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
-  const keygenResults = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
+  const keygenResults = keygen?.apply(keygenBlockOf(block)) ?? [];
   const answers = protocolMessages.flatMap(({ readinessProof }) => readinessProof ?? []);
   const turned = applyToEpochs(parts, header, answers);
   const bundle = bundleOf(parts, block);
@@ -137,6 +136,11 @@ export function prepareBlock(parts: ExecutionParts, block: ApplicableBlock): Pre
     };
   };
   return { executable, complete };
+}
+
+export function keygenBlockOf({ header, transactions }: Pick<ApplicableBlock, "header" | "transactions">): KeygenBlock {
+  const { height, timeMs, rules } = header;
+  return { height, timeMs, rules, messages: objectsOf(transactions).flatMap(({ keygen }) => keygen ?? []) };
 }
 
 /** MK40: after a closing block the holders are the next set. */

@@ -9,7 +9,7 @@ import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { isFastKind } from "../../../types/votes/fast_finality.ts";
-import { type Context, penalizePeer, sendRequest } from "../context.ts";
+import { begunBlockOf, type Context, penalizePeer, sendRequest } from "../context.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { sendHedged } from "./hedges.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
@@ -31,7 +31,7 @@ type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
 export function seekBlocks(context: Context, { isLate }: { readonly isLate: boolean } = { isLate: false }): void {
   if (context.blocks.hasDiverged) return;
   const asked = new Set<BlockHash>();
-  const { running } = context.blocks.execution;
+  const running = begunBlockOf(context);
   if (running !== undefined) asked.add(running.blockHash);
   let requests = 0;
   for (const { request } of context.requests.values()) {
@@ -179,7 +179,7 @@ function keep(
       penalizePeer(context, from, "wrongResponse");
       return false;
     }
-    if (!waiting.has(blockHash) || blockHash === context.blocks.execution.running?.blockHash) continue;
+    if (!waiting.has(blockHash) || blockHash === begunBlockOf(context)?.blockHash) continue;
     served.set(blockHash, { block, openings: part, from, sinceMs: context.nowMs });
   }
   return blocks.length > 0;

@@ -3,12 +3,13 @@
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { RecentHashes } from "../../../types/collections/hash_list.ts";
 import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Bodies, Body } from "./bodies.ts";
 import type { CatchUp } from "./catch_up_state.ts";
 import type { CheckpointWalk } from "./checkpoint.ts";
-import type { Execution } from "./execution.ts";
+import type { ExecutableFinalBlock, Execution } from "./execution.ts";
 import type { FastCounts } from "./fast_counts.ts";
 import type { PendingWork } from "./pending_work.ts";
 import type { SyncPeers } from "./sync_peers.ts";
@@ -36,6 +37,8 @@ export interface Blocks {
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];
   readonly execution: Execution;
+  /** KG10: the next block to be executed, while the DKG computes it. */
+  preparing?: (ExecutableFinalBlock & { readonly pieces: Pieces<void> }) | undefined;
   /** Header of the final head; undefined at genesis. */
   finalHeader: BlockHeader | undefined;
   /** Final bodies kept for peers that are still fetching them, oldest first. */

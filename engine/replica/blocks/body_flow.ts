@@ -12,7 +12,7 @@ import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { validateBid } from "../builders/bid_flow.ts";
 import { notifyBuildable } from "../builders/opportunities.ts";
-import { armBodyGrace, armTimer, type Context, isEpochClosing, isRequested, recountWork, sendRequest } from "../context.ts";
+import { armBodyGrace, armTimer, begunBlockOf, type Context, isEpochClosing, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
 import { fitsBlockGas } from "../offer_flow.ts";
@@ -98,7 +98,7 @@ export function fetchMissing(context: Context): void {
 export function abandonBodies(context: Context, blockHashes: readonly BlockHash[]): void {
   for (const blockHash of blockHashes) {
     const body = context.blocks.bodies.get(blockHash);
-    if (body === undefined || blockHash === context.blocks.execution.running?.blockHash) continue;
+    if (body === undefined || blockHash === begunBlockOf(context)?.blockHash) continue;
     context.blocks.awaitingEarlier.delete(body);
     context.blocks.bodies.delete(blockHash);
     context.sealing?.lanes.forget(blockHash);

@@ -27,6 +27,7 @@ import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_fl
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { accountableOf, leaveBatches } from "./contents.ts";
 import type { ExecutableFinalBlock } from "./execution.ts";
+import { beginWhenPrepared, continuePreparation } from "./preparation.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 
@@ -123,7 +124,8 @@ export function queueProven(context: Context, proven: Proven): void {
 /** Returns undefined while the block has to wait. */
 function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | undefined {
   const { execution } = context.blocks;
-  if (execution.running === undefined) beginFinal(context, next);
+  if (context.blocks.preparing !== undefined) continuePreparation(context);
+  else if (execution.running === undefined) beginFinal(context, next);
   const { running } = execution;
   assert(running === undefined || running.blockHash === next.blockHash, "R8: a CC proves the block that is being executed");
   if (running?.job.reply === undefined) return undefined;
@@ -152,7 +154,7 @@ function beginFinal(context: Context, next: HashedHeader): void {
   const open = openFinalBlock(context, body);
   if (open === undefined) return;
   const { bid, lists } = body.proposal;
-  context.blocks.execution.begin({ ...next, bid, lists, transactions: body.transactions, ...open });
+  beginWhenPrepared(context, { ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
 /** Begins a downloaded block with the decryption results that came with it. */
@@ -176,7 +178,7 @@ function beginServed(context: Context, next: HashedHeader, served: ServedBlock):
   if (context.blocks.bodies.get(blockHash)?.isStored !== true) context.outbox.durable.blocks.push({ blockHash, block });
   // Its body no longer needs to be collected.
   if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
-  context.blocks.execution.begin({ ...next, bid, lists, transactions, opened, openings, isServed: true });
+  beginWhenPrepared(context, { ...next, bid, lists, transactions, opened, openings, isServed: true });
 }
 
 function afterServed(context: Context, { blockHash, openings }: ExecutableFinalBlock): void {

@@ -12,6 +12,7 @@ import { type Block, type BlockHeader, decryptionCountOf, type Proposal } from "
 import { columnOf, hashesOf } from "../../../types/collections/hash_column.ts";
 import { createRecentHashes, type RecentHashes } from "../../../types/collections/hash_list.ts";
 import { type BlockHash, type ChainId, Height, type StateRoot, type TimestampMs, type TransactionHash, View } from "../../../types/ids.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { DecryptionResult, OpenResult, SealingBackend } from "../../../types/sealing/sealing.ts";
 import type { SafetyRecord } from "../../../types/votes/safety_record.ts";
@@ -19,7 +20,8 @@ import type { SigningStop } from "../../../types/votes/signing_stop.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import { RECENT_BLOCKS_MAX } from "../../sealing/decryption/interface.ts";
 import { resultOf } from "../../sealing/decryption/validate.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { Keygen, StateSource } from "../../sealing/keygen/interface.ts";
+import { withPauses } from "../../sealing/keygen/pauses.ts";
 import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/builder_history.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
@@ -29,7 +31,7 @@ import type { LedgerReply, LedgerRequest } from "../ledger/messages.ts";
 import { resultOfReply } from "../ledger/result.ts";
 import { itemsOf, type OpenableBlock } from "../sealing/decryption_flow.ts";
 import { LANE_MEMORY_BLOCKS, type LaneBlock } from "../sealing/lanes.ts";
-import { prepareBlock } from "./apply_block.ts";
+import { keygenBlockOf, prepareBlock } from "./apply_block.ts";
 import type { ParseTransaction } from "./bodies.ts";
 import { COMMON_ROOTS_KEPT, type ExecutedHeight, executedHeightOf, ROOTS_KEPT } from "./execution.ts";
 import { createParser } from "./parse.ts";
@@ -104,14 +106,15 @@ export interface RecoveryOptions {
   readonly recalledBlocks?: number | undefined;
 }
 
-/** Yields each request to the ledger, and goes on with its reply once `application` shows the state after it. */
-type Steps<Result> = Generator<LedgerRequest, Result, LedgerReply>;
+/** Yields each request to the ledger, and goes on with its reply once `application` shows the state after it. `pause` takes no
+ *  reply: the driver lets other work run first (KG10). */
+type Steps<Result> = Generator<LedgerRequest | "pause", Result, LedgerReply>;
 
 /** Brings the ledger (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
 export function recoverReplica(options: RecoveryOptions, respond: (request: LedgerRequest) => LedgerReply): RecoveryResult {
   const steps = recoverySteps(options);
   let step = steps.next();
-  while (step.done !== true) step = steps.next(respond(step.value));
+  while (step.done !== true) step = step.value === "pause" ? steps.next() : steps.next(respond(step.value));
   return step.value;
 }
 
@@ -155,17 +158,18 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
 
 function* restore(options: RecoveryOptions, snapshot: ReplicaSnapshot): Steps<boolean> {
   const reply = yield { type: "restore", snapshot };
-  return reply.type === "restored" && reply.isRestored && restoreMachines(options, snapshot);
+  return reply.type === "restored" && reply.isRestored && (yield* withPauses(restoreMachines(options, snapshot, "trusted")));
 }
 
 /** Restores the DKG and the epoch machine, after the application's `restore` and `restoreCandidates`. */
-export function restoreMachines(
+export function* restoreMachines(
   { application, sealing, epochs }: Pick<RecoveryOptions, "application" | "sealing" | "epochs">,
   snapshot: ReplicaSnapshot,
-): boolean {
+  source: StateSource,
+): Pieces<boolean> {
   const candidates = application.query("candidates");
-  if (epochs !== undefined && candidates.epochDigest !== undefined) return restoreEpochMachine(snapshot, epochs);
-  return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
+  if (epochs !== undefined && candidates.epochDigest !== undefined) return yield* restoreEpochMachine(snapshot, epochs, source);
+  return sealing === undefined || (yield* sealing.keygen.restoreInPieces(snapshot.keygen, source));
 }
 
 /** Roots below the snapshot's height come from the operation log, as far back as headers may still name them. After state sync the log
@@ -212,6 +216,7 @@ function* replayNext(options: RecoveryOptions, replayed: Replayed): Steps<Recove
   if (opened === undefined) return { reason: "openingsMissing", height };
   const { verifyEd25519, validators, epochs } = options;
   const parts = { application, keygen: sealing?.keygen, epochs, parse, verifyEd25519, validators };
+  if (sealing !== undefined) yield* withPauses(sealing.keygen.prepare(keygenBlockOf({ header, transactions })));
   const prepared = prepareBlock(parts, { header, bid, lists, transactions, opened, openings });
   const reply = yield { type: "replay", block: prepared.executable };
   assert(reply.type === "executed", "a replayed block does not wait");

@@ -17,8 +17,9 @@ import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type Valida
 import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
 import type { Member, MembersParameters } from "../../../types/members/members.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
-import type { Custody } from "../../sealing/keygen/interface.ts";
+import type { Custody, StateSource } from "../../sealing/keygen/interface.ts";
 import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../sealing/keygen/key_holders.ts";
 import { chooseValidators, chooseValidatorsEarly, haveQuorum, memberBindingOf, newcomersOf, type Readiness } from "./choose_set.ts";
 import { isAsConfigured, rules2At } from "./epoch_rules.ts";
@@ -50,7 +51,7 @@ export interface EpochMachine {
   readonly digest: Uint8Array;
   encode(): Uint8Array;
   /** False, and nothing changed, unless the bytes are a state that this configuration allows after `height`. */
-  restore(bytes: Uint8Array, height?: Height): boolean;
+  restore(bytes: Uint8Array, from: { readonly height: Height; readonly source: StateSource }): Pieces<boolean>;
 }
 
 /** The `parameters` of a machine that runs beside this application. */
@@ -257,10 +258,10 @@ export function createEpochMachine(options: {
       return digest;
     },
     encode: () => epochStateCodec.encode(state),
-    restore(bytes, height = Height.ZERO) {
+    *restore(bytes, { height, source }) {
       const decoded = epochStateCodec.decode(bytes);
-      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters()) || custody?.restore(decoded.value.custody) === false)
-        return false;
+      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters())) return false;
+      if (custody !== undefined && !(yield* custody.restoreInPieces(decoded.value.custody, source))) return false;
       enter(decoded.value);
       return true;
     },

@@ -4,7 +4,9 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { CandidateTable, EpochDigests } from "../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { StateSource } from "../../sealing/keygen/interface.ts";
 import type { ReplicaSnapshot } from "../interface.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
 import { epochStateCodec } from "./epoch_state.ts";
@@ -48,7 +50,11 @@ export function restoreCandidates({ keygen: bytes }: { readonly keygen: Uint8Arr
 }
 
 /** The engine's half, after `restoreCandidates` has checked the bytes. */
-export function restoreEpochMachine({ keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">, machine: EpochMachine): boolean {
+export function* restoreEpochMachine(
+  { keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">,
+  machine: EpochMachine,
+  source: StateSource,
+): Pieces<boolean> {
   const part = splitEpochPart(bytes);
-  return part !== undefined && machine.restore(part.state, height);
+  return part !== undefined && (yield* machine.restore(part.state, { height, source }));
 }

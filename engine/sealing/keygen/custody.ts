@@ -9,6 +9,7 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import { asciiBytes, bytesEqual, toHex } from "../../../types/bytes.ts";
 import { Height, type TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
+import { type Pieces, runAll } from "../../../types/pieces.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { type CustodyState, custodyStateCodec, type HandoverTerms, RETIRED_KEYS_MAX, type RetiredKey } from "./custody_state.ts";
@@ -25,6 +26,7 @@ import type {
   KeygenValidator,
   LiveSealingKey,
   Sharing,
+  StateSource,
 } from "./interface.ts";
 
 /** `domain` and `validators` are those of the first epoch. */
@@ -105,6 +107,13 @@ class KeyCustody implements Keygen, Custody {
     return phase === "answering" ? missing : [];
   }
 
+  *prepare(block: KeygenBlock): Pieces<void> {
+    const next = this.#handover?.keygen;
+    if (next?.live !== undefined) return;
+    yield* this.#present.prepare(block);
+    if (next !== undefined) yield* next.prepare(forHandover(block));
+  }
+
   apply(block: KeygenBlock): readonly KeygenResult[] {
     const handover = this.#handover;
     // The current shares only have to open what is already ordered, so not even KG8 suspends them.
@@ -115,7 +124,7 @@ class KeyCustody implements Keygen, Custody {
     if (handover === undefined) return results;
     const { keygen } = handover;
     const { phase } = keygen.status;
-    const handed = keygen.apply({ ...block, rules: 2 });
+    const handed = keygen.apply(forHandover(block));
     if (keygen.status.phase !== phase) handover.sinceMs = block.timeMs;
     return block.messages.map(({ author }, at) => (author === undefined ? results : handed)[at] as KeygenResult);
   }
@@ -207,15 +216,19 @@ class KeyCustody implements Keygen, Custody {
   }
 
   restore(bytes: Uint8Array): boolean {
+    return runAll(this.restoreInPieces(bytes, "untrusted"));
+  }
+
+  *restoreInPieces(bytes: Uint8Array, source: StateSource): Pieces<boolean> {
     const state = decodeCustody(bytes);
     if (state === undefined) return false;
     const options = this.#options;
     const { taken } = state;
     if (![taken, state.handover].every((part) => part === undefined || areTermsFit(options, part.terms))) return false;
     const present = taken === undefined ? firstGeneration(options) : laterGeneration(options, taken.terms, undefined);
-    if (!present.restore(state.present) || (taken !== undefined && present.live === undefined)) return false;
+    if (!(yield* present.restoreInPieces(state.present, source)) || (taken !== undefined && present.live === undefined)) return false;
     const handover = state.handover && { ...state.handover, keygen: laterGeneration(options, state.handover.terms, present.secretShare) };
-    if (handover !== undefined && !handover.keygen.restore(handover.state)) return false;
+    if (handover !== undefined && !(yield* handover.keygen.restoreInPieces(handover.state, source))) return false;
     this.#present = present;
     this.#taken = taken;
     this.#live = taken && takenKeyOf(present, taken);
@@ -226,6 +239,9 @@ class KeyCustody implements Keygen, Custody {
     return true;
   }
 }
+
+/** E18: a handover has reveals under any protocol rules. */
+const forHandover = (block: KeygenBlock): KeygenBlock => ({ ...block, rules: 2 });
 
 function decodeCustody(bytes: Uint8Array): CustodyState | undefined {
   if (bytes[0] !== custodyStateCodec.version) return { present: bytes, taken: undefined, handover: undefined, failures: 0, retired: [] };

@@ -4,6 +4,7 @@
 import type { SignatureCheck } from "../../../types/application.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { Epoch, Height, TimestampMs, ValidatorIndex, ValidatorSetHash } from "../../../types/ids.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import type { KeyId, SealingBackend, SealingKey } from "../../../types/sealing/sealing.ts";
@@ -13,6 +14,12 @@ import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts"
 /** DKG messages processed per block; the rest are ignored. Voters should reject a proposal with more, so that every message that was
  *  ordered in time counts. */
 export const KEYGEN_BLOCK_MESSAGES_MAX = 512;
+
+/** KG10: a step of the replica begins no further piece of the DKG's work once its pieces have read this many points. */
+export const KEYGEN_STEP_POINTS_MAX = 384;
+
+/** trusted: from the node's own store, where only checked states are written (KG11). */
+export type StateSource = "trusted" | "untrusted";
 
 export interface KeygenValidator {
   /** 32 bytes, hex. */
@@ -129,6 +136,9 @@ export interface Keygen {
   /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a validation result per
    *  message. */
   apply(block: KeygenBlock): readonly KeygenResult[];
+  /** KG10: computes what `apply` will do with this block, and what `due` and `secretShare` then need. Nothing changes until `apply`, which
+   *  must get the same block. The cost of a piece is the number of points that it reads. */
+  prepare(block: KeygenBlock): Pieces<void>;
   /** Would the message count in the next block? A cheap check for mempools: it skips the signature and the content of deals and
    *  complaints. */
   check(message: SignedKeygenMessage): KeygenResult;
@@ -145,6 +155,8 @@ export interface Keygen {
   /** Replaces the state. Returns false and changes nothing if the bytes are not a state of this session. The caller must trust or verify
    *  the source: a forged but self-consistent state is accepted. */
   restore(bytes: Uint8Array): boolean;
+  /** `restore` in pieces like those of `prepare`. */
+  restoreInPieces(bytes: Uint8Array, source: StateSource): Pieces<boolean>;
   /** Present on the result of `createCustody`, whose key can be handed from set to set. */
   readonly custody?: Custody;
 }
@@ -175,7 +187,7 @@ export type HandoverOutcome =
   | { readonly type: "failed"; readonly absent: readonly ValidatorIndex[] };
 
 /** The operations on the sealing key that an epoch change needs (E17 to E19). */
-export interface Custody extends Pick<Keygen, "restore"> {
+export interface Custody extends Pick<Keygen, "restore" | "restoreInPieces"> {
   /** Starts or continues the handover to this set. Called after each block until it has settled or failed. */
   handOver(request: HandoverRequest): HandoverOutcome;
   /** The sharing of the key in use; undefined while there is no key. */

@@ -16,15 +16,18 @@
  *  KG7 Validators that did not answer may have been cheated, so dealers publish what they dealt to them: at most f shares. A deal that is
  *  not revealed in time is left out, and a wrong reveal bars the dealer. Validators that were offline find their shares in the chain.
  *  KG8 A key generated under rules 1 may not be whole. The first block under rules 2 suspends it, and its deals are answered and revealed
- *  again. Then it comes back unchanged, or a new key replaces it. */
+ *  again. Then it comes back unchanged, or a new key replaces it.
+ *  KG10 A block is computed in pieces on a copy of the machine, and takes effect at once. */
 
 import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
 import { assert } from "../../../types/assert.ts";
 import { compareBytes, toHex } from "../../../types/bytes.ts";
 import { Height, TimestampMs, type ValidatorIndex } from "../../../types/ids.ts";
+import { type Pieces, runAll } from "../../../types/pieces.ts";
 import {
   complaintsOf,
   type KeyComplaint,
+  type KeygenBody,
   keygenSigningBytes,
   type RevealedShare,
   type SignedKeygenMessage,
@@ -39,14 +42,32 @@ import {
   type KeygenResult,
   type KeygenStatus,
   type LiveSealingKey,
+  type StateSource,
 } from "./interface.ts";
 import { createOwnPart, type OwnPart } from "./own.ts";
 import { createKeygenSession, indicesOf, type KeygenSession } from "./session.ts";
-import { decodeState, encodeState, INITIAL_STATE, type KeygenState, uncaughtDeals, unrevealedDeals, withIndex } from "./state.ts";
+import {
+  decodeState,
+  decodeTrustedState,
+  encodeState,
+  INITIAL_STATE,
+  type KeygenState,
+  uncaughtDeals,
+  unrevealedDeals,
+  withIndex,
+} from "./state.ts";
 
 export function createKeygen(options: KeygenOptions): Keygen {
   const session = createKeygenSession(options);
   return new ChainKeygen(session, options.self === undefined ? undefined : createOwnPart(session, options.self));
+}
+
+/** What a block does to the machine. */
+interface Outcome {
+  readonly height: Height;
+  readonly results: readonly KeygenResult[];
+  readonly state: KeygenState;
+  readonly live: LiveSealingKey | undefined;
 }
 
 class ChainKeygen implements Keygen {
@@ -58,6 +79,7 @@ class ChainKeygen implements Keygen {
   /** Our share of the live key, computed on first use. */
   #ownShare: { readonly share: Uint8Array | undefined } | undefined;
   #encoded: { readonly state: KeygenState; readonly bytes: Uint8Array } | undefined;
+  #prepared: Outcome | undefined;
 
   constructor(session: KeygenSession, own: OwnPart | undefined) {
     this.#session = session;
@@ -114,24 +136,54 @@ class ChainKeygen implements Keygen {
   }
 
   restore(bytes: Uint8Array): boolean {
-    const state = decodeState(this.#session, bytes);
+    return runAll(this.restoreInPieces(bytes, "untrusted"));
+  }
+
+  *restoreInPieces(bytes: Uint8Array, source: StateSource): Pieces<boolean> {
+    const state = (source === "trusted" ? decodeTrustedState : decodeState)(this.#session, bytes);
     if (state === undefined) return false;
+    const live = state.phase === "live" ? yield* liveKeyOf(this.#session, state) : undefined;
+    if (this.#own !== undefined) yield* this.#own.prepare(state);
+    this.#prepared = undefined;
     this.#state = state;
     this.#height = undefined;
     this.#ownShare = undefined;
-    this.#live = state.phase === "live" ? liveKeyOf(this.#session, state) : undefined;
+    this.#live = live;
     return true;
   }
 
-  apply({ height, timeMs, rules, messages }: KeygenBlock): readonly KeygenResult[] {
+  *prepare(block: KeygenBlock): Pieces<void> {
+    const outcome = yield* this.#outcomeOf(block);
+    if (this.#own !== undefined && outcome.state !== this.#state) yield* this.#own.prepare(outcome.state);
+    this.#prepared = outcome;
+  }
+
+  apply(block: KeygenBlock): readonly KeygenResult[] {
+    const { height } = block;
     assert(this.#height === undefined || height > this.#height, "final blocks come in order, each once");
+    const { results, state, live } = this.#prepared?.height === height ? this.#prepared : runAll(this.#outcomeOf(block));
+    if (live !== this.#live) this.#ownShare = undefined;
+    this.#prepared = undefined;
     this.#height = height;
-    const results = messages.map((message, at) => {
-      if (at >= KEYGEN_BLOCK_MESSAGES_MAX) return "overLimit";
-      return this.#take(rules === 1 ? withoutReveal(message) : message, timeMs);
-    });
-    this.#endPhase({ height, timeMs, rules });
+    this.#state = state;
+    this.#live = live;
     return results;
+  }
+
+  *#outcomeOf({ height, timeMs, rules, messages }: KeygenBlock): Pieces<Outcome> {
+    const copy = new ChainKeygen(this.#session, undefined);
+    copy.#state = this.#state;
+    const results: KeygenResult[] = [];
+    for (const given of messages) {
+      const signed = rules === 1 ? withoutReveal(given) : given;
+      const result = results.length >= KEYGEN_BLOCK_MESSAGES_MAX ? "overLimit" : copy.check(signed);
+      results.push(result === "counted" ? copy.#take(signed, timeMs) : result);
+      if (result === "counted") yield pointsOf(signed.message.body, this.#session.options.threshold);
+    }
+    copy.#endPhase({ height, timeMs, rules });
+    const state = copy.#state;
+    const live = state.phase === "live" ? (this.#live ?? (yield* liveKeyOf(this.#session, state))) : undefined;
+    return { height, results, state, live };
   }
 
   /** The cheap checks of KG1. */
@@ -169,10 +221,8 @@ class ChainKeygen implements Keygen {
     return (PHASE_OF[body.kind] === "answering" ? validatorKeys : dealerKeys)[validator];
   }
 
-  /** Validates a message in full and applies it (KG1). */
+  /** Validates in full a message that has passed `check`, and applies it (KG1). */
   #take(signed: SignedKeygenMessage, timeMs: TimestampMs): KeygenResult {
-    const result = this.check(signed);
-    if (result !== "counted") return result;
     const signature = this.signatureCheckOf(signed);
     assert(signature !== undefined, "a message that may count has an author");
     if (!this.#session.options.verify(signature.publicKey, signature.message, signature.signature)) return "badSignature";
@@ -301,14 +351,11 @@ class ChainKeygen implements Keygen {
       return;
     }
     this.#state = { ...state, ...rest, phase: "live", deals, activationHeight: Height.next(height), isWhole: rules !== 1 };
-    this.#live = liveKeyOf(this.#session, this.#state);
   }
 
   /** Reopens the answering phase for an old key (KG8). The round number is new, so earlier responses do not count. */
   #lookAgain(state: KeygenState, windowFromMs: TimestampMs): void {
     this.#state = { ...state, phase: "answering", round: state.round + 1, windowFromMs, activationHeight: Height.ZERO };
-    this.#live = undefined;
-    this.#ownShare = undefined;
   }
 }
 
@@ -324,10 +371,16 @@ function withoutReveal(signed: SignedKeygenMessage): SignedKeygenMessage {
   return { ...signed, message: { ...signed.message, body: { kind: "complaint", complaints: complaintsOf(body) } } };
 }
 
-function liveKeyOf({ options, previousKey, recipients }: KeygenSession, state: KeygenState): LiveSealingKey {
+/** The most points that the check of a message reads. Its signature counts as one. */
+function pointsOf(body: KeygenBody, threshold: number): number {
+  if (body.kind === "ack") return 1;
+  return threshold * (body.kind === "complaint" ? body.complaints.length : 1);
+}
+
+function* liveKeyOf({ options, previousKey, recipients }: KeygenSession, state: KeygenState): Pieces<LiveSealingKey> {
   const { deals, activationHeight, isWhole } = state;
   const { suite, threshold } = options;
-  const { publicKey, shareKeys } = suite.combineDeals({
+  const { publicKey, shareKeys } = yield* suite.combineDealsInPieces({
     deals: deals.map(({ deal }) => deal),
     dealers: deals.map(({ dealer }) => dealer),
     isResharing: previousKey !== undefined,

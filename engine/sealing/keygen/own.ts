@@ -4,6 +4,7 @@
 import { assert } from "../../../types/assert.ts";
 import { compareBytes, toHex } from "../../../types/bytes.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
+import type { Pieces } from "../../../types/pieces.ts";
 import {
   handoverMessageCodec,
   type KeygenBody,
@@ -18,6 +19,8 @@ import type { KeygenSession } from "./session.ts";
 import { type DealEntry, type KeygenState, unrevealedDeals } from "./state.ts";
 
 export interface OwnPart {
+  /** KG10: decrypts the shares that `due` or `secretShareOf` need in this state. */
+  prepare(state: KeygenState): Pieces<void>;
   due(state: KeygenState): DueMessage | undefined;
   /** Our share x_i of a live key; undefined if we take no part, or a counted deal gave us no valid share. */
   secretShareOf(state: KeygenState): Uint8Array | undefined;
@@ -102,6 +105,16 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
   }
 
   return {
+    *prepare(state) {
+      const { index } = self;
+      if (index === undefined) return;
+      const isNeeded = state.phase === "live" ? !state.silent.includes(index) : state.phase === "answering" && authorOf(state) === index;
+      for (const entry of isNeeded ? state.deals : []) {
+        if (received.has(entry.deal)) continue;
+        receive(state.dealtRound, entry, index);
+        yield threshold;
+      }
+    },
     due(state) {
       const author = authorOf(state);
       if (author === undefined) return undefined;

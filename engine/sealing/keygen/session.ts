@@ -75,9 +75,7 @@ export function createKeygenSession(options: KeygenOptions): KeygenSession {
       if (shareKey !== undefined && !suite.isDealOfShare(deal, shareKey)) return false;
       return suite.isDealWellFormed({ deal, threshold, recipients: recipients.length, context: contextOf(dealt) });
     },
-    isRevealGood: (deal, silent, shares) =>
-      shares.length === silent.length &&
-      silent.every((recipient, index) => suite.isDealtShare({ deal, recipient, share: shares[index] as Uint8Array })),
+    isRevealGood: (deal, silent, shares) => suite.areDealtShares({ deal, recipients: silent, shares }),
   };
 }
 

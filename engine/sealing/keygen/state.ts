@@ -74,12 +74,18 @@ export function encodeState(session: KeygenSession, state: KeygenState): Uint8Ar
 
 /** Returns undefined if the bytes are not a state of this session. */
 export function decodeState(session: KeygenSession, bytes: Uint8Array): KeygenState | undefined {
+  const state = decodeTrustedState(session, bytes);
+  return state !== undefined && areDealsGood(session, state) ? state : undefined;
+}
+
+/** KG11: like `decodeState`, but takes the deals and reveals as checked. */
+export function decodeTrustedState(session: KeygenSession, bytes: Uint8Array): KeygenState | undefined {
   const codec = bytes[0] === firstCodec.version ? firstCodec : stateCodec;
   const decoded = codec.decode(bytes);
   if (!decoded.ok || compareBytes(decoded.value.session, session.id) !== 0) return undefined;
   const { state } = decoded.value;
   if (codecFor(state) !== codec) return undefined;
-  return areIndicesWithin(session, state) && isPhaseConsistent(session, state) && areDealsGood(session, state) ? state : undefined;
+  return areIndicesWithin(session, state) && isPhaseConsistent(session, state) ? state : undefined;
 }
 
 interface SessionState {

@@ -19,8 +19,12 @@ import {
 } from "../../../../types/ids.ts";
 import type { SignedReadinessProof } from "../../../../types/members/member_request.ts";
 import { ANY_STORE, FIRST_STANDING, type Member } from "../../../../types/members/members.ts";
+import { runAll } from "../../../../types/pieces.ts";
 import { HASHED_MEMBERS_PARAMETERS } from "../../../conformance/epoch_samples.ts";
 import * as samples from "../../../conformance/samples.ts";
+
+const restore = (machine: EpochMachine, bytes: Uint8Array, height = 0): boolean =>
+  runAll(machine.restore(bytes, { height: Height.of(height), source: "untrusted" }));
 
 const PARAMETERS = { ...HASHED_MEMBERS_PARAMETERS, epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
 const START_MS = 1_000_000;
@@ -161,9 +165,9 @@ t.test("EpochMachine: its bytes are its state, and others change nothing", async
   const machine = createMachine();
   apply(machine, 1, 1_000);
   const twin = createMachine();
-  t.notOk(twin.restore(new Uint8Array(9)));
+  t.notOk(restore(twin, new Uint8Array(9)));
   t.not(Buffer.from(twin.digest).toString("hex"), Buffer.from(machine.digest).toString("hex"));
-  t.ok(twin.restore(machine.encode()));
+  t.ok(restore(twin, machine.encode()));
   t.same(twin.state, machine.state);
   t.same(twin.digest, machine.digest);
   t.equal(twin.next?.hash, machine.next?.hash);

@@ -12,7 +12,11 @@ import {
   type Member,
   type MembersParameters,
 } from "../../../../types/members/members.ts";
+import { runAll } from "../../../../types/pieces.ts";
 import * as samples from "../../../conformance/samples.ts";
+
+const restore = (machine: EpochMachine, bytes: Uint8Array, height = 0): boolean =>
+  runAll(machine.restore(bytes, { height: Height.of(height), source: "untrusted" }));
 
 const NEVER = TimestampMs.of(0);
 const idOf = (number: number): AccountId => number.toString(16).padStart(2, "0").repeat(32) as AccountId;
@@ -158,10 +162,10 @@ t.test("E41: restore: a state of epoch rules 2 is taken only by a node with the 
   step([]);
   step([1]);
   const twin = createChain(members).machine;
-  t.ok(twin.restore(machine.encode()));
+  t.ok(restore(twin, machine.encode()));
   t.strictSame(twin.state, machine.state);
-  for (const other of [RULES_1, { epochRules2FromHeight: 2 }]) t.notOk(createChain(members, other).machine.restore(machine.encode()));
-  t.notOk(twin.restore(machine.encode().slice(0, -1)));
+  for (const other of [RULES_1, { epochRules2FromHeight: 2 }]) t.notOk(restore(createChain(members, other).machine, machine.encode()));
+  t.notOk(restore(twin, machine.encode().slice(0, -1)));
 });
 
 t.test("E43: validators that were silent in one void selection count as down in all that follow it", async (t) => {
@@ -177,7 +181,7 @@ t.test("E43: validators that were silent in one void selection count as down in 
   const { machine, step, awaitReady } = createChain(members);
   for (let second = 0; second < 40; second++) step(range(1, 9));
   const twin = createChain(members).machine;
-  t.ok(twin.restore(machine.encode()));
+  t.ok(restore(twin, machine.encode()));
   t.strictSame(twin.state, machine.state, "a snapshot knows them too");
   t.ok(machine.state.selection?.down?.length > 0);
   t.ok(awaitReady(range(1, 9))?.[0] <= 125, "each void selection finds another one");
@@ -199,6 +203,6 @@ t.test("E43: new weights that would leave the set without a quorum wait, and hol
 t.test("E41: restore: a state of epoch rules 1 is refused from the configured height on, which then lay in the past", async (t) => {
   const members = plain([1, 2, 3, 4]);
   const bytes = createChain(members, RULES_1).machine.encode();
-  const isTakenAt = (height: number) => createChain(members, { epochRules2FromHeight: 20 }).machine.restore(bytes, height);
+  const isTakenAt = (height: number) => restore(createChain(members, { epochRules2FromHeight: 20 }).machine, bytes, height);
   t.same([19, 20].map(isTakenAt), [true, false]);
 });
