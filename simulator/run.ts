@@ -17,6 +17,7 @@ import type { SimulatedModule } from "./module_sim.ts";
 import { findChoiceError } from "./modules/declared.ts";
 import { runProbe } from "./modules/probe.ts";
 import type { Tally } from "./modules/tally.ts";
+import { nodeCountOf } from "./scenario/check.ts";
 import { clustersOf } from "./scenario/clusters.ts";
 import { findUnsimulated } from "./scenario/kernel_faults.ts";
 import type { Scenario } from "./scenario/manifest.ts";
@@ -142,7 +143,8 @@ class Run {
 
   constructor(scenario: Scenario, options: RunOptions) {
     const { modules, signatures: tier = "fast", hasConsensus = true, tally, observers = [], observersOf, onActs, script } = options;
-    const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined);
+    const nodes = clustersOf(scenario).reduce((sum, each) => sum + nodeCountOf(each), 0);
+    const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined, nodes);
     this.#scenario = scenario;
     this.#scheduler = scheduler;
     this.#awaited = new Set(options.goesOnUntil);

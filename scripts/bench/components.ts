@@ -92,6 +92,15 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./sealing_bench.ts")).benchSealing(),
   },
   {
+    name: "sizes",
+    about: "16 to 128 validators: one validator's messages for a block, and its processor time in key generation",
+    relativeTo: "ed25519VerifyUs",
+    run: async () => {
+      const { benchSizes, SIZES } = await import("./sizes_bench.ts");
+      return benchSizes(SIZES);
+    },
+  },
+  {
     name: "bids",
     about: "a builder's bid: checked by a proposer, beside its signature and its proof alone; made by a builder",
     relativeTo: "ed25519VerifyUs",

@@ -81,7 +81,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const { fixture, observers } = options;
   const { scenario } = fixture;
   const nodeCount = nodeCountOf(scenario);
-  const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
+  const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined, nodeCount);
   const network = createSimulatedNetwork({ seed: scenario.seed, count: nodeCount, topology: scenario.topology });
   const nextSequence = createSequences(nodeCount * nodeCount);
   /** Grows whenever what is in flight on a link is lost. */

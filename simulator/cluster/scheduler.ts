@@ -9,8 +9,9 @@ export class Livelock extends Error {
   override readonly name = "Livelock";
 }
 
-/** Events within one second of simulated time; sixteen busy validators make a twentieth of it. */
+/** Events within one second of simulated time, for up to so many nodes; sixteen busy validators make a twentieth of it. */
 const EVENTS_PER_SECOND_MAX = 300_000;
+const NODES_OF_EVENTS_MAX = 16;
 
 export interface Scheduler {
   readonly nowUs: number;
@@ -28,8 +29,10 @@ interface Event {
   readonly act: () => void;
 }
 
-/** `ties`: undefined for first in, first out; else the stream that shuffles. */
-export function createScheduler(ties: Stream | undefined): Scheduler {
+/** `ties`: undefined for first in, first out; else the stream that shuffles. Each of the `nodes` sends to all others, so the limit of
+ *  events grows with their square. */
+export function createScheduler(ties: Stream | undefined, nodes: number): Scheduler {
+  const eventsMax = Math.ceil(EVENTS_PER_SECOND_MAX * Math.max(1, nodes / NODES_OF_EVENTS_MAX) ** 2);
   const heap: Event[] = [];
   let sequence = 0;
   let second = 0;
@@ -41,8 +44,8 @@ export function createScheduler(ties: Stream | undefined): Scheduler {
       second = scheduler.nowUs - (scheduler.nowUs % 1_000_000);
       countAtSecond = scheduler.count;
     }
-    if (scheduler.count - countAtSecond > EVENTS_PER_SECOND_MAX) {
-      throw new Livelock(`more than ${EVENTS_PER_SECOND_MAX} events within the simulated second from ${second / 1_000_000} s on`);
+    if (scheduler.count - countAtSecond > eventsMax) {
+      throw new Livelock(`more than ${eventsMax} events within the simulated second from ${second / 1_000_000} s on`);
     }
   }
 

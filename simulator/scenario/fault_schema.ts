@@ -61,7 +61,7 @@ const delay = duration(DELAY_MS_MAX).meta({ id: "delay" });
 const delays = durationRange(DELAY_MS_MAX).meta({ id: "delayRange" });
 
 const group = listOf(validatorIndex, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
-const GROUPS = { what: "groups of validators", max: 64 };
+const GROUPS = { what: "groups of validators", max: VALIDATOR_INDEX_MAX + 1 };
 
 /** How a fault names validators on a running testnet. */
 const INDICES = { validator: validatorIndex, validators, groups: listOf(group, GROUPS) };

@@ -2,9 +2,10 @@
  *  declarative, because json_schema.ts derives the schema for editors from them. */
 
 import * as z from "zod";
+import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { camelCase, spellingsOf, suggestionFor } from "./spelling.ts";
 
-export const VALIDATOR_INDEX_MAX = 63;
+export const VALIDATOR_INDEX_MAX = VALIDATORS_MAX - 1;
 export const REPEATS_MAX = 1_000;
 
 export const integer = (min: number, max: number) => {

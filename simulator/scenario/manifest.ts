@@ -18,7 +18,7 @@ export interface Scenario {
   readonly name: string;
   /** Seeds every stream of randomness; 0 to 2^32 - 1. */
   readonly seed: number;
-  /** One per validator, 1 to 64 of them; each 1 to 1,000,000. */
+  /** One per validator, 1 to 128 of them; each 1 to 1,000,000. */
   readonly weights: readonly number[];
   readonly topology: Topology;
   readonly protocol: Protocol;

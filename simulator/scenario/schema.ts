@@ -4,7 +4,7 @@
 import * as z from "zod";
 import { PLANNED_ROUND_TRIP_MS_MAX } from "../../consensus/distance.ts";
 import { pathText } from "../../node/config/json_file.ts";
-import { RANGE_BYTES_MAX } from "../../types/limits.ts";
+import { RANGE_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { modulesSchema } from "../modules/scenario_schema.ts";
 import { bridgeSchema } from "./bridge_schema.ts";
@@ -59,9 +59,8 @@ import {
 import { duration, durationRange, probability, wholeDuration } from "./quantities.ts";
 import { signersSchema } from "./signer_schema.ts";
 
-export { FAULTS_MAX };
+export { FAULTS_MAX, VALIDATORS_MAX };
 
-export const VALIDATORS_MAX = 64;
 export const WEIGHT_MAX = 1_000_000;
 export const BUILDERS_MAX = 8;
 const BOND_MAX = 10 ** 9;
@@ -168,7 +167,9 @@ const protocolSchema = strict({
   roundTripMs: wholeDuration(0, PLANNED_ROUND_TRIP_MS_MAX)
     .optional()
     .describe("The longest round trip that the nodes allow for. Default: 0."),
-  sharedChecks: integer(0, 64).optional().describe("This many validators, counted from the first, share signature checks. Default: 0."),
+  sharedChecks: integer(0, VALIDATORS_MAX)
+    .optional()
+    .describe("This many validators, counted from the first, share signature checks. Default: 0."),
   samplesPerSecond: integer(0, 1_000_000).optional().describe("The signatures that each of them checks at random. Default: 500."),
 });
 
@@ -239,8 +240,8 @@ const changeSchema = variants("type", [
 ]).transform(({ at, ...change }) => ({ ...change, atMs: at }));
 
 const membersSchema = strict({
-  seats: integer(4, DEFAULT_MEMBERS.seatsMax).describe(
-    "This many validators, from index 0, are active at genesis. The others follow the chain.",
+  seats: integer(4, VALIDATORS_MAX).describe(
+    `This many validators, from index 0, are active at genesis. The others follow the chain. A set grows only up to ${DEFAULT_MEMBERS.seatsMax}.`,
   ),
   fromHeight: integer(1, 1_000_000).exactOptional().describe("The set can change from this height on. Default: from genesis."),
   parameters: strict({

@@ -17,6 +17,7 @@ import { assert } from "../../types/assert.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
 import { kernelKindOf } from "../kernel/kinds.ts";
 import { kernelObstacles } from "../kernel/obstacles.ts";
+import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { chainOf } from "./chain.ts";
 import { kindOf } from "./kinds/all.ts";
 import type { FaultActs } from "./kinds/kind.ts";
@@ -97,6 +98,7 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
     ...[findChoiceError(scenario, modules)].filter((error) => error !== undefined),
     ...otherFiles.map(() => "modules: a real validator loads one application file, and this scenario has a module of its own"),
     ...(scenario.protocol.ledgerMs === undefined ? [] : ["protocol.ledgerMs: exists only in the simulator"]),
+    ...(weights.length <= TESTNET_VALIDATORS_MAX ? [] : [`validators: more than ${TESTNET_VALIDATORS_MAX} exist only in the simulator`]),
     ...(scenario.signers === undefined ? [] : ["signers: exists only in the simulator"]),
     ...PARTS.flatMap((part) => part.obstacles(given)),
     ...faults.slice(0, given.faults.length).flatMap((fault) => (typeof fault === "string" ? [fault] : [])),

@@ -5,7 +5,7 @@ import { createScheduler, Livelock } from "../../../simulator/cluster/scheduler.
 import { createStream } from "../../../simulator/trace/streams.ts";
 
 function orderOf(delays: readonly number[], seed?: number): readonly number[] {
-  const scheduler = createScheduler(seed === undefined ? undefined : createStream(seed, "ties"));
+  const scheduler = createScheduler(seed === undefined ? undefined : createStream(seed, "ties"), 4);
   const order: number[] = [];
   for (const [index, delay] of delays.entries()) scheduler.after(delay, () => order.push(index));
   scheduler.run(1_000_000, () => false);
@@ -37,7 +37,7 @@ test("Scheduler: a thousand random delays, come out sorted", async (t) => {
 });
 
 test("Scheduler: nothing is due before the end, stops there and keeps what comes later", async (t) => {
-  const scheduler = createScheduler(undefined);
+  const scheduler = createScheduler(undefined, 4);
   let ran = 0;
   scheduler.after(500, () => ran++);
   t.equal(
@@ -53,8 +53,15 @@ test("Scheduler: nothing is due before the end, stops there and keeps what comes
 });
 
 test("Scheduler: events that only make more events, end in Livelock", async (t) => {
-  const scheduler = createScheduler(undefined);
+  const scheduler = createScheduler(undefined, 4);
   const again = (): void => scheduler.after(1, again);
   again();
   t.throws(() => scheduler.run(10_000_000, () => false), Livelock);
+});
+
+test("Scheduler: the limit of events in a second grows with the square of the nodes", async (t) => {
+  const scheduler = createScheduler(undefined, 24);
+  const again = (): void => scheduler.after(1, again);
+  again();
+  t.throws(() => scheduler.run(10_000_000, () => false), /more than 675000 events/);
 });

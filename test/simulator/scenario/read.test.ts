@@ -75,8 +75,8 @@ const MISTAKES: readonly (readonly [string, string])[] = [
   ["version: 1\nseed: -1", "seed: must be a whole number from 0 to 4294967295"],
   ["version: 1\nseed: 1.5", "seed: must be a whole number from 0 to 4294967295"],
   ['version: 1\nname: ""', "name: must be 1 to 200 printable characters"],
-  ["version: 1\nvalidators: 65", "validators: must be a whole number from 1 to 64"],
-  ["version: 1\nweights: []", "weights: must be a list of 1 to 64 weights"],
+  ["version: 1\nvalidators: 129", "validators: must be a whole number from 1 to 128"],
+  ["version: 1\nweights: []", "weights: must be a list of 1 to 128 weights"],
   ["version: 1\nweights: [1, 0]", "weights[1]: must be a whole number from 1 to 1000000"],
   ["version: 1\nvalidators: 2\nweights: [1, 1]", 'validators: give either "validators" or "weights", not both'],
   ["version: 1\ntopology: uniform", 'topology: must be an object with "type": one of uniform, regions'],
@@ -142,7 +142,7 @@ const MISTAKES: readonly (readonly [string, string])[] = [
   [action("{ type: crash, validator: 0, sync: kept }"), 'faults[0].action: unknown "sync"; allowed here: type, validator, unsynced'],
   [action("{ type: partition, groups: [[0, 4]] }"), "faults[0].action.groups[0][1]: must be a validator from 0 to 3"],
   [action("{ type: partition, groups: [[0], [1, 1]] }"), "faults[0].action.groups[1]: must name each validator once"],
-  [action("{ type: cut, from: [], to: [1] }"), "faults[0].action.from: must be a list of 1 to 64 validators"],
+  [action("{ type: cut, from: [], to: [1] }"), "faults[0].action.from: must be a list of 1 to 128 validators"],
   [action("{ type: cut, from: [0], to: [5] }"), "faults[0].action.to[0]: must be a validator from 0 to 3"],
   [action("{ type: cut, from: [0], to: [0] }"), "faults[0].action.to: must name somebody besides `from`: nobody sends to itself"],
   [action("{ type: link, from: [0], to: [1], loss: 1.5 }"), "faults[0].action.loss: must be a number from 0 to 1"],
@@ -202,7 +202,7 @@ t.test("readScenario: mistakes, each is named by its path with what is allowed",
 t.test("readScenario: several mistakes, all of them come at once", async (t) => {
   const found = mistakesOf("version: 1\nseed: x\nties: y\nfaults: [{ when: { on: time, atMs: 0 }, action: { type: crash } }]").split("\n");
   t.equal(found.length, 3);
-  t.ok(found.includes("faults[0].action.validator: must be a whole number from 0 to 63"), found.join("\n"));
+  t.ok(found.includes("faults[0].action.validator: must be a whole number from 0 to 127"), found.join("\n"));
 });
 
 t.test("readScenario: YAML words that mean something elsewhere stay text or are refused", async (t) => {
