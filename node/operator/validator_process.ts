@@ -72,6 +72,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
     startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, mayPart, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
   let node = await start(config.rpc.port, vouched);
+  // SP22: before any flag changes, and long before a crash.
   saveCompileCache();
   tuneHeap();
   limitHeapGrowth(config.threads ?? defaultThreads(ownCores()));

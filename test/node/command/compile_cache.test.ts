@@ -1,3 +1,5 @@
+/** The compile cache of a node, in processes that the tests start and kill. */
+
 import { spawnSync } from "node:child_process";
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
