@@ -132,16 +132,19 @@ export function createHelpers(): Ask {
   };
 }
 
+/** Throws if no process starts. */
 function startHelper(onEnd: (end: { readonly hasStarted: boolean }) => void): Helper {
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OWN_VARIABLE.test(name)));
   // libuv gives lookups half of its threads.
   const env = { ...inherited, UV_THREADPOOL_SIZE: `${2 * LOOKUPS_PER_HELPER}`, DENO_NO_UPDATE_CHECK: "1" };
   const { execPath } = process;
   const child = spawn(execPath, ARGUMENTS[OWN_RUNTIME], { env, cwd: parse(execPath).root, stdio: ["pipe", "pipe", "ignore"] });
+  // A failed start leaves the process without an id, and a broken pipe is followed by the exit.
+  child.on("error", () => undefined);
+  if (child.pid === undefined) throw new Error(`${execPath} did not start`);
   const open = new Map<number, OpenLookup>();
   let hasStarted = false;
-  child.on("error", () => onEnd({ hasStarted })).on("exit", () => onEnd({ hasStarted }));
-  // A broken pipe is followed by the exit.
+  child.on("exit", () => onEnd({ hasStarted }));
   child.stdin.on("error", () => undefined);
   createInterface({ input: child.stdout })
     .on("error", () => undefined)

@@ -9,7 +9,7 @@ import { guardFetch } from "./guarded_fetch.ts";
 import { type Ask, createHelpers, NAMES_MAX, needsLookup } from "./helpers.ts";
 
 /** Well within the deadlines of a dial and of the signer's handshake. */
-export const FALLBACK_MS = 500;
+const FALLBACK_MS = 500;
 
 const runtimeLookup = dns.lookup;
 const runtimeFetch = globalThis.fetch;
