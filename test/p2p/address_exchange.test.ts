@@ -2,26 +2,16 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { addressRecordsCodec } from "../../p2p/peers/address_record.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createMessageReader, writeMessage } from "../../p2p/requests/stream_io.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { ADDRESSES_PROTOCOL, CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import {
-  addressesOf,
-  areLinked,
-  hostOptions,
-  startCluster,
-  startNode,
-  stopAll,
-  TEST_LIMITS,
-  type TestNode,
-  until,
-  validatorsOf,
-} from "./support.ts";
+import { addressesOf, areLinked, hostOptions, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
-const EXCHANGING = { exchangesAddresses: true, limits: { ...TEST_LIMITS, addressIntervalMs: 50, dialYieldMs: 50 } };
+const EXCHANGING = { exchangesAddresses: true };
 
 t.test("PX1: each validator lists only its neighbour, and all become linked", async (t) => {
   const nodes = await startCluster(4, EXCHANGING, (self, other) => other === self - 1);
@@ -72,7 +62,7 @@ async function connect(test: typeof t, node: TestNode, self: ValidatorIndex | un
 }
 
 t.test("PX1, PX4, PX5: forged and malformed lists are penalized; lists of a full node and above the rate are refused", async (t) => {
-  const limits = { ...TEST_LIMITS, addressIntervalMs: 3_600_000 };
+  const limits = { ...NETWORK_LIMITS, addressIntervalMs: 3_600_000 };
   const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), exchangesAddresses: true, limits });
   t.teardown(() => stopAll([node]));
   const empty = addressRecordsCodec.encode([]);

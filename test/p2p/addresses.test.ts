@@ -3,12 +3,13 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import t, { type Test } from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createDialer } from "../../p2p/peers/dialer.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { startNode, stopAll, TEST_LIMITS, type TestNode, until, unusedAddresses, validatorsOf } from "./support.ts";
+import { startNode, stopAll, type TestNode, until, unusedAddresses, validatorsOf } from "./support.ts";
 
 const validators = validatorsOf(2);
-const limits = { ...TEST_LIMITS, dialDeadlineMs: 1_000, dialRetryMsMax: 200, unreachableMs: 100, unreachableRepeatMs: 60_000 };
+const limits = { ...NETWORK_LIMITS, dialDeadlineMs: 1_000, dialRetryMsMax: 200, unreachableMs: 100 };
 
 /** Takes connections and never says a word, as behind a firewall that drops packets. */
 async function startSilence(t: Test): Promise<{ readonly address: string; readonly count: () => number }> {
@@ -131,4 +132,15 @@ t.test("E25: contacts: a node that reaches no validator takes whoever answers, a
   t.teardown(() => stopAll([other, newcomer]));
   await until("the status is known", () => newcomer.statuses.get(other.network.self)?.finalHeight === 7);
   t.equal(other.statuses.size, 0, "who was dialed does not ask");
+});
+
+t.test("NR9: 110 peers never respond, all are dialed at once", async (t) => {
+  const silences = await Promise.all(Array.from({ length: 110 }, () => startSilence(t)));
+  const peers = silences.map(({ address }, index) => ({ validator: ValidatorIndex.of(index + 1), addresses: [address] }));
+  // No dial ends and makes room for another.
+  const patient = { ...NETWORK_LIMITS, dialDeadlineMs: 600_000 };
+  const node = await startNode({ validators: validatorsOf(111), self: ValidatorIndex.of(0), limits: patient, peers });
+  t.teardown(() => stopAll([node]));
+  await until("all are dialed", () => silences.every(({ count }) => count() === 1));
+  t.same(node.network.unreachable, []);
 });

@@ -1,6 +1,7 @@
 /** What a validator passes on to its builders: to whom, when, how often; over fake links and a clock of the test's own. */
 
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createBuilderRelay } from "../../p2p/links/builder_relay.ts";
 import type { LinkRole } from "../../p2p/links/link_roles.ts";
 import { createAccountPace } from "../../p2p/peers/account_pace.ts";
@@ -9,7 +10,7 @@ import { createRateLimiter } from "../../p2p/rate_limiter.ts";
 import { encodeMessage } from "../../types/message.ts";
 import { builderAccount } from "./support.ts";
 
-const LIMITS = { passedForMs: 1_000, passedTransactionsMax: 100, recentFramesMax: 100 };
+const LIMITS = { ...NETWORK_LIMITS, passedTransactionsMax: 100, recentFramesMax: 100 };
 
 function fixture(change: { readonly isListening?: boolean } = {}) {
   const state = { nowMs: 0, isGood: true };

@@ -1,6 +1,7 @@
 /** Links of builders, over real networks on loopback: who gets one, and what goes over it. */
 
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { isAccepted, isCarried, linkRoleOf } from "../../p2p/links/link_roles.ts";
 import { frameBytesMax, topicOf } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -25,7 +26,6 @@ import {
   startCluster,
   startNode,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   validatorsOf,
@@ -150,10 +150,9 @@ t.test("transactions: with a linked builder they go directly, both ways, and no 
 });
 
 t.test("createNetwork: not registered, no link and no penalty; registered later, the link comes; no more, it ends", async (t) => {
-  const limits = { ...TEST_LIMITS, builderRetryMs: 600 };
-  const nodes = await startCluster(1, { limits });
+  const nodes = await startCluster(1);
   const [node] = nodes as [TestNode];
-  const builder = await startBuilder(0, nodes, { limits });
+  const builder = await startBuilder(0, nodes);
   t.teardown(() => stopAll([builder, ...nodes]));
   await until("connected", () => node.network.peers.length === 1 && builder.network.peers.length === 1);
   node.height = 2;
@@ -184,13 +183,12 @@ t.test("createNetwork: not registered, no link and no penalty; registered later,
 });
 
 t.test("createNetwork: two processes with one account, the older link stays and the other takes over when it ends", async (t) => {
-  const limits = { ...TEST_LIMITS, builderRetryMs: 600 };
-  const nodes = await startCluster(1, { limits });
+  const nodes = await startCluster(1);
   const [node] = nodes as [TestNode];
   node.builders.add(OWN);
-  const active = await startBuilder(0, nodes, { limits });
+  const active = await startBuilder(0, nodes);
   await until("its link", () => active.links.get(0) === true);
-  const standby = await startBuilder(0, nodes, { limits, nodeSeed: new Uint8Array(32).fill(9) });
+  const standby = await startBuilder(0, nodes, { nodeSeed: new Uint8Array(32).fill(9) });
   t.teardown(() => stopAll([active, standby, ...nodes]));
   await until("both connected", () => node.network.peers.length === 2);
   await new Promise((resolve) => setTimeout(resolve, 1_000));
@@ -201,7 +199,7 @@ t.test("createNetwork: two processes with one account, the older link stays and 
 });
 
 t.test("createNetwork: all builders' links are taken, the next one stays a full node", async (t) => {
-  const limits = { ...TEST_LIMITS, builderLinksMax: 1, strangersMax: 1 };
+  const limits = { ...NETWORK_LIMITS, builderLinksMax: 1, strangersMax: 1 };
   const nodes = await startCluster(1, { limits });
   const [node] = nodes as [TestNode];
   for (const index of [0, 1]) node.builders.add(builderAccount(index));
@@ -216,7 +214,7 @@ t.test("createNetwork: all builders' links are taken, the next one stays a full 
 });
 
 t.test("createNetwork: strangers fill the room, a registered builder still finds a place, another does not", async (t) => {
-  const limits = { ...TEST_LIMITS, strangersMax: 1 };
+  const limits = { ...NETWORK_LIMITS, strangersMax: 1 };
   const nodes = await startCluster(1, { limits });
   const [node] = nodes as [TestNode];
   node.builders.add(OWN);

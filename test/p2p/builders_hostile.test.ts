@@ -3,6 +3,7 @@
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
@@ -17,7 +18,6 @@ import {
   startCluster,
   startNode,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   validatorsOf,
@@ -112,7 +112,7 @@ t.test("links: a bid from a validator that does not keep to this, never handed o
 });
 
 t.test("links: more frames than a builder may send, the rest dropped, penalty flood, banned when it goes on", async (t) => {
-  const limits = { ...TEST_LIMITS, builderFramesPerSecond: 20 };
+  const limits = { ...NETWORK_LIMITS, builderFramesPerSecond: 20 };
   const [node] = (await startCluster(1, { limits })) as [TestNode];
   t.teardown(() => stopAll([node]));
   const { connection, write } = await rawLink((stop) => t.teardown(stop), node);
@@ -127,7 +127,7 @@ t.test("links: more frames than a builder may send, the rest dropped, penalty fl
 });
 
 t.test("links: more bytes than a builder may send, dropped with the penalty flood", async (t) => {
-  const limits = { ...TEST_LIMITS, builderBytesPerSecond: 1_100_000 };
+  const limits = { ...NETWORK_LIMITS, builderBytesPerSecond: 1_100_000 };
   const [node] = (await startCluster(1, { limits })) as [TestNode];
   t.teardown(() => stopAll([node]));
   const { write } = await rawLink((stop) => t.teardown(stop), node);

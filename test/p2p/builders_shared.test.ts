@@ -1,6 +1,7 @@
 /** Builders that share something: a peer id, an account, the room at a validator, or what their clients submit. Over real networks on loopback. */
 
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { countOf, has, hasTransaction, OWN, shakeHandsAsBuilder, signAsBuilder, transactionMark, upCount } from "./builder_support.ts";
 import {
   addressesOf,
@@ -10,14 +11,13 @@ import {
   startCluster,
   startNode,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   validatorsOf,
 } from "./support.ts";
 
 t.test("createNetwork: two processes with one peer id, the connected one stays and the other takes over when it ends", async (t) => {
-  const limits = { ...TEST_LIMITS, dialRetryMsMax: 200 };
+  const limits = { ...NETWORK_LIMITS, dialRetryMsMax: 200 };
   const nodes = await startCluster(1, { limits });
   const [node] = nodes as [TestNode];
   node.builders.add(OWN);
@@ -43,7 +43,7 @@ for (const isRegistered of [true, false]) {
     const [node] = (await startCluster(1, { nowMs: () => 1_000 })) as [TestNode];
     t.teardown(() => stopAll([node]));
     if (isRegistered) node.builders.add(OWN);
-    const burst = 2 * TEST_LIMITS.builderAttemptsPerSecond;
+    const burst = 2 * NETWORK_LIMITS.builderAttemptsPerSecond;
     for (let count = 1; count <= burst + 2; count++) {
       const { host, outcome } = await shakeHandsAsBuilder((stop) => t.teardown(stop), node, signAsBuilder);
       const isIn = !isRegistered || count <= burst;
@@ -56,7 +56,7 @@ for (const isRegistered of [true, false]) {
 }
 
 t.test("createNetwork: accounts without registration, and second processes of one account, take no builder's place", async (t) => {
-  const limits = { ...TEST_LIMITS, builderLinksMax: 2, strangersMax: 3 };
+  const limits = { ...NETWORK_LIMITS, builderLinksMax: 2, strangersMax: 3 };
   const nodes = await startCluster(1, { limits });
   const [node] = nodes as [TestNode];
   for (const index of [0, 1]) node.builders.add(builderAccount(index));

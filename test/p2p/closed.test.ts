@@ -3,6 +3,7 @@
 import { multiaddr } from "@multiformats/multiaddr";
 import t, { type Test } from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -12,7 +13,6 @@ import {
   hostOptions,
   startBuilder,
   startNode,
-  TEST_LIMITS,
   type TestNode,
   until,
   unusedAddresses,
@@ -22,7 +22,7 @@ import {
 
 t.setTimeout(120_000);
 
-const limits = { ...TEST_LIMITS, ownNodeRetryMs: 20, dialYieldMs: 20, dialRetryMsMax: 200, addressIntervalMs: 50, addressChangeMs: 50 };
+const limits = { ...NETWORK_LIMITS, addressChangeMs: 50 };
 const [V0, V1, V2] = [0, 1, 2].map(ValidatorIndex.of);
 
 async function start(t: Test, options: Partial<NetworkOptions>): Promise<TestNode> {

@@ -1,12 +1,13 @@
-/** Forwarding of the vote kinds that earlier releases cannot decode, over real networks on loopback. */
+/** Forwarding of the vote kinds that earlier releases cannot decode, and of repetitions, over real networks on loopback. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
-import { addressesOf, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, startCluster, startNode, stopAll, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 function fastMessages(view: number): Message[] {
   const parent = proposal.parentCertificate as Certificate;
@@ -73,4 +74,28 @@ t.test("FF12: a keep that another validator has sent directly, is handed over ag
     return countAt(unlinked) > 1;
   });
   t.match(unlinked.messages.at(-1), { from: { type: "relay" }, message: { vote: { ballot: { kind: "keep" } } } });
+});
+
+t.test("GR1, GR2: a resent vote passes two relays each time, and a full node's resent transactions arrive", async (t) => {
+  const line = await startCluster(4, {}, (self, other) => other === self - 1);
+  const [author, , , far] = line;
+  const fullNode = await startNode({ validators: validatorsOf(4), self: undefined, listen: [], peers: [addressesOf(author, 0)] });
+  t.teardown(() => stopAll([...line, fullNode]));
+  const transactionsAt = ({ messages }: TestNode, byte = 7) => messages.filter(({ message }) => message.transactions?.at(-1)[0] === byte);
+  const resentVotes = () => far.messages.filter(({ message }) => message.vote?.ballot.view === 1);
+  let view = 1;
+  await until("gossip goes around", () => {
+    author.network.broadcast(voteMessage(0, ++view));
+    fullNode.network.publishTransactions([Uint8Array.of(0, view >> 8, view)]);
+    return transactionsAt(far, 0).length > 0 && far.messages.some(({ message }) => message.type === "vote");
+  });
+  await pause(500);
+  for (let copies = 1; copies <= 3; copies++) {
+    author.network.broadcast(voteMessage(0, 1));
+    fullNode.network.publishTransactions([Uint8Array.of(7)]);
+    await until(`copy ${copies}`, () => resentVotes().length === copies && transactionsAt(author).length === copies);
+    // The shortest interval at which consensus resends.
+    await pause(500);
+  }
+  t.same([resentVotes().length, transactionsAt(far).length], [3, 1], "none circles, and transactions are forwarded once");
 });

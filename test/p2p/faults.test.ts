@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { multiaddr } from "@multiformats/multiaddr";
 import { encode } from "it-length-prefixed";
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { sendResult, shakeHandsAsDialer, shakeHandsAsListener } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CHAIN_PROTOCOL, CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, SYNC_PROTOCOL } from "../../p2p/wire.ts";
@@ -17,7 +18,6 @@ import {
   startCluster,
   startNode,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   unusedAddresses,
@@ -57,7 +57,7 @@ t.test("relay: a validator that is down for everybody, nothing is gossiped", asy
   const [first, second, third, last] = nodes as [TestNode, TestNode, TestNode, TestNode];
   await last.network.stop();
   await until("the loss is noticed", () => [first, second, third].every((node) => node.links.get(3) === false));
-  const deadline = Date.now() + TEST_LIMITS.gapDelayMs + 1_000;
+  const deadline = Date.now() + NETWORK_LIMITS.gapDelayMs + 1_000;
   for (let view = 1; Date.now() < deadline; view++) {
     first.network.broadcast(voteMessage(0, view));
     await new Promise((resolve) => setTimeout(resolve, 20));
@@ -101,7 +101,7 @@ t.test("noPeers: nobody answers, it says so and keeps trying until somebody does
 t.test("noPeers: while dialing may still succeed, nothing is said", async (t) => {
   const validators = validatorsOf(2);
   const peers = [{ validator: ValidatorIndex.of(1), addresses: await unusedAddresses() }];
-  const limits = { ...TEST_LIMITS, noPeersMs: 600_000, unreachableMs: 600 };
+  const limits = { ...NETWORK_LIMITS, noPeersMs: 600_000, unreachableMs: 600 };
   const lonely = await startNode({ validators, self: ValidatorIndex.of(0), peers, limits });
   t.teardown(() => stopAll([lonely]));
   await until("several ticks have passed", () => lonely.events.some(({ code }) => code === "peerUnreachable"));
@@ -131,8 +131,7 @@ async function connectRaw(node: TestNode) {
 }
 
 t.test("back-pressure: a proven validator that never reads, bounded queue, drops reported, link given up", async (t) => {
-  const limits = { ...TEST_LIMITS, stuckMs: 1_000 };
-  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), limits });
+  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0) });
   const { host, connection } = await connectRaw(node);
   t.teardown(async () => {
     await stopAll([node]);
@@ -148,7 +147,7 @@ t.test("back-pressure: a proven validator that never reads, bounded queue, drops
     queuedMax = Math.max(queuedMax, ...node.network.peers.map(({ queuedBytes }) => queuedBytes));
     return node.events.some(({ code, detail }) => code === "peerDown" && detail === "peer takes no frames");
   });
-  t.ok(queuedMax > 1_000_000 && queuedMax <= limits.queueBytesMax, `queue peaked at ${queuedMax} bytes`);
+  t.ok(queuedMax > 1_000_000 && queuedMax <= NETWORK_LIMITS.queueBytesMax, `queue peaked at ${queuedMax} bytes`);
   t.ok(node.events.some(({ code, detail }) => code === "frameDropped" && detail.includes("the peer is slow")));
 });
 
@@ -231,7 +230,7 @@ t.test("request: wrong type, malformed, oversize, refused and late responses, a 
   const pending = ask(status, 5_000, controller.signal);
   controller.abort();
   await t.rejects(pending, { name: "NetworkError", code: "aborted" });
-  const waiting = Array.from({ length: TEST_LIMITS.requestsOutPerPeerMax }, () => ask(status, 500).catch((error: unknown) => error));
+  const waiting = Array.from({ length: NETWORK_LIMITS.requestsOutPerPeerMax }, () => ask(status, 500).catch((error: unknown) => error));
   await t.rejects(ask(status), { name: "NetworkError", code: "busy" });
   await Promise.all(waiting);
   await t.rejects(
@@ -287,7 +286,7 @@ t.test("request: a large response arrives whole; a handler that fails leaves the
 });
 
 t.test("renewal: after connectionFramesMax frames the connection is replaced and frames go on", async (t) => {
-  const nodes = await startCluster(2, { limits: { ...TEST_LIMITS, connectionFramesMax: 300 } });
+  const nodes = await startCluster(2, { limits: { ...NETWORK_LIMITS, connectionFramesMax: 300 } });
   t.teardown(() => stopAll(nodes));
   const [first, second] = nodes as [TestNode, TestNode];
   await until("linked", () => areLinked(nodes));

@@ -2,6 +2,7 @@
 
 import type { Stream } from "@libp2p/interface";
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createDirectLink } from "../../p2p/links/direct_link.ts";
 import { createFrameParser } from "../../p2p/links/frame_parser.ts";
 import { createFrameQueue, type FrameKind } from "../../p2p/links/frame_queue.ts";
@@ -9,7 +10,7 @@ import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { lengthPrefixed } from "../../p2p/wire.ts";
 import { encodeMessage } from "../../types/message.ts";
 import { fc } from "../support/seeded.ts";
-import { TEST_LIMITS, until, voteMessage } from "./support.ts";
+import { until, voteMessage } from "./support.ts";
 
 const KINDS: readonly FrameKind[] = [
   "status",
@@ -123,7 +124,7 @@ class RecordingStream extends EventTarget {
 
 function linkOver(stream: RecordingStream, nowMs: () => number, onBroken: (detail: string, isStreamOver: boolean) => void) {
   const link = createDirectLink({
-    limits: TEST_LIMITS,
+    limits: NETWORK_LIMITS,
     turnEnd: createTurnEnd(),
     nowMs,
     owner: {
@@ -177,12 +178,12 @@ t.test("createDirectLink: a peer that takes nothing, memory stays bounded and th
   for (let round = 0; round < 40; round++) link.queueFrame("transactions", proposalSized);
   await new Promise((resolve) => setImmediate(resolve));
   t.equal(stream.writes.length, 1, "no second write before a drain");
-  t.ok(link.queue.bytes <= TEST_LIMITS.queueBytesMax);
+  t.ok(link.queue.bytes <= NETWORK_LIMITS.queueBytesMax);
   t.ok(link.takeDropped() > 60, "the rest was dropped and counted");
-  nowMs = TEST_LIMITS.stuckMs - 1;
+  nowMs = NETWORK_LIMITS.stuckMs - 1;
   link.check(nowMs);
   t.same(broken, []);
-  nowMs = TEST_LIMITS.stuckMs + 1;
+  nowMs = NETWORK_LIMITS.stuckMs + 1;
   link.check(nowMs);
   t.same(broken, ["peer takes no frames"]);
 });
@@ -204,7 +205,7 @@ t.test("createDirectLink: the stream drains, what waited leaves in order and the
   stream.drain(Number.MAX_SAFE_INTEGER);
   await until("the second write", () => stream.writes.length === 2);
   t.equal(stream.writes[1]?.length, 2 * voteFrame(1).length);
-  nowMs = TEST_LIMITS.stuckMs + 1;
+  nowMs = NETWORK_LIMITS.stuckMs + 1;
   link.check(nowMs);
   t.equal(link.queue.count, 0);
 });

@@ -3,14 +3,15 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { addressesOf, hostOptions, nodeSeed, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, hostOptions, nodeSeed, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 const validators = validatorsOf(2);
-const limits = { ...TEST_LIMITS, handshakeDeadlineMs: 60_000 };
+const limits = { ...NETWORK_LIMITS, handshakeDeadlineMs: 60_000 };
 
-/** Each call publishes other bytes: gossip drops what it has seen. */
+/** Each call publishes other bytes: gossip hands equal ones over only after a pause. */
 function hasGossipArrived(from: TestNode, to: TestNode): () => boolean {
   let count = 0;
   to.messages.length = 0;

@@ -2,6 +2,7 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
 import { createHost } from "../../p2p/transport/host.ts";
@@ -9,18 +10,7 @@ import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { SeedsMessage } from "../../types/sealing/decryption_message.ts";
-import {
-  areLinked,
-  hostOptions,
-  startCluster,
-  startNode,
-  stopAll,
-  TEST_LIMITS,
-  type TestNode,
-  until,
-  validatorsOf,
-  voteMessage,
-} from "./support.ts";
+import { areLinked, hostOptions, startCluster, startNode, stopAll, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 const blockHash = "44".repeat(32) as BlockHash;
 const list: Message = {
@@ -53,10 +43,10 @@ t.test(
       await until("the vote behind them", () => read("vote") === round);
     };
     await flood(1);
-    t.equal(read("seeds"), Math.floor(TEST_LIMITS.openingBytesAtOnce / bytes));
+    t.equal(read("seeds"), Math.floor(NETWORK_LIMITS.openingBytesAtOnce / bytes));
     nowMs += 1_000;
     await flood(2);
-    t.equal(read("seeds"), Math.floor((TEST_LIMITS.openingBytesAtOnce + TEST_LIMITS.openingBytesPerSecond) / bytes));
+    t.equal(read("seeds"), Math.floor((NETWORK_LIMITS.openingBytesAtOnce + NETWORK_LIMITS.openingBytesPerSecond) / bytes));
     t.same([read("shares"), read("list")], [2, 2]);
     t.equal(second.network.peers[0]?.score, 0);
     await until("the report", () => second.events.some(({ code, detail }) => code === "frameDropped" && detail.includes("not read")));
@@ -70,13 +60,13 @@ t.test("penalize: of a throttled validator large frames count by their bytes", a
   await until("linked", () => areLinked(nodes));
   const validator = { type: "validator", validator: ValidatorIndex.of(1), peer: second.network.self } as const;
   for (let count = 0; count < 5; count++) first.network.penalize(validator, "malformedMessage");
-  const transactions = [new Uint8Array(3.5 * TEST_LIMITS.throttledFrameBytes)];
+  const transactions = [new Uint8Array(3.5 * NETWORK_LIMITS.throttledFrameBytes)];
   for (let count = 0; count < 20; count++) second.network.broadcast({ type: "transactions", transactions });
   second.network.broadcast(voteMessage(1, 1));
   await until("the vote behind them", () => first.messages.some(({ message }) => message.type === "vote"));
   t.equal(
     first.messages.filter(({ message }) => message.type === "transactions").length,
-    Math.floor(TEST_LIMITS.throttledFramesPerSecond / 4),
+    Math.floor(NETWORK_LIMITS.throttledFramesPerSecond / 4),
   );
 });
 
@@ -100,7 +90,7 @@ t.test("links: a validator that has left the set may try for a link now and then
     const stream = await connection.newStream(CONSENSUS_PROTOCOL).catch(() => undefined);
     await until("refused", () => stream?.status !== "open");
   };
-  for (let count = 0; count < 2 * TEST_LIMITS.builderAttemptsPerSecond; count++) await attempt();
+  for (let count = 0; count < 2 * NETWORK_LIMITS.builderAttemptsPerSecond; count++) await attempt();
   t.equal(node.network.peers[0]?.score, 0);
   await attempt();
   t.equal(node.network.peers[0]?.score, -PENALTY_WEIGHTS.flood);

@@ -2,18 +2,18 @@
 
 import type { Connection } from "@libp2p/interface";
 import t, { type Test } from "tap";
-import type { NetworkLimits } from "../../p2p/limits.ts";
+import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { allowValidatorRate } from "../../p2p/transport/muxer_bounds.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { connectStranger, type Stranger, YAMUX, yamuxHeader } from "../support/hostile/stranger.ts";
-import { hostOptions, TEST_LIMITS, until } from "./support.ts";
+import { hostOptions, until } from "./support.ts";
 
 t.setTimeout(120_000);
 
 /** `reason` tells why the listener has aborted the connection. */
 async function connect(t: Test, change: Partial<NetworkLimits>): Promise<Stranger & { accepted: Connection; reason(): Promise<string> }> {
-  const options = { ...hostOptions(0), limits: { ...TEST_LIMITS, ...change } };
+  const options = { ...hostOptions(0), limits: { ...NETWORK_LIMITS, ...change } };
   const host = await createHost(options, () => false);
   await host.start();
   const stranger = await connectStranger(options, { port: Number(/tcp\/(\d+)/.exec(String(host.getMultiaddrs()[0]))?.[1]), transport: "" });
@@ -51,7 +51,7 @@ t.test("Z7: a proven validator opens streams at its own rate", async (t) => {
 
 t.test("Z7: a frame that announces 4 GiB, the connection is aborted when it outgrows a stream's buffer", async (t) => {
   const { encrypted, reason } = await connect(t, {});
-  encrypted.send(concatBytes([ENDLESS_FRAME, new Uint8Array(TEST_LIMITS.streamBufferBytesMax)]));
+  encrypted.send(concatBytes([ENDLESS_FRAME, new Uint8Array(NETWORK_LIMITS.streamBufferBytesMax)]));
   t.equal(await reason(), "a frame is larger than a stream's buffer");
 });
 

@@ -6,6 +6,7 @@ import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createGossipStreams } from "../../p2p/gossip/gossip_streams.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { isLowPriority } from "../../p2p/links/link_roles.ts";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
@@ -26,7 +27,6 @@ import {
   startNode,
   statusAt,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   validatorSeed,
@@ -198,7 +198,7 @@ t.test("handshake: wrong chain, wrong set and wrong key, refused with an event a
 t.test("handshake: another validator answers than was dialed, refused, and soon dialed again: it may be a newcomer", async (t) => {
   const validators = validatorsOf(3);
   const node = await startNode({ validators, self: ValidatorIndex.of(0) });
-  const limits = { ...TEST_LIMITS, dialRetryMsMax: 600_000 };
+  const limits = { ...NETWORK_LIMITS, dialRetryMsMax: 600_000 };
   const confused = await startNode({ validators, self: ValidatorIndex.of(2), peers: [addressesOf(node, 1)], limits });
   t.teardown(() => stopAll([node, confused]));
   await until("two refusals", () => confused.events.filter(({ detail }) => detail.startsWith("unexpectedValidator")).length >= 2);
@@ -304,12 +304,12 @@ t.test("penalize: a validator far below the bound is throttled, not disconnected
   t.ok(
     first.events.some(({ code, detail, peer }) => code === "peerBanned" && detail.includes("throttled") && peer === second.network.self),
   );
-  for (let view = 1; view <= 10 * TEST_LIMITS.throttledFramesPerSecond; view++) second.network.broadcast(voteMessage(1, view));
+  for (let view = 1; view <= 10 * NETWORK_LIMITS.throttledFramesPerSecond; view++) second.network.broadcast(voteMessage(1, view));
   await until("some of its votes", () => hasVote(first, 1, 1));
   t.equal(first.links.get(1), true);
   const bounds = { deadlineMs: 5_000, signal: new AbortController().signal };
   await t.rejects(second.network.request(first.network.self, { type: "status" }, bounds), { code: "refused" });
-  t.ok(first.messages.length < 5 * TEST_LIMITS.throttledFramesPerSecond, "most of the flood is not read");
+  t.ok(first.messages.length < 5 * NETWORK_LIMITS.throttledFramesPerSecond, "most of the flood is not read");
   for (let count = 0; count < 3; count++) first.network.penalize({ type: "relay", peer: observer.network.self }, "malformedMessage");
   await until("the full node is gone", () => first.gone.includes(observer.network.self));
 });

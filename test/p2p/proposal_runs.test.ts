@@ -15,7 +15,7 @@ import { encodeMessage, type Message } from "../../types/message.ts";
 import { proposal as sample } from "../conformance/samples.ts";
 import { hashNamed } from "../support/named_hash.ts";
 import { holds } from "../support/property.ts";
-import { addressesOf, areLinked, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
+import { addressesOf, areLinked, startNode, stopAll, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 const range = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
 const HASHES = range(0, 1_024).map((name) => hashNamed(`${name}`));
@@ -195,7 +195,7 @@ t.test("SP6: over real links a proposal travels as runs of a batch; a validator 
   const validators = validatorsOf(3);
   const nodes: TestNode[] = [];
   t.teardown(() => stopAll(nodes));
-  for (const limits of [TEST_LIMITS, TEST_LIMITS, { ...TEST_LIMITS, namedHashesMax: 0, batchWaitMs: 2 ** 30 }])
+  for (const limits of [NETWORK_LIMITS, NETWORK_LIMITS, { ...NETWORK_LIMITS, namedHashesMax: 0, batchWaitMs: 2 ** 30 }])
     nodes.push(await startNode({ validators, self: ValidatorIndex.of(nodes.length), limits, peers: nodes.map(addressesOf) }));
   const [proposer, holder, forgetful] = nodes as [TestNode, TestNode, TestNode];
   await until("all linked", () => areLinked(nodes));

@@ -2,11 +2,12 @@
 
 import t from "tap";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createAddressBook } from "../../p2p/peers/address_book.ts";
 import { createDialer } from "../../p2p/peers/dialer.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { addressSigningBytes, handshakeSigningBytes } from "../../types/signer/link_proofs.ts";
-import { addressesOf, areLinked, CHAIN, startNode, stopAll, TEST_LIMITS, until, validatorSeed, validatorsOf } from "./support.ts";
+import { addressesOf, areLinked, CHAIN, startNode, stopAll, until, validatorSeed, validatorsOf } from "./support.ts";
 
 const validators = validatorsOf(2);
 const [FIRST, SECOND] = [ValidatorIndex.of(0), ValidatorIndex.of(1)];
@@ -37,7 +38,7 @@ t.test("RS8: a handshake that the signer refuses costs no penalty, and the link 
 
 t.test("PX1: an address record that the signer refuses is requested again", async (t) => {
   let asked = 0;
-  const options = { chainId: CHAIN, validators, verifyEd25519, limits: TEST_LIMITS, takesLoopback: true, signHandshake: undefined };
+  const options = { chainId: CHAIN, validators, verifyEd25519, limits: NETWORK_LIMITS, takesLoopback: true, signHandshake: undefined };
   const signRemotely = async (request) =>
     asked++ === 0 ? undefined : signEd25519(validatorSeed(1), addressSigningBytes(CHAIN, { ...request, validator: SECOND }));
   const book = createAddressBook({ ...options, self: SECOND, signRemotely });
@@ -48,7 +49,7 @@ t.test("PX1: an address record that the signer refuses is requested again", asyn
 });
 
 t.test("RS10: a hurried dialer neither yields nor backs off", async (t) => {
-  const limits = { ...TEST_LIMITS, dialYieldMs: 600_000, dialRetryMsMin: 600_000, dialRetryMsMax: 600_000 };
+  const limits = { ...NETWORK_LIMITS, dialYieldMs: 600_000, dialRetryMsMin: 600_000, dialRetryMsMax: 600_000 };
   let [nowMs, dials] = [0, 0];
   const dialer = createDialer({
     limits,

@@ -3,11 +3,11 @@
 
 import t, { type Test } from "tap";
 import { NetworkError } from "../../p2p/errors.ts";
-import type { NetworkLimits } from "../../p2p/limits.ts";
-import { addressesOf, startCluster, startNode, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
+import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
+import { addressesOf, startCluster, startNode, type TestNode, until, validatorsOf } from "./support.ts";
 
 /** Nothing else is asked meanwhile. */
-const QUIET: NetworkLimits = { ...TEST_LIMITS, statusIntervalMs: 600_000 };
+const QUIET: NetworkLimits = { ...NETWORK_LIMITS, statusIntervalMs: 600_000 };
 /** Of a node that paces itself for others than it has to do with. */
 const HASTY: NetworkLimits = { ...QUIET, strangerRequestsPerSecond: 100_000 };
 

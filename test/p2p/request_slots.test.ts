@@ -1,26 +1,16 @@
 /** Validators' requests while other peers hold all shared slots, and while a validator is throttled. Real networks on loopback. */
 
 import t, { type Test } from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
 import { ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
-import {
-  addressesOf,
-  areLinked,
-  startCluster,
-  startNode,
-  stopAll,
-  TEST_LIMITS,
-  type TestNode,
-  until,
-  validatorsOf,
-  voteMessage,
-} from "./support.ts";
+import { addressesOf, areLinked, startCluster, startNode, stopAll, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 const BLOCK = { type: "block", hash: ZERO_HASH } as SyncRequest;
-const QUIET = { ...TEST_LIMITS, statusIntervalMs: 600_000 };
+const QUIET = { ...NETWORK_LIMITS, statusIntervalMs: 600_000 };
 
 const ask = (from: TestNode, to: TestNode, request = BLOCK): Promise<string> =>
   from.network.request(to.network.self, request, { deadlineMs: 30_000, signal: new AbortController().signal }).then(

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { createTransactionBatcher } from "../../p2p/gossip/transaction_batcher.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createLasting, hasOwnGap, type LinkView, peersWithGap } from "../../p2p/links/relay.ts";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { createScoreTable, PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
@@ -15,41 +16,41 @@ import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../types
 import { Signers } from "../../types/votes/validator_set.ts";
 import { timeoutPayload } from "../../types/votes/vote.ts";
 import { fc } from "../support/seeded.ts";
-import { CHAIN, OTHER_CHAIN, statusAt, TEST_LIMITS, until } from "./support.ts";
+import { CHAIN, OTHER_CHAIN, statusAt, until } from "./support.ts";
 
 const peer = (name: string): PeerKey => name as PeerKey;
 const index = (value: number): ValidatorIndex => ValidatorIndex.of(value);
 
 t.test("createScoreTable: penalties add up, heal by half each half-life, and bans end", async (t) => {
-  const table = createScoreTable(TEST_LIMITS);
+  const table = createScoreTable(NETWORK_LIMITS);
   const penalty = { peer: peer("a"), reason: "malformedMessage", isRelayedByValidator: false } as const;
   t.equal(table.penalize({ ...penalty, nowMs: 0 }), -PENALTY_WEIGHTS.malformedMessage);
-  t.equal(table.scoreOf(peer("a"), TEST_LIMITS.scoreHalfLifeMs), -PENALTY_WEIGHTS.malformedMessage / 2);
+  t.equal(table.scoreOf(peer("a"), NETWORK_LIMITS.scoreHalfLifeMs), -PENALTY_WEIGHTS.malformedMessage / 2);
   t.notOk(table.isPoor(peer("a"), 0));
   for (let count = 0; count < 3; count++) table.penalize({ ...penalty, nowMs: 0 });
   t.ok(table.isPoor(peer("a"), 0));
   table.ban(peer("a"), 0);
-  t.ok(table.isBanned(peer("a"), TEST_LIMITS.banMs - 1));
-  t.notOk(table.isBanned(peer("a"), TEST_LIMITS.banMs));
+  t.ok(table.isBanned(peer("a"), NETWORK_LIMITS.banMs - 1));
+  t.notOk(table.isBanned(peer("a"), NETWORK_LIMITS.banMs));
 });
 
 t.test("createScoreTable: after any number of penalties, a score has healed within one half-life", async (t) => {
-  const table = createScoreTable(TEST_LIMITS);
+  const table = createScoreTable(NETWORK_LIMITS);
   const penalty = { peer: peer("a"), reason: "malformedMessage", isRelayedByValidator: false, nowMs: 0 } as const;
   for (let count = 0; count < 1_000; count++) table.penalize(penalty);
-  t.ok(table.isPoor(peer("a"), TEST_LIMITS.scoreHalfLifeMs - 1));
-  t.notOk(table.isPoor(peer("a"), TEST_LIMITS.scoreHalfLifeMs));
+  t.ok(table.isPoor(peer("a"), NETWORK_LIMITS.scoreHalfLifeMs - 1));
+  t.notOk(table.isPoor(peer("a"), NETWORK_LIMITS.scoreHalfLifeMs));
 });
 
 t.test("createScoreTable: content that a validator passed on counts a tenth, its own misconduct in full", async (t) => {
-  const table = createScoreTable(TEST_LIMITS);
+  const table = createScoreTable(NETWORK_LIMITS);
   const relayed = { peer: peer("v"), isRelayedByValidator: true, nowMs: 0 };
   t.equal(table.penalize({ ...relayed, reason: "invalidTransaction" }), -PENALTY_WEIGHTS.invalidTransaction / 10);
   t.equal(table.scoreOf(peer("v"), 0) - table.penalize({ ...relayed, reason: "malformedMessage" }), PENALTY_WEIGHTS.malformedMessage);
 });
 
 t.test("createScoreTable: more peers than it may remember, the longest unpunished are forgotten", async (t) => {
-  const table = createScoreTable({ ...TEST_LIMITS, scoresMax: 3, bansMax: 2 });
+  const table = createScoreTable({ ...NETWORK_LIMITS, scoresMax: 3, bansMax: 2 });
   for (const name of ["a", "b", "c", "a", "d"]) {
     table.penalize({ peer: peer(name), reason: "flood", isRelayedByValidator: false, nowMs: 0 });
     table.ban(peer(name), 0);
@@ -114,7 +115,7 @@ function batchFixture(isCongested: () => boolean): BatchFixture {
       return isCongested();
     },
   };
-  return { batches, batcher: createTransactionBatcher({ limits: TEST_LIMITS, turnEnd: createTurnEnd(), spread }) };
+  return { batches, batcher: createTransactionBatcher({ limits: NETWORK_LIMITS, turnEnd: createTurnEnd(), spread }) };
 }
 
 t.test("createTransactionBatcher: idle, the transactions of one turn leave together at its end; later ones after a pause", async (t) => {
@@ -137,15 +138,15 @@ t.test("createTransactionBatcher: a full batch leaves without waiting, and none 
   for (let count = 0; count < 40; count++) batcher.push([new Uint8Array(10_000)]);
   t.ok(batches.length >= 6, "full batches left at once");
   const sizes = batches.map((batch) => batch.reduce((sum, { length }) => sum + length, 0));
-  t.ok(sizes.every((size) => size <= TEST_LIMITS.transactionBatchBytes));
+  t.ok(sizes.every((size) => size <= NETWORK_LIMITS.transactionBatchBytes));
   batcher.stop();
 });
 
 t.test("createTransactionBatcher: congested, the queue is bounded and new transactions are dropped and counted", async (t) => {
   const { batches, batcher } = batchFixture(() => true);
   for (let count = 0; count < 200; count++) batcher.push([new Uint8Array(100_000)]);
-  t.ok(batcher.queuedBytes <= TEST_LIMITS.transactionQueueBytesMax);
-  t.equal(batcher.takeDropped(), 200 - Math.floor(TEST_LIMITS.transactionQueueBytesMax / 100_000));
+  t.ok(batcher.queuedBytes <= NETWORK_LIMITS.transactionQueueBytesMax);
+  t.equal(batcher.takeDropped(), 200 - Math.floor(NETWORK_LIMITS.transactionQueueBytesMax / 100_000));
   t.equal(batches.length, 0);
   batcher.stop();
 });

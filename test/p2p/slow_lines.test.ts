@@ -2,10 +2,11 @@
 
 import t, { type Test } from "tap";
 import type { NetworkError } from "../../p2p/errors.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { startThrottledProxy } from "../support/throttled_proxy.ts";
-import { startNode, statusAt, stopAll, TEST_LIMITS, until, validatorsOf } from "./support.ts";
+import { startNode, statusAt, stopAll, until, validatorsOf } from "./support.ts";
 
 const MIB = 1024 * 1024;
 const isForever = new AbortController().signal;
@@ -15,7 +16,7 @@ const request: SyncRequest = {
   hashes: transactions.map((_, index) => index.toString(16).padStart(64, "0") as never),
 };
 
-async function connectThroughProxy(t: Test, bytesPerSecond: number, limits = TEST_LIMITS) {
+async function connectThroughProxy(t: Test, bytesPerSecond: number, limits = NETWORK_LIMITS) {
   const validators = validatorsOf(2);
   const server = await startNode({ validators, self: ValidatorIndex.of(0), limits });
   server.respond = async (_from, { type }) => (type === "transactions" ? { type, transactions } : { type: "status", status: statusAt(0) });
@@ -51,7 +52,7 @@ t.test("request: a response that stops half-way, ends with its deadline and tell
 });
 
 t.test("full node: the line to a validator goes dead, both notice", async (t) => {
-  const limits = { ...TEST_LIMITS, statusRepeatMs: 300, takeoverMs: 500, linkSilenceMs: 1_000 };
+  const limits = { ...NETWORK_LIMITS, statusRepeatMs: 300, takeoverMs: 500, linkSilenceMs: 1_000 };
   const { asker, server, proxy } = await connectThroughProxy(t, MIB, limits);
   await until("connected", () => [asker, server].every(({ network }) => network.peers.length === 1));
   const heardFor = Date.now() + 2 * limits.linkSilenceMs;

@@ -4,27 +4,17 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import t, { type Test } from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { openWarmHost } from "../../p2p/standby/warm_host.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { handshakeSigningBytes } from "../../types/signer/link_proofs.ts";
-import {
-  addressesOf,
-  CHAIN,
-  hostOptions,
-  nodeSeed,
-  startNode,
-  TEST_LIMITS,
-  until,
-  validatorSeed,
-  validatorsOf,
-  voteMessage,
-} from "./support.ts";
+import { addressesOf, CHAIN, hostOptions, nodeSeed, startNode, until, validatorSeed, validatorsOf, voteMessage } from "./support.ts";
 
 t.setTimeout(300_000);
 const validators = validatorsOf(2);
 const WAIT_MS = 60_000;
 /** No deadline ends a connection on a slow machine. */
-const limits = { ...TEST_LIMITS, handshakeDeadlineMs: WAIT_MS, dialDeadlineMs: WAIT_MS, linkSilenceMs: 3_600_000 };
+const limits = { ...NETWORK_LIMITS, handshakeDeadlineMs: WAIT_MS, dialDeadlineMs: WAIT_MS, linkSilenceMs: 3_600_000 };
 
 async function start(t: Test, options: object) {
   const node = await startNode({ validators, limits, stopMsMax: 100, ...options });
@@ -66,7 +56,7 @@ async function standBy(t: Test, { peers }, changes = {}) {
 
 for (const closed of [undefined, { ownNodes: [] }]) {
   t.test(`SB1, SB3: ${closed ? "a closed" : "an open"} peer replaces a frozen node on the standby's one connection`, async (t) => {
-    const peer = await start(t, { self: 1, closed, limits: { ...limits, takeoverMs: 1_000 } });
+    const peer = await start(t, { self: 1, closed });
     const oldLine = await lineTo(t, peer.network.addresses);
     await start(t, { self: 0, peers: oldLine.peers });
     const line = await lineTo(t, peer.network.addresses);

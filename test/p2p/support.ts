@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { DuplicateNode, Network, NetworkEvent, NetworkHandlers, PeerAddresses } from "../../p2p/interface.ts";
-import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
@@ -81,8 +81,6 @@ export interface TestNode {
   busyShare: number;
 }
 
-export const TEST_LIMITS: NetworkLimits = { ...NETWORK_LIMITS, statusIntervalMs: 100, gapDelayMs: 300, gapLingerMs: 2_000 };
-
 export async function startNode(overrides: Partial<NetworkOptions> & Pick<NetworkOptions, "validators">): Promise<TestNode> {
   const self = overrides.self;
   const messages: TestNode["messages"] = [];
@@ -129,7 +127,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     announce: [],
     peers: [],
     handlers,
-    limits: TEST_LIMITS,
+    limits: NETWORK_LIMITS,
     randomBytes: (length) => new Uint8Array(randomBytes(length)),
     nowMs: Date.now,
     isLocalCluster: true,
@@ -223,7 +221,7 @@ export function hostOptions(index: number): NetworkOptions {
       busyShare: () => 0,
       onEvent: () => undefined,
     },
-    limits: TEST_LIMITS,
+    limits: NETWORK_LIMITS,
     randomBytes: (length) => new Uint8Array(randomBytes(length)),
     nowMs: Date.now,
     isLocalCluster: true,

@@ -15,7 +15,6 @@ import {
   startCluster,
   startNode,
   stopAll,
-  TEST_LIMITS,
   type TestNode,
   until,
   validatorsOf,
@@ -60,7 +59,7 @@ t.test("two processes with one key: who is linked stays, whatever the peer ids, 
 
 t.test("two processes with one key: one that does not live any more, though its connection does, is replaced", async (t) => {
   const validators = validatorsOf(2);
-  const node = await startNode({ validators, self: ValidatorIndex.of(0), limits: { ...TEST_LIMITS, takeoverMs: 300 } });
+  const node = await startNode({ validators, self: ValidatorIndex.of(0) });
   t.teardown(() => stopAll([node]));
   await linkSilently(t, node);
   const restarted = await startNode({ validators, self: ValidatorIndex.of(1), peers: [addressesOf(node, 0)] });

@@ -1,13 +1,14 @@
 /** Who keeps a place among the sockets that have not finished the encryption. */
 
 import t from "tap";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { NO_SOURCES, openIdleSockets } from "../support/idle_sockets.ts";
-import { hostOptions, TEST_LIMITS, until } from "./support.ts";
+import { hostOptions, until } from "./support.ts";
 
 t.setTimeout(120_000);
 
-const limits = { ...TEST_LIMITS, pendingHandshakesMax: 3, handshakeDeadlineMs: 100_000 };
+const limits = { ...NETWORK_LIMITS, pendingHandshakesMax: 3, handshakeDeadlineMs: 100_000 };
 
 for (const suffix of ["", "/ws"]) {
   for (const [name, sources, closed] of [

@@ -5,18 +5,18 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { multiaddr } from "@multiformats/multiaddr";
 import t, { type Test } from "tap";
 import { WebSocket, WebSocketServer } from "ws";
-import type { NetworkLimits } from "../../p2p/limits.ts";
+import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 import { GUARDED_OPTIONS, GuardedSocket } from "../../p2p/transport/guarded_socket.ts";
 import { createHost, type Host } from "../../p2p/transport/host.ts";
 import { frame, upgradeTo } from "../support/hostile/requests.ts";
 import { connectRaw } from "../support/raw_client.ts";
-import { hostOptions, TEST_LIMITS, until } from "./support.ts";
+import { hostOptions, until } from "./support.ts";
 
 t.setTimeout(120_000);
 
 /** No deadline ends a connection unless a test sets one. */
 async function startHost(t: Test, index: number, change: Partial<NetworkLimits> = {}): Promise<{ host: Host; port: number }> {
-  const limits = { ...TEST_LIMITS, handshakeDeadlineMs: 100_000, ...change };
+  const limits = { ...NETWORK_LIMITS, handshakeDeadlineMs: 100_000, ...change };
   const host = await createHost({ ...hostOptions(index), listen: ["/ip4/127.0.0.1/tcp/0/ws"], limits }, () => false);
   await host.start();
   t.teardown(() => host.stop());

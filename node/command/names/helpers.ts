@@ -1,6 +1,6 @@
 /** Runs the system's `getaddrinfo` in helper processes. It cannot be cancelled, and in this process it would hold one of the few threads
  *  that all lookups and file operations share.
- *  NR1 The system resolves. NR2 Each lookup has a thread. NR3 A lookup ends. NR6 Without a helper. */
+ *  NR1 The system resolves. NR2 Each lookup has a thread. NR3 A lookup ends. NR6 Without a helper. NR10 No shared thread waits. */
 
 import { spawn } from "node:child_process";
 import type { LookupAddress, LookupOptions } from "node:dns";

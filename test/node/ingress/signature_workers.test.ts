@@ -1,7 +1,11 @@
 /** Signature checks on real threads, on threads that die or hang, and on the main thread; the shared ring itself; shares computed ahead. */
 
+import { execFile } from "node:child_process";
+import process from "node:process";
+import { promisify } from "node:util";
 import t, { type Test } from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { createSeedFinder } from "../../../node/ingress/seed_finder.ts";
 import {
   type CheckOutcome,
@@ -365,4 +369,13 @@ t.test("createSignatureWorkers: asked for our share where no thread is, or one t
   const dying = start(t, { checkSeal: suite.check, workerFile: BROKEN_WORKER_FILE });
   await warm(dying.workers, dying.events);
   t.same(await fullResults(dying.workers, checks), [VALID, INVALID]);
+});
+
+const deno = process.platform === "linux" ? findRuntime("deno") : undefined;
+
+t.test("TH13: on Deno, a stopped worker's thread ends", { skip: deno === undefined && "it needs Linux and Deno" }, async (t) => {
+  t.setTimeout(120_000);
+  const args = scriptArgs("deno", "test/node/ingress/stopped_workers_program.ts", []);
+  const { stdout } = await promisify(execFile)(deno.executable, args, { cwd: PROJECT_ROOT, timeout: 100_000 });
+  t.equal(stdout, "true 0");
 });

@@ -1,10 +1,11 @@
-/** `/ready` on chains that are idle, busy and stalled. */
+/** `/ready` on chains that are idle, busy and stalled, and `/health` of a hung engine. */
 
 import t from "tap";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { whyNotFinalOf } from "../../../node/rpc/diagnostics/why_not_final.ts";
 import { whyStalled } from "../../../node/rpc/routes/health.ts";
+import { beat, createHeartbeat, watchHeartbeat } from "../../../node/threads/heartbeat.ts";
 import { appOf, fakeCore, hex } from "./fake_core.ts";
 
 const HOUR_MS = 3_600_000;
@@ -54,4 +55,22 @@ t.test("Z6: GET /ready of a stalled validator without links with a quorum, both 
   const validators = core.genesis.validators.map((validator, index) => ({ ...validator, ed25519PublicKey: hex(`0${index}`) }));
   const response = await appOf({ ...core, genesis: { ...core.genesis, validators }, linkedKeys: [hex("01")] }).request("/ready");
   t.match(await response.json(), { reason: /^2 of 4 validators connected.*v2, v3\. This validator has links with 1 of the 3/ });
+});
+
+t.test("TH12: GET /health, 503 once the main thread has missed its heartbeats for 10 s, and 200 after the next one", async (t) => {
+  const timers = t.capture(globalThis, "setInterval", () => ({ unref: () => undefined }));
+  const heartbeat = createHeartbeat();
+  beat(heartbeat);
+  const app = appOf(fakeCore({ engineSilentMs: watchHeartbeat(heartbeat) }));
+  const [[onMain], [onLedger, tickMs]] = timers().map(({ args }) => args);
+  const health = async () => {
+    const response = await app.request("/health");
+    return [response.status, await response.json()];
+  };
+  for (let ms = tickMs; ms < 10_000; ms += tickMs) onLedger();
+  t.same(await health(), [200, { status: "alive" }]);
+  onLedger();
+  t.same(await health(), [503, { status: "hung", reason: "the main thread has not run for 10 s; its disk may hang" }]);
+  onMain();
+  t.same(await health(), [200, { status: "alive" }]);
 });
