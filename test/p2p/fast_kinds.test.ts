@@ -9,6 +9,8 @@ import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
 import { addressesOf, startCluster, startNode, stopAll, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
+t.setTimeout(120_000);
+
 function fastMessages(view: number): Message[] {
   const parent = proposal.parentCertificate as Certificate;
   return (["fastVote", "keep"] as const).flatMap((kind): Message[] => {

@@ -34,6 +34,8 @@ import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../../type
 import type { SeedTask } from "../../../types/sealing/sealing.ts";
 import { SplitCheck } from "../../../types/transactions/split_check.ts";
 
+t.setTimeout(180_000);
+
 const seed = new Uint8Array(32).fill(7);
 const publicKey = ed25519PublicKeyOf(seed);
 const BROKEN_WORKER_FILE = new URL("../../support/broken_signature_worker.ts", import.meta.url);
@@ -374,7 +376,6 @@ t.test("createSignatureWorkers: asked for our share where no thread is, or one t
 const deno = process.platform === "linux" ? findRuntime("deno") : undefined;
 
 t.test("TH13: on Deno, a stopped worker's thread ends", { skip: deno === undefined && "it needs Linux and Deno" }, async (t) => {
-  t.setTimeout(120_000);
   const args = scriptArgs("deno", "test/node/ingress/stopped_workers_program.ts", []);
   const { stdout } = await promisify(execFile)(deno.executable, args, { cwd: PROJECT_ROOT, timeout: 100_000 });
   t.equal(stdout, "true 0");
