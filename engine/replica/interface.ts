@@ -3,7 +3,7 @@
  *  Contract of `step`: pure and synchronous. The driver makes `durable` safe (written and synced) before it performs any
  *  effect of that step, and performs effects in order. Several steps of one turn may share one sync (R9). */
 
-import type { AwaitedVotes, ConsensusTimer, LeaderStatus } from "../../consensus/interface.ts";
+import type { AwaitedVotes, LeaderStatus } from "../../consensus/interface.ts";
 import type { ParsedTransaction, ParseResult, Receipts, Refusal, StateSnapshot, TransactionReceipt } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
@@ -49,25 +49,11 @@ import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.t
 import type { BodyQueries } from "./blocks/bodies.ts";
 import type { LeaseEffect, LeaseInput, LeaseStatus, RemoteBallot } from "./lease/interface.ts";
 import type { LedgerReply } from "./ledger/messages.ts";
+import type { ReplicaTimer } from "./timers.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
-/** sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
- *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
- *  opening: what the decryption of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
- *  hedge: an open request is sent to another peer too. lease: RS14. keygen: KG10. */
-export type ReplicaTimer =
-  | ConsensusTimer
-  | "sync"
-  | "bodies"
-  | "republish"
-  | "lists"
-  | "opening"
-  | "overdue"
-  | "relay"
-  | "hedge"
-  | "lease"
-  | "keygen";
+export type { ReplicaTimer };
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or a response to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
