@@ -15,7 +15,7 @@ import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, restartViewTimers, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
-import { onAncestors, onBodyChecked, onBodyRefused, onFetchedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
+import { onAncestors, onBodyChecked, onBodyRefused, onFetchedBlock, onInheritedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
 import { createMachine, start } from "./recovery.ts";
 import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
@@ -105,6 +105,8 @@ function accept(machine: Machine, input: ConsensusInput): void {
       return onFetchedBlock(machine, input.from, input.proposal);
     case "votedBlock":
       return onVotedBlock(machine, input.from, input.proposal);
+    case "inheritedBlock":
+      return onInheritedBlock(machine, input.proposal);
     case "ancestors":
       return onAncestors(machine, input.proposals);
     case "bodyChecked":

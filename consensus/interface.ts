@@ -35,6 +35,8 @@ export type ConsensusInput =
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** Answer to `fetchVotedBlock`. It is checked like a proposal. */
   | { readonly type: "votedBlock"; readonly from: Sender; readonly proposal: Proposal }
+  /** RS19: a block that our validator has voted for on another node, or under another core. It is checked like a proposal. */
+  | { readonly type: "inheritedBlock"; readonly proposal: Proposal }
   /** The replica's validation result for a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
   /** The body gets no vote of ours, but we follow if others certify it (FE13). */
@@ -189,8 +191,8 @@ export interface ConsensusOptions {
   readonly recovered: RecoveredConsensus;
   /** R17: the operator confirms that no other process uses our key, and asks to resume signing. */
   readonly resumesSigning?: boolean | undefined;
-  /** FF20: another node may inherit our votes without our blocks. */
-  readonly hasRemoteSigner?: boolean | undefined;
+  /** RS21: true beside a signer that stores no blocks. */
+  readonly hasOlderSigner?: (() => boolean) | undefined;
   /** Left out: the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
   /** FF15: the executed height from which blocks may be fast, once we have executed it. Left out: never. */

@@ -73,10 +73,24 @@ export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposa
 export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
   const blockHash = hashHeader(header);
-  if (header.view !== machine.view || machine.keeping?.asked.has(blockHash) !== true || machine.tree.get(blockHash) !== undefined) return;
+  if (header.view !== machine.view || machine.keeping?.asked.has(blockHash) !== true) return;
+  insertVotedBlock(machine, { blockHash, proposal, from });
+}
+
+/** RS19: as at a restart, the block is taken even if we have seen another proposal of its view. */
+export function onInheritedBlock(machine: Machine, proposal: Proposal): void {
+  const { header } = proposal;
+  if (header.epoch !== machine.epoch || header.view <= finalViewOf(machine)) return;
+  insertVotedBlock(machine, { blockHash: hashHeader(header), proposal, from: { type: "self" } });
+}
+
+function insertVotedBlock(machine: Machine, { blockHash, proposal, from }: Arrived): void {
+  const { header } = proposal;
+  if (machine.tree.get(blockHash) !== undefined) return;
   if (!isHeaderSigned(proposal, machine.options) || faultOfProposal(machine, proposal) !== undefined) return;
   if (header.proposer === machine.self && isForeign(machine, from, { blockHash, header })) return;
   if (!absorbJustification(machine, from, proposal)) return;
+  if (header.view > machine.view || header.view <= finalViewOf(machine)) return;
   const first = machine.seen.get(header.view, header.proposer);
   if (first === undefined) remember(machine, proposal, blockHash);
   else if (first.blockHash !== blockHash) onSecondProposal(machine, from, { seen: first, proposal });

@@ -7,6 +7,7 @@ import type { Certificate } from "../types/votes/vote.ts";
 import { seekAncestry } from "./finality.ts";
 import { canSign, emit, finalViewOf, isFar, type Machine, wantBlock } from "./machine.ts";
 import { payloadOnGivingUp, voteOf } from "./safety_rules.ts";
+import { isCommitResendable } from "./takeover.ts";
 
 /** Of the commit votes without a CC, the newest are repeated: a CC of any later block covers the older ones. */
 export const RESENT_COMMITS_MAX = 4;
@@ -51,7 +52,7 @@ function unansweredCommits(machine: Machine): readonly SafetyRecord[] {
   const committed = machine.records
     .all()
     .filter(({ committedHash, view }) => committedHash !== ZERO_HASH && view + RESENT_VIEWS_MAX > machine.view)
-    .filter((record) => machine.certificates.of("commit", record.view) === undefined);
+    .filter((record) => machine.certificates.of("commit", record.view) === undefined && isCommitResendable(machine, record));
   return committed.slice(-RESENT_COMMITS_MAX);
 }
 

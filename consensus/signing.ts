@@ -12,7 +12,7 @@ import { isFastBlock } from "./fast_blocks.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
-import { isFastVotePostponed, showsClockBehind } from "./takeover.ts";
+import { isCommitInherited, isFastVotePostponed, showsClockBehind } from "./takeover.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_LOOK_MS_MAX = 1_000;
@@ -32,9 +32,11 @@ export function castCommitVotes(machine: Machine): void {
     if (block?.isConnected !== true || block.body !== "valid" || block.proposal.header.height !== quorum.ballot.height) continue;
     machine.pendingCommits.delete(view);
     const { blockHash, height } = quorum.ballot;
+    const ballot = { kind: "commit", epoch: machine.epoch, view, height, blockHash } as const;
+    if (isCommitInherited(machine, ballot)) emit(machine, { type: "castVote", ballot, isResend: true });
     if (!validateCommit(signingState(machine, view), blockHash).ok) continue;
     persist(machine, view, { committedHash: blockHash, committedHeight: height });
-    cast(machine, { kind: "commit", epoch: machine.epoch, view, height, blockHash });
+    cast(machine, ballot);
   }
 }
 

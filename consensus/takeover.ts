@@ -1,14 +1,13 @@
 /** What a node with a remote signer's lease concludes from the votes of others. */
 
 import { thresholdsOf } from "../types/votes/fast_finality.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
 /** A faulty leader can choose a time that only just passes R14 elsewhere, so a small difference between clocks shows nothing. */
 const CLOCK_MARGIN_MS = 500;
-/** FF20: a distant validator's votes may arrive in time only in the views that it leads, so silence is counted in rounds of leaders. */
-const SILENT_ROUNDS = 2;
 
 /** R5, reason 7. A node that has just got the lease (RS10) has measured no leader, and its waits begin anew. If the leader is down and
  *  the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
@@ -18,16 +17,24 @@ export function hasTakenOverLostView(machine: Machine): boolean {
   return hasHonestVote(machine, timeoutPayload(epoch, view));
 }
 
-/** FF20: true while only we may have this block of ours, and too few others run to give our next node a no-FC proof. */
+/** RS19: a CC may have died with the nodes that made it, and later blocks cannot be validated without it (SP14). So a recorded commit
+ *  vote is sent again as soon as its block is valid here. */
+export function isCommitInherited({ options, records }: Machine, { view, height, blockHash }: VotePayload): boolean {
+  const { committedHash, committedHeight } = records.get(view);
+  return options.recovered.inherited !== undefined && committedHash === blockHash && committedHeight === height;
+}
+
+/** RS19: false for an inherited commit vote whose block is not valid here. It must not take the place of the older ones that it waits for. */
+export const isCommitResendable = ({ options, tree }: Machine, { committedHash }: SafetyRecord): boolean =>
+  options.recovered.inherited === undefined || tree.get(committedHash)?.body === "valid";
+
+/** RS21: true while only we may have this block of ours, and our signer would record the fast vote without it. */
 export function isFastVotePostponed(machine: Machine, { blockHash, proposal }: TreeBlock): boolean {
   const { epoch, view, height, proposer } = proposal.header;
-  const { hasRemoteSigner, validators } = machine.options;
-  if (hasRemoteSigner !== true || proposer !== machine.self) return false;
-  if (machine.votes.slotsFor({ kind: "fastVote", epoch, view, height, blockHash }).length > 0) return false;
-  const viewMin = view - SILENT_ROUNDS * validators.set.validators.length;
-  const running = [...machine.lastVoteViews].flatMap(([validator, last]) => (validator !== proposer && last >= viewMin ? validator : []));
-  const { faulty, slack, quorum } = thresholdsOf(validators);
-  return weightOf(machine, [proposer]) < quorum && weightOf(machine, running) <= faulty + slack;
+  const { hasOlderSigner, validators } = machine.options;
+  if (proposer !== machine.self || hasOlderSigner?.() !== true) return false;
+  const isVotedByAnother = machine.votes.slotsFor({ kind: "fastVote", epoch, view, height, blockHash }).length > 0;
+  return !isVotedByAnother && weightOf(machine, [proposer]) < thresholdsOf(validators).quorum;
 }
 
 /** RS13: an honest validator has voted for this block, although by our clock that is `earlyMs` too early (R14). */

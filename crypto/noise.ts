@@ -6,10 +6,10 @@
  *  The first message can be replayed. Only a transport message shows that the initiator is there.
  *  Source: The Noise Protocol Framework, revision 34, sections 5, 7.5 and 12. */
 
-import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { x25519 } from "@noble/curves/ed25519.js";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
+import sodium from "sodium-native";
 import { asciiBytes, concatBytes } from "../types/bytes.ts";
 
 export const NOISE_KEY_BYTES = 32;
@@ -103,6 +103,11 @@ const NOTHING = new Uint8Array(0);
 /** It has exactly the length of a hash, and so is the first hash itself. */
 const PROTOCOL_NAME = asciiBytes("Noise_IK_25519_ChaChaPoly_SHA256");
 
+type Aead = (output: Uint8Array, ...input: readonly (Uint8Array | null)[]) => number;
+/** Every block that a validator votes for passes this cipher (RS19), so it is libsodium's. The package's types lack these two. */
+const { crypto_aead_chacha20poly1305_ietf_encrypt: encrypt, crypto_aead_chacha20poly1305_ietf_decrypt: decrypt } =
+  sodium as unknown as Record<`crypto_aead_chacha20poly1305_ietf_${"encrypt" | "decrypt"}`, Aead>;
+
 class CipherState {
   readonly #key: Uint8Array;
   #count = 0n;
@@ -112,26 +117,29 @@ class CipherState {
   }
 
   encrypt(plaintext: Uint8Array, associated: Uint8Array): Uint8Array {
-    const ciphertext = this.#cipher(associated).encrypt(plaintext);
+    const ciphertext = new Uint8Array(plaintext.length + NOISE_TAG_BYTES);
+    encrypt(ciphertext, plaintext, associated, null, this.#nonce(), this.#key);
     this.#count += 1n;
     return ciphertext;
   }
 
   decrypt(ciphertext: Uint8Array, associated: Uint8Array): Uint8Array | undefined {
+    if (ciphertext.length < NOISE_TAG_BYTES) return undefined;
+    const plaintext = new Uint8Array(ciphertext.length - NOISE_TAG_BYTES);
     try {
-      const plaintext = this.#cipher(associated).decrypt(ciphertext);
+      decrypt(plaintext, null, ciphertext, associated, this.#nonce(), this.#key);
       this.#count += 1n;
       return plaintext;
     } catch {
-      // The cipher throws when the tag is missing or wrong.
+      // The cipher throws when the tag is wrong.
       return undefined;
     }
   }
 
-  #cipher(associated: Uint8Array) {
+  #nonce(): Uint8Array {
     const nonce = new Uint8Array(12);
     new DataView(nonce.buffer).setBigUint64(4, this.#count, true);
-    return chacha20poly1305(this.#key, nonce, associated);
+    return nonce;
   }
 }
 

@@ -26,6 +26,7 @@ import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { seedWithDistance } from "../simulator/scenario/distance.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
+import { expandLossSeed, isLossSeed } from "../simulator/scenario/expand_loss.ts";
 import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
 import { expandTakeoverSeed, isTakeoverSeed } from "../simulator/scenario/expand_takeover.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
@@ -143,8 +144,8 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
       yield { name: scenario.name, seed, scenario: signed(isFast ? withFastFinality(scenario) : scenario) };
       continue;
     }
-    if (options.signers && !options.epochs && isTakeoverSeed(seed)) {
-      const scenario = withChosen(expandTakeoverSeed(seed), options);
+    if (options.signers && !options.epochs && (isTakeoverSeed(seed) || isLossSeed(seed))) {
+      const scenario = withChosen(isLossSeed(seed) ? expandLossSeed(seed) : expandTakeoverSeed(seed), options);
       yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
       continue;
     }

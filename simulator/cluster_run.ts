@@ -196,13 +196,14 @@ export class ClusterRun {
     this.#faults.healCore(core.flatMap((validator) => nodesOfValidator(this.#scenario, validator)));
     return {
       forMs: this.#coreMsMax(),
-      isReached: () => core.every((validator) => (this.#heights[validator] as number) >= target),
+      isReached: () => core.every((validator) => this.#heightOf(validator) >= target),
       fail: (forMs) => this.#failProgress(`The core ${core.join(", ")} did not reach height ${target} within ${forMs} ms.`, core),
     };
   }
 
   healAll(): Goal {
     this.#enter("heal", []);
+    this.#signerFaults?.replaceLost();
     this.#faults.healAll();
     const target = Math.max(...this.#heights) + 1;
     const { taken } = this.#faults;
@@ -257,6 +258,12 @@ export class ClusterRun {
         builders: this.#desks.map(({ dishonestBids }) => ({ count: dishonestBids })),
       }),
     };
+  }
+
+  /** That of its first node, unless that is lost. */
+  #heightOf(validator: number): number {
+    const node = nodesOfValidator(this.#scenario, validator).find((each) => this.#cluster.pairs?.isLost(each) !== true);
+    return this.#heights[node ?? validator] as number;
   }
 
   #follow(event: TraceEvent): void {

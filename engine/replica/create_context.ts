@@ -35,7 +35,7 @@ import type { Context, Renewal } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
-import { createLease } from "./lease/lease.ts";
+import { createLease, hasOlderSigner } from "./lease/lease.ts";
 import type { LedgerClient } from "./ledger/client.ts";
 import { createOutbox } from "./outbox.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
@@ -65,17 +65,19 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   if (options.hasRemoteSigner !== true) return assemble(options, { feed, lease: undefined });
   // RS9: we begin as a full node. RS8: safety records and the signing stop are the signer's.
   const { self, epochs, recovered } = options;
-  const fullNode: ReplicaOptions = {
+  const lease = createLease({ self, own: epochs?.own });
+  const fullNode = {
     ...options,
+    hasOlderSigner: () => hasOlderSigner(lease),
     self: undefined,
     epochs: epochs && { ...epochs, own: undefined },
     recovered: { ...recovered, consensus: { ...recovered.consensus, records: [], stop: undefined } },
     resumesSigning: false,
   };
-  return assemble(fullNode, { feed, lease: createLease({ self, own: epochs?.own }) });
+  return assemble(fullNode, { feed, lease });
 }
 
-function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease">): Context {
+function assemble(options: ReplicaOptions & { readonly hasOlderSigner?: () => boolean }, given: Pick<Context, "feed" | "lease">): Context {
   const { ledger, recovered } = options;
   const application = ledger.view;
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */

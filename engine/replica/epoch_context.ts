@@ -38,7 +38,7 @@ export function createEpochContext(
     readonly config: ReplicaConfig;
     readonly ledger: { readonly view: ApplicationView };
     readonly resumesSigning?: boolean;
-    readonly hasRemoteSigner?: boolean;
+    readonly hasOlderSigner?: () => boolean;
   },
   membership: EpochMembership,
   recovered: RecoveredConsensus,
@@ -54,7 +54,7 @@ export function createEpochContext(
       config: config.consensus,
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
-      hasRemoteSigner: parts.hasRemoteSigner,
+      hasOlderSigner: parts.hasOlderSigner,
       fastFromHeight: () => parts.ledger.view.query("fastFromHeight"),
       changesAt: (height) => parts.ledger.view.query("changesAt", height),
     }),

@@ -92,6 +92,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "leaseLost":
     case "releaseAsked":
     case "messageSigned":
+    case "signerBlock":
       return acceptLeaseInput(context, input);
     case "timer":
       return acceptTimer(context, input);

@@ -28,6 +28,7 @@ import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { isHolder } from "./lease/lease.ts";
 import { advanceRequests, requestProposal, requestVote } from "./lease/requests.ts";
 import { advanceRole } from "./lease/role_flow.ts";
+import { advanceSignerBlocks } from "./lease/signer_blocks.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { priorityCapacityFor } from "./priority_flow.ts";
 import { advanceDecryptions } from "./sealing/decryption_flow.ts";
@@ -66,7 +67,10 @@ class Machine implements Replica {
     dispatchInput(context, input);
     this.#settle();
     const { lease } = context;
-    if (lease !== undefined && this.#isStarted) advanceRole(context, lease, () => this.#settle());
+    if (lease !== undefined && this.#isStarted) {
+      advanceRole(context, lease, () => this.#settle());
+      advanceSignerBlocks(context, lease, () => this.#settle());
+    }
     this.#notifyWork();
     if (lease !== undefined && isHolder(lease)) advanceRequests(context, lease);
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });

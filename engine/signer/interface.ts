@@ -4,7 +4,7 @@
 import type { BlsBackend } from "../../types/backends.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { ChainId, StoreId, View } from "../../types/ids.ts";
-import type { FromSigner, Grant, ToSigner } from "../../types/signer/messages.ts";
+import type { BlockName, FromSigner, Grant, ToSigner } from "../../types/signer/messages.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { SigningStop } from "../../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
@@ -33,6 +33,11 @@ export interface SignerState {
   readonly records: readonly SafetyRecord[];
 }
 
+/** RS19. */
+export interface VotedBlock extends BlockName {
+  readonly bytes: Uint8Array;
+}
+
 export type SignerChange =
   | { readonly type: "position"; readonly position: SignerPosition }
   | { readonly type: "record"; readonly record: SafetyRecord };
@@ -49,8 +54,12 @@ export type SignerEffect =
   | { readonly type: "close"; readonly connection: number };
 
 export interface SignerStep {
+  /** RS19: synced before `change`, so that no crash leaves a recorded vote without its block. */
+  readonly block: VotedBlock | undefined;
   readonly change: SignerChange | undefined;
-  /** RS3: one with `awaitsSync` waits for this step's change and for all earlier ones. Those keep their order. */
+  /** RS20: so many of the oldest blocks may go once `change` is synced. */
+  readonly droppedBlocks: number;
+  /** RS3: one with `awaitsSync` waits for this step's block and change, and for all earlier ones. Those keep their order. */
   readonly effects: readonly SignerEffect[];
 }
 
@@ -82,4 +91,6 @@ export interface SignerOptions {
   readonly nodes: readonly string[];
   readonly leaseMs: number;
   readonly state: SignerState;
+  /** Those on its disk, oldest first. */
+  readonly blocks: readonly VotedBlock[];
 }

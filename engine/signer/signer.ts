@@ -9,10 +9,22 @@ import {
   isBallotRequest,
   SIGNER_SOLE_LEASE_MS,
   type SignerStatus,
+  type SignRequest,
   type ToSigner,
 } from "../../types/signer/messages.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
+import { VotedBlocks } from "./blocks.ts";
 import { positionAfter, proofsOf } from "./chain.ts";
-import type { SignerChange, SignerEffect, SignerInput, SignerMachine, SignerOptions, SignerState, SignerStep } from "./interface.ts";
+import type {
+  SignerChange,
+  SignerEffect,
+  SignerInput,
+  SignerMachine,
+  SignerOptions,
+  SignerState,
+  SignerStep,
+  VotedBlock,
+} from "./interface.ts";
 import { beginHandover, endLease, grantLease, isLeaseOver, type Lease, type LinkedNode, noteReport } from "./lease.ts";
 import { answerRequest, refused } from "./requests.ts";
 import { applyChange, epochOf } from "./state.ts";
@@ -24,7 +36,9 @@ class Signer implements SignerMachine {
   readonly #lease: Lease;
   /** For each node, the highest number of a connection that it has used. */
   readonly #newest: number[];
+  readonly #blocks: VotedBlocks;
   #state: SignerState;
+  #block: VotedBlock | undefined;
   #change: SignerChange | undefined;
   #effects: SignerEffect[] = [];
 
@@ -33,17 +47,21 @@ class Signer implements SignerMachine {
     const leaseMs = nodes.length === 1 ? Math.max(options.leaseMs, SIGNER_SOLE_LEASE_MS) : options.leaseMs;
     this.#options = options;
     this.#state = options.state;
+    this.#blocks = new VotedBlocks(options.blocks);
     this.#newest = nodes.map(() => -1);
     this.#lease = { leaseMs, nodes: nodes.map(() => undefined), holder: undefined, lastNumber: 0, replacements: 0, handover: undefined };
   }
 
   step(input: SignerInput, nowMs: number): SignerStep {
+    this.#block = undefined;
     this.#change = undefined;
     this.#effects = [];
     if (input.type === "message") this.#onMessage(input, nowMs);
     if (input.type === "closed") this.#unlink(this.#lease.nodes.find((node) => node?.connection === input.connection));
+    const executedHeight = Math.min(...this.#lease.nodes.map((node) => node?.latest?.report.finalHeight ?? 0));
+    const droppedBlocks = this.#blocks.prune(this.#state.position, executedHeight);
     this.#advanceLease(nowMs);
-    return { change: this.#change, effects: this.#effects };
+    return { block: this.#block, change: this.#change, droppedBlocks, effects: this.#effects };
   }
 
   #onMessage({ connection, node: index, message }: Extract<SignerInput, { type: "message" }>, nowMs: number): void {
@@ -72,6 +90,7 @@ class Signer implements SignerMachine {
       case "sign": {
         const { result, change } = hasLease ? answerRequest(message.request, this.#state, this.#options) : refused("noLease");
         if (change !== undefined) this.#record(change);
+        if (result.ok) this.#storeBlockOf(message.request);
         // A repetition waits too: the entry that it repeats may not be synced yet.
         const awaitsSync = isBallotRequest(message.request);
         this.#effects.push({ type: "send", connection, message: { type: "signed", id: message.id, result }, awaitsSync });
@@ -90,9 +109,23 @@ class Signer implements SignerMachine {
       case "release":
         if (hasLease) endLease(this.#lease);
         break;
+      case "fetch": {
+        const { lease, blockHash } = message;
+        const block = hasLease ? this.#blocks.bytesOf(blockHash) : undefined;
+        this.#sendSynced(connection, { type: "fetched", lease, blockHash, ...(block && { block }) });
+        break;
+      }
       default:
         unreachable(message);
     }
+  }
+
+  /** RS19. A repetition may bring the block of a vote that a node of release 0.5.0 has had recorded. */
+  #storeBlockOf(request: SignRequest): void {
+    if (request.kind !== "vote" || request.block === undefined || request.ballot.kind === "commit" || !namesBlock(request.ballot)) return;
+    const { kind: _, ...name } = request.ballot;
+    const block = { ...name, bytes: request.block };
+    if (this.#blocks.add(block, this.#state.position)) this.#block = block;
   }
 
   /** RS7: a node's newer connection replaces its older one. Undefined for a connection that was replaced or has closed. */
@@ -143,7 +176,8 @@ class Signer implements SignerMachine {
   #grantOf(lease: number): Grant {
     const { position, records } = this.#state;
     const { store, floor, resumedAbove, stop } = position;
-    return { lease, store, epoch: epochOf(this.#state), floor, resumedAbove, stop, records, proofs: proofsOf(position) };
+    const held = { records, proofs: proofsOf(position), blocks: this.#blocks.names };
+    return { lease, store, epoch: epochOf(this.#state), floor, resumedAbove, stop, ...held };
   }
 
   #statusFor({ index }: LinkedNode): SignerStatus {

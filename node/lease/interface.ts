@@ -27,7 +27,7 @@ export interface RemoteSigner {
 
 export type SignerEffect = Extract<
   ReplicaEffect,
-  { readonly type: "signVote" | "signProposal" | "signMessage" | "showSigner" | "roleChanged" | "releaseLease" }
+  { readonly type: "signVote" | "signProposal" | "signMessage" | "showSigner" | "fetchSignerBlock" | "roleChanged" | "releaseLease" }
 >;
 
 export interface LeaseNode {

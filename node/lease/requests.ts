@@ -26,7 +26,7 @@ interface Ballot {
 }
 
 export function createLeaseRequests(
-  client: Pick<SignerClient, "sign" | "show" | "stop">,
+  client: Pick<SignerClient, "sign" | "show" | "fetch" | "stop">,
   node: Pick<LeaseNode, "submit" | "broadcast">,
 ): LeaseRequests {
   /** Both are short: the first empties with each write, and the client gives the lease up when too many ballots wait. */
@@ -54,7 +54,7 @@ export function createLeaseRequests(
     const { admittedBy } = effect;
     const request =
       effect.type === "signVote"
-        ? ({ kind: "vote", ballot: effect.ballot, admittedBy } as const)
+        ? ({ kind: "vote", ballot: effect.ballot, admittedBy, ...(effect.block && { block: effect.block }) } as const)
         : ({ kind: "proposal", header: effect.header, admittedBy } as const);
     ballots.push(ballot);
     const send = async (): Promise<void> => {
@@ -77,6 +77,7 @@ export function createLeaseRequests(
       else if (effect.type === "signVote" || effect.type === "signProposal") requestBallot(effect);
       else if (effect.type === "signMessage") enqueue(() => void requestMessage(effect));
       else if (effect.type === "showSigner") enqueue(() => client.show(effect.proof));
+      else if (effect.type === "fetchSignerBlock") enqueue(() => client.fetch(effect.blockHash));
       else if (effect.type === "signingStop" && effect.change.type === "stopped") {
         const { stop } = effect.change;
         enqueue(() => client.stop(stop));

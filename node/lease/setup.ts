@@ -36,7 +36,7 @@ const OBSTACLE_MESSAGES: Readonly<Record<VoteObstacle, string>> = {
   clockBehind: "others vote for blocks that are too far ahead of its clock; check its time service",
   noPeers: "it hears no other validator; check its network",
   missedProposals: "proposals arrive and get no vote; check its clock and its load",
-  noVotes: "it has voted for no new block for a while; `sealstone why` says what the chain waits for",
+  noVotes: "it has signed in no new view for a while; `sealstone why` says what the chain waits for",
 };
 
 export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void {

@@ -1,10 +1,12 @@
 /** RS7: one TCP connection between a node and its signer. A frame is a Noise message behind its length (2 bytes, big-endian). After the
- *  handshake, a frame's first plaintext byte says whether the message continues in the next one. Any mistake of the other side closes the
- *  connection, and nothing else. */
+ *  handshake, a frame's first plaintext byte says what it is part of. RS19: a block goes in front of its message, only as fast as the
+ *  socket takes it, so that reports can overtake it. Any mistake of the other side closes the connection, and nothing else. */
 
 import { randomBytes } from "node:crypto";
 import { isIPv6, type Socket } from "node:net";
 import { NOISE_KEY_BYTES, NOISE_MESSAGE_BYTES_MAX, NOISE_TAG_BYTES, type NoiseSession, noiseKeyPairOf } from "../../crypto/noise.ts";
+import { assert } from "../../types/assert.ts";
+import { BLOCK_BYTES_MAX } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { FIELDS_BYTES_MAX } from "./fields.ts";
 
@@ -15,6 +17,11 @@ export const RESPONSE_BYTES = NOISE_KEY_BYTES + NOISE_TAG_BYTES;
 export const HANDSHAKE_MS = 5_000;
 
 const CHUNK_BYTES = NOISE_MESSAGE_BYTES_MAX - NOISE_TAG_BYTES - 1;
+/** lastWithBlock: it ends a message to which the parts of a block before it belong. */
+const FRAMES = { last: 0, continues: 1, blockPart: 2, lastWithBlock: 3 } as const;
+const BLOCK_PARTS_MAX = Math.ceil(BLOCK_BYTES_MAX / CHUNK_BYTES);
+/** A block's next parts wait while the socket holds so much. */
+const WINDOW_BYTES = 256 * 1_024;
 /** What a side that does not read can make us hold: the largest message, and some more. */
 const UNSENT_BYTES_MAX = FIELDS_BYTES_MAX + 2 ** 20;
 
@@ -28,13 +35,18 @@ export function parseHostPort(text: string): { readonly host: string; readonly p
 
 export const formatHostPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
+export interface ChannelMessage {
+  readonly bytes: Uint8Array;
+  readonly block?: Uint8Array | undefined;
+}
+
 export interface ChannelOptions {
   /** The length of the other side's handshake message. */
   readonly handshakeBytes: number;
   readonly messageBytesMax: number;
   /** The owner then calls `secure` or `close`. Until it does, the other side must send nothing more. */
   readonly onHandshake: (message: Uint8Array) => void;
-  readonly onMessage: (message: Uint8Array) => void;
+  readonly onMessage: (message: ChannelMessage) => void;
   /** Called once, also by `close`. No other call follows. */
   readonly onClosed: (reason: string) => void;
 }
@@ -44,6 +56,10 @@ export class Channel {
   readonly #options: ChannelOptions;
   #unread: Uint8Array = new Uint8Array(0);
   readonly #chunks: Uint8Array[] = [];
+  readonly #blockParts: Uint8Array[] = [];
+  /** In order. `at`: how much of its block is written. */
+  readonly #unsent: (ChannelMessage & { at: number })[] = [];
+  #unsentBytes = 0;
   #hasHandshake = false;
   #session: NoiseSession | undefined;
   #isClosed = false;
@@ -53,6 +69,7 @@ export class Channel {
     this.#options = options;
     socket.setNoDelay(true);
     socket.on("data", (bytes: Uint8Array) => this.#onData(bytes));
+    socket.on("drain", () => this.#flush());
     socket.on("error", (error) => this.close(error.message || String((error as { code?: string }).code)));
     for (const event of ["end", "close"]) socket.on(event, () => this.close(CLOSED_BY_PEER));
   }
@@ -70,14 +87,18 @@ export class Channel {
   }
 
   /** Does nothing before `secure` or after `close`. */
-  send(message: Uint8Array): void {
-    if (this.#session === undefined) return;
-    const frames: Uint8Array[] = [];
-    for (let at = 0; at < message.length; at += CHUNK_BYTES) {
-      const continues = Uint8Array.of(at + CHUNK_BYTES < message.length ? 1 : 0);
-      frames.push(this.#session.encrypt(concatBytes([continues, message.subarray(at, at + CHUNK_BYTES)])));
-    }
-    this.#write(frames);
+  send(message: ChannelMessage): void {
+    this.#closeIfUnread();
+    if (this.#session === undefined || this.#isClosed) return;
+    this.#unsent.push({ ...message, at: 0 });
+    this.#unsentBytes += sizeOf(message);
+    this.#flush();
+  }
+
+  /** Like `send`, ahead of blocks and of whatever waits behind them. */
+  sendAhead(bytes: Uint8Array): void {
+    this.#closeIfUnread();
+    if (this.#session !== undefined) this.#write(this.#framesOf(bytes, FRAMES.last));
   }
 
   /** Stops or resumes reading. Messages that were read already still arrive. */
@@ -93,8 +114,42 @@ export class Channel {
     this.#options.onClosed(reason);
   }
 
+  #flush(): void {
+    while (!this.#isClosed && this.#unsent[0] !== undefined) {
+      const next = this.#unsent[0];
+      const { bytes, block } = next;
+      if (block !== undefined && this.#socket.writableLength >= WINDOW_BYTES) return;
+      const frames: Uint8Array[] = [];
+      const end = Math.min(block?.length ?? 0, next.at + WINDOW_BYTES);
+      for (; block !== undefined && next.at < end; next.at += CHUNK_BYTES)
+        frames.push(this.#frameOf(FRAMES.blockPart, block.subarray(next.at, next.at + CHUNK_BYTES)));
+      if (next.at >= (block?.length ?? 0)) {
+        frames.push(...this.#framesOf(bytes, block === undefined ? FRAMES.last : FRAMES.lastWithBlock));
+        this.#unsentBytes -= sizeOf(next);
+        this.#unsent.shift();
+      }
+      this.#write(frames);
+    }
+  }
+
+  #framesOf(bytes: Uint8Array, lastKind: number): Uint8Array[] {
+    const frames: Uint8Array[] = [];
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+      frames.push(this.#frameOf(at + CHUNK_BYTES < bytes.length ? FRAMES.continues : lastKind, bytes.subarray(at, at + CHUNK_BYTES)));
+    return frames;
+  }
+
+  /** Frames must be written in the order in which they are made. */
+  #frameOf(kind: number, chunk: Uint8Array): Uint8Array {
+    assert(this.#session !== undefined, "messages follow the handshake");
+    return this.#session.encrypt(concatBytes([Uint8Array.of(kind), chunk]));
+  }
+
+  #closeIfUnread(): void {
+    if (this.#socket.writableLength + this.#unsentBytes > UNSENT_BYTES_MAX) this.close("the other side does not read");
+  }
+
   #write(frames: readonly Uint8Array[]): void {
-    if (this.#socket.writableLength > UNSENT_BYTES_MAX) this.close("the other side does not read");
     if (this.#isClosed) return;
     this.#socket.write(concatBytes(frames.flatMap((frame) => [Uint8Array.of(frame.length >> 8, frame.length & 0xff), frame])));
   }
@@ -116,17 +171,24 @@ export class Channel {
   }
 
   #onChunk(plaintext: Uint8Array | undefined): void {
-    const continues = plaintext?.[0] === 1;
+    const kind = plaintext?.[0];
+    const continues = kind === FRAMES.continues;
     // Only the last chunk may be short, so that the number of chunks is bounded too.
     if (plaintext === undefined || (continues && plaintext.length !== 1 + CHUNK_BYTES)) {
       this.close("a frame is damaged");
+    } else if (kind === FRAMES.blockPart) {
+      if (this.#blockParts.push(plaintext.subarray(1)) > BLOCK_PARTS_MAX) this.close("a block is too long");
     } else if (this.#chunks.length * CHUNK_BYTES + plaintext.length - 1 > this.#options.messageBytesMax) {
       this.close("a message is too long");
     } else {
       this.#chunks.push(plaintext.subarray(1));
-      if (!continues) this.#options.onMessage(concatBytes(this.#chunks.splice(0)));
+      if (continues) return;
+      const block = kind === FRAMES.lastWithBlock ? concatBytes(this.#blockParts.splice(0)) : undefined;
+      this.#options.onMessage({ bytes: concatBytes(this.#chunks.splice(0)), block });
     }
   }
 }
+
+const sizeOf = ({ bytes, block }: ChannelMessage): number => bytes.length + (block?.length ?? 0);
 
 export const CLOSED_BY_PEER = "the other side closed the connection";

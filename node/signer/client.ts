@@ -3,7 +3,7 @@
 
 import { type NoiseKeyPair, noiseKeyPairOf } from "../../crypto/noise.ts";
 import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/blocks/boundary.ts";
-import { type ChainId, Epoch } from "../../types/ids.ts";
+import { type BlockHash, type ChainId, Epoch } from "../../types/ids.ts";
 import {
   type ChainProof,
   type FromSigner,
@@ -26,6 +26,8 @@ export interface SignerClient {
   /** Never rejects. `noLease` at once without the lease, and for all that waits when it is lost. */
   sign(request: SignRequest): Promise<SignResult>;
   show(proof: ChainProof): void;
+  /** RS19: `onFetched` follows, unless the lease ends first. Only for a block that the grant lists. */
+  fetch(blockHash: BlockHash): void;
   stop(stop: SigningStop): void;
   /** Ends the lease, and calls `onLost`. */
   release(): void;
@@ -51,6 +53,7 @@ export interface SignerClientOptions extends SignerAccess {
   /** The proof of an epoch's end, for a signer that is behind and has no holder (RS4). */
   readonly boundary: (epoch: Epoch) => BoundaryProof | undefined;
   readonly onGranted: (grant: Grant) => void;
+  readonly onFetched: (blockHash: BlockHash, bytes: Uint8Array | undefined) => void;
   readonly onLost: (reason: string) => void;
   readonly onReleaseAsked: () => void;
   readonly log: Pick<Logger, "info" | "warn">;
@@ -138,6 +141,10 @@ class Client implements SignerClient {
     if (this.#isOpen) this.#link?.send({ type: "show", proof });
   }
 
+  fetch(blockHash: BlockHash): void {
+    if (this.#lease !== undefined) this.#link?.send({ type: "fetch", lease: this.#lease, blockHash });
+  }
+
   stop(stop: SigningStop): void {
     if (this.#lease !== undefined) this.#link?.send({ type: "stop", lease: this.#lease, stop });
   }
@@ -170,6 +177,7 @@ class Client implements SignerClient {
       onOpen: () => {
         this.#isOpen = true;
         this.#confirmedMs = performance.now();
+        this.#link?.send({ type: "hello" });
         this.#report();
       },
       onMessage: (message) => this.#onMessage(message),
@@ -188,6 +196,7 @@ class Client implements SignerClient {
   #onMessage(message: FromSigner): void {
     if (message.type === "status") this.#onStatus(message.id, message.status);
     if (message.type === "signed") this.#onSigned(message.id, message.result);
+    if (message.type === "fetched" && message.lease === this.#lease) this.#options.onFetched(message.blockHash, message.block);
     if (message.type === "revoked" && message.lease === this.#lease) this.#lose("the signer took it back");
     if (message.type === "releaseAsked" && message.lease === this.#lease) this.#options.onReleaseAsked();
     if (message.type !== "granted") return;

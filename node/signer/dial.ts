@@ -8,11 +8,11 @@ import type { FromSigner, ToSigner } from "../../types/signer/messages.ts";
 import { lookUpName } from "../command/names/resolver.ts";
 import { Channel, CLOSED_BY_PEER, HANDSHAKE_MS, newLinkKeys, parseHostPort, RESPONSE_BYTES } from "./channel.ts";
 import { FIELDS_BYTES_MAX } from "./fields.ts";
-import { fromSignerFormat, prologueOf, toSignerFormat } from "./wire.ts";
+import { type Hello, prologueOf, readFromSigner, sendToSigner } from "./wire.ts";
 
 export interface SignerLink {
   /** Dropped before `onOpen` and after `onClosed`. */
-  send(message: ToSigner): void;
+  send(message: ToSigner | Hello): void;
   close(reason: string): void;
 }
 
@@ -49,8 +49,8 @@ export function dialSigner(options: DialOptions): SignerLink {
       isOpen = true;
       options.onOpen();
     },
-    onMessage(bytes) {
-      const message = fromSignerFormat.decode(bytes);
+    onMessage(received) {
+      const message = readFromSigner(received);
       if (message === undefined) channel.close("a message of the signer is malformed");
       else options.onMessage(message);
     },
@@ -69,5 +69,5 @@ export function dialSigner(options: DialOptions): SignerLink {
     if (opening === undefined) channel.close("the signer's key in the configuration is no valid key");
     else channel.sendHandshake(opening.message);
   });
-  return { send: (message) => channel.send(toSignerFormat.encode(message)), close: (reason) => channel.close(reason) };
+  return { send: (message) => sendToSigner(channel, message), close: (reason) => channel.close(reason) };
 }

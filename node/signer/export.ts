@@ -2,15 +2,20 @@
  *
  *    1. the store gets a new mark                        the signer signs
  *    2. the record is retired, and names that mark       neither signs; a repetition goes on with this store, and no other
- *    3. the store gets the records, and the node its key file and configuration
+ *    3. the store gets records and blocks, the node its key file and configuration
  *    4. the store loses its mark, and takes the id       the store signs; a repetition never writes to it again
  *    5. the folder loses its key file */
 
-import { isCertificateValid } from "../../consensus/certificate_check.ts";
+import { isBlockJustified, isCertificateValid } from "../../consensus/certificate_check.ts";
+import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { hashHeader } from "../../crypto/hashes.ts";
+import { isBodyUnderRoot } from "../../engine/replica/blocks/block_flow.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { epochOf, recordsWithAnchor } from "../../engine/signer/state.ts";
 import { newSignerMark } from "../../storage/files/identity_file.ts";
 import type { Store } from "../../storage/interface.ts";
 import { changeSignerMark } from "../../storage/signer_mark.ts";
+import { decodeBlockInPlace } from "../../types/blocks/block_parts.ts";
 import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
 import { View } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -19,11 +24,12 @@ import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readBytes } from "../config/text_file.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { readBlocks } from "./block_files.ts";
 import { readLinkKeys, readSignerConfig } from "./config.ts";
 import { editJsonFile } from "./edit_json.ts";
 import { writeFileNow } from "./folder.ts";
 import { positionOfStore, removeKeyFile, storeIdentityOf, validatorKeyFileBeside, withStore } from "./moving.ts";
-import { RecordFile, type RecordPlace, readRecord, withFolderLocked } from "./record.ts";
+import { blocksPlaceOf, RecordFile, type RecordPlace, readRecord, withFolderLocked } from "./record.ts";
 import type { SignerRecord } from "./record_format.ts";
 import { requireActive } from "./start.ts";
 import type { FolderCommand, Outcome } from "./upkeep.ts";
@@ -110,6 +116,7 @@ async function moveToNode(
   const identity = { chainId: record.chainId, validatorKey: record.validatorKey };
   await withStore(config, { files, identity, hasRemoteSigner: true }, async (store) => {
     const records = await recordsFor(store, record);
+    const blocks = await blocksFor(store, { place, record });
     if (record.phase === "active") await requireNothingAhead(record, positionOfStore(store, record.genesis.set.epoch).finalView);
     if (record.exportMark === "") {
       const exportMark = newSignerMark();
@@ -117,8 +124,8 @@ async function moveToNode(
       retire(place, { ...given, exportMark });
     }
     const { stop, store: id } = record.state.position;
-    const nothingElse = { blocks: [], finality: [], operations: [], evidence: [], shares: [] };
-    await store.save({ ...nothingElse, records, stop: stop === undefined ? { type: "resumed" } : { type: "stopped", stop } });
+    const nothingElse = { finality: [], operations: [], evidence: [], shares: [] };
+    await store.save({ ...nothingElse, blocks, records, stop: stop === undefined ? { type: "resumed" } : { type: "stopped", stop } });
     writeFileNow(files, keyFile, keys);
     if (config.signer !== undefined) {
       removeKeyFile(given, config.keyFile);
@@ -152,4 +159,18 @@ async function recordsFor(store: Store, { chainId, genesis, state }: SignerRecor
   return live.map((record) =>
     record.admittedBy && !isCertificateValid(record.admittedBy, context) ? { ...record, admittedBy: undefined } : record,
   );
+}
+
+/** RS19: the blocks above the store's final view that match their hashes, and that their proposers have signed and justified. */
+async function blocksFor(store: Store, from: { readonly place: RecordPlace; readonly record: SignerRecord }): Promise<Durable["blocks"]> {
+  const { chainId, genesis, state } = from.record;
+  const { epoch, finalView } = positionOfStore(store, genesis.set.epoch);
+  const { validators, boundary } = state.position;
+  const start = boundary && { height: boundary.closing.height, view: boundary.closing.view, newcomers: [] };
+  const context = { domain: domainOf(chainId, validators), validators, start, bls: (await loadBlsBackend()).suite, verifyEd25519 };
+  return readBlocks(blocksPlaceOf(from.place, from.record)).flatMap(({ blockHash, bytes }) => {
+    const block = decodeBlockInPlace(bytes);
+    if (block?.header.epoch !== epoch || block.header.view <= finalView || hashHeader(block.header) !== blockHash) return [];
+    return isBodyUnderRoot(block) && isBlockJustified(block, context) ? { blockHash, block } : [];
+  });
 }

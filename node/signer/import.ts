@@ -8,11 +8,12 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { SignerState } from "../../engine/signer/interface.ts";
+import type { SignerState, VotedBlock } from "../../engine/signer/interface.ts";
 import { applyChange } from "../../engine/signer/state.ts";
 import { TEMPORARY_SUFFIX } from "../../storage/files/files.ts";
 import type { Store } from "../../storage/interface.ts";
 import { changeSignerMark } from "../../storage/signer_mark.ts";
+import { blockCodec } from "../../types/blocks/block.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
@@ -20,13 +21,14 @@ import { readGenesis } from "../config/genesis_file.ts";
 import { readKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { readBytes } from "../config/text_file.ts";
+import { BlockFiles } from "./block_files.ts";
 import { parseHostPort } from "./channel.ts";
 import { readLinkKeys, SIGNER_FILES } from "./config.ts";
 import { editJsonFile } from "./edit_json.ts";
 import { costOfKeyFile, newNodeKeyFile, newRecord, requireNoRecord, validatorKeyOf, writeFileNow, writeFolder } from "./folder.ts";
 import { readJournal } from "./journal.ts";
 import { nodeKeyFileBeside, positionOfStore, removeKeyFile, storeIdentityOf, withStore } from "./moving.ts";
-import { RecordFile, readRecord, recordDirectoryOf, withFolderLocked } from "./record.ts";
+import { blocksPlaceOf, RecordFile, readRecord, recordDirectoryOf, withFolderLocked } from "./record.ts";
 import type { SignerRecord } from "./record_format.ts";
 import { requireActive } from "./start.ts";
 import { type FolderCommand, HOW_TO_RESUME, type Outcome } from "./upkeep.ts";
@@ -113,6 +115,7 @@ async function writeAndMark(given: ImportOptions, config: NodeConfig, earlier: S
     // This creates a missing store as a first start does, and so refuses where a counter file shows that the key has signed.
     return withStore(config, { files, identity }, (store) => {
       writePending(stateOfStore(store, record, given));
+      writeBlocks(given, record, store);
       changeSignerMark(files, config.dataDirectory, { signerMark: record.token });
     });
   }
@@ -144,6 +147,20 @@ function stateOfStore(store: Store, { genesis, state }: SignerRecord, { hasNever
   const position = { ...state.position, store: store.id(), validators, boundary, floor: finalView, anchor: finalView, stop };
   const live = records.filter((record) => record.epoch === epoch && record.view > finalView);
   return live.reduce<SignerState>((all, record) => applyChange(all, { type: "record", record }), { position, records: [] });
+}
+
+/** RS19: the store holds the block of each vote above its final view. */
+function writeBlocks(place: ImportOptions, record: SignerRecord, { recovered }: Store): void {
+  const blocks = recovered.pendingBlocks.map(({ blockHash, block }): VotedBlock => {
+    const { epoch, view, height } = block.header;
+    return { epoch, view, height, blockHash, bytes: blockCodec.encode(block) };
+  });
+  const { files } = BlockFiles.open(blocksPlaceOf(place, record));
+  try {
+    files.save(blocks.sort((left, right) => left.epoch - right.epoch || left.view - right.view));
+  } finally {
+    files.close();
+  }
 }
 
 function outcomeOf({ folder, configFile, counterFile }: ImportOptions, { state }: SignerRecord, signer: object): Outcome {

@@ -6,7 +6,7 @@ import { type NoiseKeyPair, receiveNoise } from "../../crypto/noise.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
-import { Channel, formatHostPort, HANDSHAKE_MS, newLinkKeys, OPENING_BYTES } from "./channel.ts";
+import { Channel, type ChannelMessage, formatHostPort, HANDSHAKE_MS, newLinkKeys, OPENING_BYTES } from "./channel.ts";
 import { prologueOf, TO_SIGNER_BYTES_MAX } from "./wire.ts";
 
 export const UNFINISHED_MAX = 64;
@@ -15,7 +15,7 @@ const AGREEMENT_PAUSE_FACTOR = 4;
 const AGREEMENT_PAUSE_MS_MAX = 100;
 
 export interface ConnectionHandlers {
-  readonly onMessage: (message: Uint8Array) => void;
+  readonly onMessage: (message: ChannelMessage) => void;
   readonly onClosed: (reason: string) => void;
 }
 

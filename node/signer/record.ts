@@ -9,6 +9,7 @@ import type { StoredIdentity } from "../../storage/files/identity_file.ts";
 import { CounterFile, type CounterReading, readCounter } from "../../storage/logs/counter_file.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { CommandFailure } from "../command/failure.ts";
+import type { BlocksPlace } from "./block_files.ts";
 import { Journal, type JournalContent, readJournal } from "./journal.ts";
 import type { SignerRecord } from "./record_format.ts";
 
@@ -26,6 +27,10 @@ export interface RecordPlace {
 }
 
 export const recordDirectoryOf = (folder: string): string => join(folder, "record");
+
+export function blocksPlaceOf({ files, folder }: Pick<RecordPlace, "files" | "folder">, { token }: SignerRecord): BlocksPlace {
+  return { files, directory: recordDirectoryOf(folder), token };
+}
 
 /** Only one process uses a folder or a counter file. Returns the function that releases them. */
 export function lockFolder({ files, folder, counterFile }: RecordPlace): () => void {

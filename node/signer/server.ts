@@ -3,11 +3,11 @@
  *  a bounded number from each connection, so that no node delays the other for long. */
 
 import { setImmediate } from "node:timers";
-import type { SignerChange, SignerEffect, SignerInput, SignerMachine } from "../../engine/signer/interface.ts";
+import type { SignerChange, SignerEffect, SignerInput, SignerMachine, VotedBlock } from "../../engine/signer/interface.ts";
 import { isBallotRequest, type ToSigner } from "../../types/signer/messages.ts";
-import type { Channel } from "./channel.ts";
+import type { Channel, ChannelMessage } from "./channel.ts";
 import { type ConnectionHandlers, type ListenerOptions, listen } from "./listener.ts";
-import { fromSignerFormat, toSignerFormat } from "./wire.ts";
+import { readToSigner, sendToNode } from "./wire.ts";
 
 const TICK_MS = 50;
 const ORDERED_PER_TURN = 16;
@@ -21,13 +21,22 @@ const IDLE_MS = 90_000;
 /** The same warning is logged at most so often. */
 const WARNING_MS = 10_000;
 
+const OLDER_NODE = "this node neither sends nor fetches blocks, so a takeover can leave the chain waiting; upgrade the node";
+
 export type SignerLog = (level: "info" | "warn", message: string, fields?: Readonly<Record<string, unknown>>) => void;
+
+/** What the steps of one turn give to store. */
+export interface SignerWrite {
+  readonly blocks: readonly VotedBlock[];
+  readonly changes: readonly SignerChange[];
+  readonly droppedBlocks: number;
+}
 
 export interface SignerServerOptions extends Pick<ListenerOptions, "host" | "port" | "chainId" | "own"> {
   readonly nodes: readonly { readonly name: string; readonly key: Uint8Array }[];
   readonly machine: SignerMachine;
-  /** Returns when the changes are synced. */
-  readonly save: (changes: readonly SignerChange[]) => void;
+  /** Returns when the blocks and the changes are synced. */
+  readonly save: (write: SignerWrite) => void;
   readonly log: SignerLog;
 }
 
@@ -68,6 +77,8 @@ interface Connection {
   readonly ordered: ToSigner[];
   readonly others: ToSigner[];
   heardMs: number;
+  /** RS21: the node has said `hello`. */
+  knowsBlocks: boolean;
 }
 
 class Driver {
@@ -87,11 +98,12 @@ class Driver {
   admit(channel: Channel, node: number): ConnectionHandlers {
     const own = [...this.#connections.values()].filter((each) => each.node === node && !each.channel.isClosed);
     if (own.length >= CONNECTIONS_PER_NODE_MAX) own[0]?.channel.close("too many connections");
-    const connection: Connection = { number: ++this.#lastNumber, node, channel, ordered: [], others: [], heardMs: performance.now() };
+    const fresh = { ordered: [], others: [], heardMs: performance.now(), knowsBlocks: false };
+    const connection: Connection = { number: ++this.#lastNumber, node, channel, ...fresh };
     this.#connections.set(connection.number, connection);
     this.#options.log("info", "connected", { node: this.#nameOf(connection) });
     return {
-      onMessage: (bytes) => this.#receive(connection, bytes),
+      onMessage: (message) => this.#receive(connection, message),
       onClosed: (reason) => {
         this.#options.log("info", "disconnected", { node: this.#nameOf(connection), reason });
         this.#scheduleTurn();
@@ -129,13 +141,14 @@ class Driver {
     for (const { channel } of this.#connections.values()) channel.close("the signer is stopping");
   }
 
-  #receive(connection: Connection, bytes: Uint8Array): void {
+  #receive(connection: Connection, received: ChannelMessage): void {
     const { channel, ordered, others } = connection;
-    const message = toSignerFormat.decode(bytes);
+    const message = readToSigner(received);
     connection.heardMs = performance.now();
     if (message === undefined) channel.close("a message is malformed");
+    else if (message.type === "hello") connection.knowsBlocks = true;
     else if (message.type === "malformed")
-      channel.send(fromSignerFormat.encode({ type: "signed", id: message.id, result: { ok: false, refusal: "malformed" } }));
+      sendToNode(channel, { type: "signed", id: message.id, result: { ok: false, refusal: "malformed" } });
     else (message.type === "sign" && !isBallotRequest(message.request) ? others : ordered).push(message);
     if (ordered.length + others.length > QUEUED_MAX) channel.hold(true);
     this.#scheduleTurn();
@@ -154,9 +167,11 @@ class Driver {
     const steps = inputs.map((input) => this.#options.machine.step(input, performance.now()));
     const effects = steps.flatMap((step) => step.effects);
     const changes = steps.flatMap(({ change }) => change ?? []);
+    const blocks = steps.flatMap(({ block }) => block ?? []);
+    const droppedBlocks = steps.reduce((sum, step) => sum + step.droppedBlocks, 0);
     const waits = (effect: SignerEffect): boolean => effect.type === "send" && effect.awaitsSync;
     for (const effect of effects) if (!waits(effect)) this.#perform(effect);
-    if (changes.length > 0) this.#options.save(changes);
+    if (blocks.length + changes.length + droppedBlocks > 0) this.#options.save({ blocks, changes, droppedBlocks });
     for (const effect of effects) if (waits(effect)) this.#perform(effect);
   }
 
@@ -168,8 +183,10 @@ class Driver {
       return;
     }
     const { message } = effect;
-    connection.channel.send(fromSignerFormat.encode(message));
     const node = this.#nameOf(connection);
+    const isForOlderNode = message.type === "granted" && !connection.knowsBlocks;
+    sendToNode(connection.channel, isForOlderNode ? { ...message, grant: { ...message.grant, blocks: undefined } } : message);
+    if (isForOlderNode) this.warn(OLDER_NODE, { node });
     if (message.type === "granted") this.#options.log("info", "granted the lease", { node, lease: message.grant.lease });
     if (message.type === "revoked") this.#options.log("warn", "took the lease back", { node, lease: message.lease });
     if (message.type === "signed" && !message.result.ok) this.warn(`refused to sign: ${message.result.refusal}`, { node });

@@ -1,6 +1,7 @@
 /** Starts a signer from its folder. This file and what it imports are all that runs beside the keys: no libp2p, no RPC, no ledger. */
 
 import { createEd25519Signer, ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
+import type { VotedBlock } from "../../engine/signer/interface.ts";
 import { createSignerMachine } from "../../engine/signer/signer.ts";
 import type { Files } from "../../storage/files/files.ts";
 import { assert } from "../../types/assert.ts";
@@ -10,11 +11,12 @@ import { CommandFailure, messageOf, usageFailure } from "../command/failure.ts";
 import { readKeyFile } from "../config/key_store.ts";
 import type { Passphrase } from "../config/passphrase.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { BlockFiles } from "./block_files.ts";
 import { parseHostPort } from "./channel.ts";
 import { readLinkKeys, type SignerConfig } from "./config.ts";
-import { lockFolder, RecordFile, readRecord } from "./record.ts";
+import { blocksPlaceOf, lockFolder, RecordFile, readRecord } from "./record.ts";
 import type { SignerRecord } from "./record_format.ts";
-import { type SignerLog, type SignerServer, serveSigner } from "./server.ts";
+import { type SignerLog, type SignerServer, type SignerWrite, serveSigner } from "./server.ts";
 
 export interface StartOptions {
   readonly files: Files;
@@ -32,9 +34,9 @@ export async function startSigner(options: StartOptions): Promise<SignerServer> 
   const { files, folder, config } = options;
   const place = { files, folder, counterFile: config.counterFile };
   const unlock = lockFolder(place);
-  let file: RecordFile | undefined;
+  const opened: { close(): void }[] = [];
   const release = (): void => {
-    file?.close();
+    for (const each of opened.splice(0)) each.close();
     unlock();
   };
   try {
@@ -42,8 +44,11 @@ export async function startSigner(options: StartOptions): Promise<SignerServer> 
     if (config.nodes.length === 0)
       throw usageFailure(`the signer in ${folder} has no node yet; add one with \`sealstone signer add-node\``);
     const server = await serve(options, () => {
-      file = RecordFile.open(place, options);
-      return file;
+      const file = RecordFile.open(place, options);
+      opened.push(file);
+      const { files: blockFiles, blocks } = BlockFiles.open(blocksPlaceOf(place, file.record));
+      opened.push(blockFiles);
+      return { file, blockFiles, blocks };
     });
     return {
       ...server,
@@ -71,15 +76,24 @@ export function requireActive({ phase }: SignerRecord, folder: string): void {
     );
 }
 
+interface OpenedRecord {
+  readonly file: RecordFile;
+  readonly blockFiles: BlockFiles;
+  readonly blocks: readonly VotedBlock[];
+}
+
 /** The record is opened last, so that a wrong passphrase changes nothing. */
-async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOptions, openRecord: () => RecordFile): Promise<SignerServer> {
+async function serve(
+  { folder, config, passphrase, blobBytesOf, log }: StartOptions,
+  openRecord: () => OpenedRecord,
+): Promise<SignerServer> {
   const warn = (message: string): void => log("warn", message);
   const linkKeys = await readLinkKeys(folder, warn);
   const keys = await readKeyFile(config.keyFile, passphrase, warn);
   const { suite: bls, warning } = await loadBlsBackend();
   if (warning !== undefined) warn(warning);
   const own = { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), blsPublicKey: bls.publicKeyOf(keys.blsSecretKey) };
-  const file = openRecord();
+  const { file, blockFiles, blocks } = openRecord();
   const { chainId, genesis, state, validatorKey } = file.record;
   if (validatorKey !== own.ed25519PublicKey)
     throw new CommandFailure(
@@ -103,30 +117,31 @@ async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOpti
     refusesFastVotes: !config.fastVotes,
     wallMs: Date.now,
     state,
+    blocks,
   });
   const address = parseHostPort(config.listen);
   assert(address !== undefined, "the configuration has checked the address");
   const nodes = config.nodes.map(({ name, key }) => ({ name, key: fromHex(key) }));
-  return serveSigner({
-    ...address,
-    chainId,
-    own: linkKeys,
-    nodes,
-    machine,
-    log,
-    save(changes) {
-      const before = file.record.state.position.stop;
-      try {
-        file.save(changes);
-      } catch (cause) {
-        const advice = "nothing more is signed; check the disk, then start the signer again";
-        throw new CommandFailure("environment", `the record in ${folder} cannot be written (${messageOf(cause)}); ${advice}`, { cause });
-      }
-      const { stop } = file.record.state.position;
-      if (before === undefined && stop !== undefined) log("warn", STOPPED, { stop });
-      if (before !== undefined && stop === undefined) log("info", "signs again: this epoch newly names its store id");
-    },
-  });
+  const save = saverOf({ file, blockFiles }, { folder, log });
+  return serveSigner({ ...address, chainId, own: linkKeys, nodes, machine, log, save });
+}
+
+function saverOf({ file, blockFiles }: Omit<OpenedRecord, "blocks">, { folder, log }: Pick<StartOptions, "folder" | "log">) {
+  return ({ blocks, changes, droppedBlocks }: SignerWrite): void => {
+    const before = file.record.state.position.stop;
+    try {
+      // RS19: in this order, no crash leaves a recorded vote without its block.
+      blockFiles.save(blocks);
+      if (changes.length > 0) file.save(changes);
+      blockFiles.drop(droppedBlocks);
+    } catch (cause) {
+      const advice = "nothing more is signed; check the disk, then start the signer again";
+      throw new CommandFailure("environment", `the record in ${folder} cannot be written (${messageOf(cause)}); ${advice}`, { cause });
+    }
+    const { stop } = file.record.state.position;
+    if (before === undefined && stop !== undefined) log("warn", STOPPED, { stop });
+    if (before !== undefined && stop === undefined) log("info", "signs again: this epoch newly names its store id");
+  };
 }
 
 const STOPPED = "signs no votes or proposals until `sealstone signer resume`, or until `sealstone validator rotate` names its store id";

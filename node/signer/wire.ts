@@ -1,11 +1,13 @@
-/** RS7: the messages between a node and its signer, as bytes. A change of any format here needs a new version in the prologue. */
+/** RS7: the messages between a node and its signer, as bytes. RS21: the prologue is that of version 1, and version 2 only adds to it: a
+ *  node's `hello`, a grant that lists blocks, `fetch` and `fetched`, and the blocks that the channel attaches to messages. */
 
 import { unreachable } from "../../types/assert.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
-import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
-import { type ChainId, Epoch, Height, type StoreId, View } from "../../types/ids.ts";
+import { asciiBytes, bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
+import { type BlockHash, type ChainId, Epoch, Height, type StoreId, View } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
 import {
+  type BlockName,
   type ChainProof,
   type FromSigner,
   type Grant,
@@ -16,6 +18,7 @@ import {
 } from "../../types/signer/messages.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
+import type { Channel, ChannelMessage } from "./channel.ts";
 import { defineFormat, type Field, type FieldReader, stopFields, textField, valid } from "./fields.ts";
 import { requestFormat } from "./request_format.ts";
 
@@ -30,12 +33,45 @@ export interface MalformedRequest {
   readonly id: number;
 }
 
-export const toSignerFormat = defineFormat<ToSigner | MalformedRequest>({ write: writeToSigner, read: readToSigner });
+/** RS21: a node's first message. To a signer of version 1 it is a malformed request, which keeps the connection. */
+export interface Hello {
+  readonly type: "hello";
+}
+
+type WireToSigner = ToSigner | MalformedRequest | Hello;
+
+/** These two formats leave a message's block out. */
+export const toSignerFormat = defineFormat<WireToSigner>({ write: fieldsToSigner, read: parseToSigner });
 
 export const fromSignerFormat = defineFormat<FromSigner>({
-  write: (message) => [FROM_SIGNER.indexOf(message.type), ...fieldsFromSigner(message)],
-  read: readFromSigner,
+  write: (message) => [FROM_SIGNER.indexOf(wireTypeOf(message)), ...fieldsFromSigner(message)],
+  read: parseFromSigner,
 });
+
+export function sendToSigner(channel: Channel, message: ToSigner | Hello): void {
+  const bytes = toSignerFormat.encode(message);
+  if (message.type === "report") channel.sendAhead(bytes);
+  else channel.send({ bytes, block: message.type === "sign" && message.request.kind === "vote" ? message.request.block : undefined });
+}
+
+export function sendToNode(channel: Channel, message: FromSigner): void {
+  const bytes = fromSignerFormat.encode(message);
+  if (message.type === "status") channel.sendAhead(bytes);
+  else channel.send({ bytes, block: message.type === "fetched" ? message.block : undefined });
+}
+
+/** Undefined for a malformed message, and for one that takes no block and has one. */
+export function readToSigner({ bytes, block }: ChannelMessage): WireToSigner | undefined {
+  const message = toSignerFormat.decode(bytes);
+  if (block === undefined) return message;
+  return message?.type === "sign" && message.request.kind === "vote" ? { ...message, request: { ...message.request, block } } : undefined;
+}
+
+export function readFromSigner({ bytes, block }: ChannelMessage): FromSigner | undefined {
+  const message = fromSignerFormat.decode(bytes);
+  if (block === undefined) return message;
+  return message?.type === "fetched" ? { ...message, block } : undefined;
+}
 
 export const resumptionFields = (above: Grant["resumedAbove"]): readonly Field[] => (above ? [1, above.epoch, above.view] : [0]);
 
@@ -44,8 +80,29 @@ export const readResumption = (reader: FieldReader): Grant["resumedAbove"] =>
 
 export const readStoreId = (reader: FieldReader): StoreId => toHex<StoreId>(reader.bytes(STORE_ID_BYTES));
 
-const TO_SIGNER = ["report", "sign", "show", "stop", "release", "handover"] as const;
-const FROM_SIGNER = ["status", "signed", "granted", "revoked", "releaseAsked", "handedOver"] as const;
+const TO_SIGNER = ["report", "sign", "show", "stop", "release", "handover", "fetch"] as const;
+const FROM_SIGNER = ["status", "signed", "granted", "revoked", "releaseAsked", "handedOver", "grantedWithBlocks", "fetched"] as const;
+const HELLO = asciiBytes("sealstone signer 2");
+
+const wireTypeOf = (message: FromSigner): (typeof FROM_SIGNER)[number] =>
+  message.type === "granted" && message.grant.blocks !== undefined ? "grantedWithBlocks" : message.type;
+
+const nameFormat = defineFormat<BlockName>({
+  write: ({ epoch, view, height, blockHash }) => [epoch, view, height, fromHex(blockHash)],
+  read: (reader) => ({
+    epoch: Epoch.of(reader.number()),
+    view: View.of(reader.number()),
+    height: Height.of(reader.number()),
+    blockHash: readBlockHash(reader),
+  }),
+});
+
+const namesFormat = defineFormat<readonly BlockName[]>({
+  write: (names) => names.map(nameFormat.encode),
+  read: (reader) => reader.rest(() => reader.nested(nameFormat)),
+});
+
+const readBlockHash = (reader: FieldReader): BlockHash => toHex<BlockHash>(reader.bytes(32));
 
 const proofFormat = defineFormat<ChainProof>({
   write: (shown) => (shown.type === "boundary" ? [1, boundaryCodec.encode(shown.proof)] : [0, certificateCodec.encode(shown.certificate)]),
@@ -55,8 +112,8 @@ const proofFormat = defineFormat<ChainProof>({
       : { type: "certificate", certificate: reader.value(certificateCodec) },
 });
 
-function writeToSigner(message: ToSigner | MalformedRequest): readonly Field[] {
-  const code = TO_SIGNER.indexOf(message.type === "malformed" ? "sign" : message.type);
+function fieldsToSigner(message: WireToSigner): readonly Field[] {
+  const code = TO_SIGNER.indexOf(message.type === "malformed" || message.type === "hello" ? "sign" : message.type);
   switch (message.type) {
     case "report": {
       const { epoch, finalHeight, hasQuorum, canWork } = message.report;
@@ -66,6 +123,10 @@ function writeToSigner(message: ToSigner | MalformedRequest): readonly Field[] {
       return [code, message.id, message.lease, requestFormat.encode(message.request)];
     case "malformed":
       return [code, message.id, 0, new Uint8Array(0)];
+    case "hello":
+      return [code, 0, 0, HELLO];
+    case "fetch":
+      return [code, message.lease, fromHex(message.blockHash)];
     case "show":
       return [code, proofFormat.encode(message.proof)];
     case "stop":
@@ -79,7 +140,7 @@ function writeToSigner(message: ToSigner | MalformedRequest): readonly Field[] {
   }
 }
 
-function readToSigner(reader: FieldReader): ToSigner | MalformedRequest {
+function parseToSigner(reader: FieldReader): WireToSigner {
   const type = reader.choice(TO_SIGNER);
   switch (type) {
     case "report": {
@@ -88,7 +149,9 @@ function readToSigner(reader: FieldReader): ToSigner | MalformedRequest {
       return { type, id, report: { ...position, hasQuorum: reader.flag(), canWork: reader.flag() } };
     }
     case "sign": {
-      const [id, lease, request] = [reader.number(), reader.number(), requestFormat.decode(reader.bytes())];
+      const [id, lease, bytes] = [reader.number(), reader.number(), reader.bytes()];
+      if (bytesEqual(bytes, HELLO)) return { type: "hello" };
+      const request = requestFormat.decode(bytes);
       return request === undefined ? { type: "malformed", id } : { type, id, lease, request };
     }
     case "show":
@@ -97,6 +160,8 @@ function readToSigner(reader: FieldReader): ToSigner | MalformedRequest {
       return { type, lease: reader.number(), stop: valid(reader.stop()) };
     case "release":
       return { type, lease: reader.number() };
+    case "fetch":
+      return { type, lease: reader.number(), blockHash: readBlockHash(reader) };
     case "handover":
       return { type };
     default:
@@ -115,10 +180,13 @@ function fieldsFromSigner(message: FromSigner): readonly Field[] {
       return [message.id, ...(result.ok ? [1, result.signature] : [0, SIGN_REFUSALS.indexOf(result.refusal)])];
     }
     case "granted": {
-      const { lease, store, epoch, floor, resumedAbove, stop, proofs, records } = message.grant;
+      const { lease, store, epoch, floor, resumedAbove, stop, proofs, records, blocks } = message.grant;
       const position = [lease, fromHex(store), epoch, floor, ...resumptionFields(resumedAbove), ...stopFields(stop)];
-      return [...position, proofs.length, ...proofs.map(proofFormat.encode), ...records.map(safetyRecordCodec.encode)];
+      const names = blocks === undefined ? [] : [namesFormat.encode(blocks)];
+      return [...names, ...position, proofs.length, ...proofs.map(proofFormat.encode), ...records.map(safetyRecordCodec.encode)];
     }
+    case "fetched":
+      return [message.lease, fromHex(message.blockHash)];
     case "revoked":
     case "releaseAsked":
       return [message.lease];
@@ -129,7 +197,7 @@ function fieldsFromSigner(message: FromSigner): readonly Field[] {
   }
 }
 
-function readFromSigner(reader: FieldReader): FromSigner {
+function parseFromSigner(reader: FieldReader): FromSigner {
   const type = reader.choice(FROM_SIGNER);
   switch (type) {
     case "status":
@@ -141,6 +209,10 @@ function readFromSigner(reader: FieldReader): FromSigner {
     }
     case "granted":
       return { type, grant: readGrant(reader) };
+    case "grantedWithBlocks":
+      return { type: "granted", grant: { blocks: reader.nested(namesFormat), ...readGrant(reader) } };
+    case "fetched":
+      return { type, lease: reader.number(), blockHash: readBlockHash(reader) };
     case "revoked":
     case "releaseAsked":
       return { type, lease: reader.number() };

@@ -55,7 +55,7 @@ import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
-import { createSignersChecker, withLocalKeys, withSecondNodes } from "./signers.ts";
+import { createSignersChecker, withLocalKeys, withSecondNodes, withSurvivors } from "./signers.ts";
 import { createSkipsChecker } from "./skips.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
@@ -97,7 +97,7 @@ export function createCheckers({
     ...(scenario.signers?.expectTakeover === true ? [createTakeoverChecker(scenario)] : []),
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
-    ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
+    ...(scenario.expect === "break" ? [] : [withSurvivors(createProgressChecker(cluster, scenario), scenario)]),
     ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
     ...(isCalm(scenario) && scenario.signers === undefined ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
     ...(isUndisturbed && scenario.expect === "pass" && hasFastFinality(scenario) && hasOrdinaryRuns(cluster, scenario) === true

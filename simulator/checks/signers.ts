@@ -1,8 +1,10 @@
 /** Validators with a remote signer. RS2 No two signatures that a signer has released are evidence, whoever asked and whether or not they
  *  were sent. RS3 Each was on its disk first. RS4, RS6, RS10 An honest node is refused only for want of the lease, and never stops its
- *  signer. RS8, RS10 A node sends a vote or keep only for a block that it has stored, and a fast vote is not even signed before. */
+ *  signer. RS19 The block of each released vote or keep is on that signer's disk. RS21 If it stores none, the node has stored that of a
+ *  fast vote. RS10 A node sends a vote or keep only for a block that it has stored. */
 
 import { namesBlock } from "../../types/votes/skip.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { hasSigner, validatorOfNode } from "../scenario/signer_plan.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
@@ -40,6 +42,24 @@ export function withSecondNodes(checker: Checker, scenario: Scenario): Checker {
   };
 }
 
+/** While a validator's first node is lost, the checker sees the second one in its place. */
+export function withSurvivors(checker: Checker, scenario: Scenario): Checker {
+  if (scenario.signers?.faults.some(({ type }) => type === "lose") !== true) return checker;
+  const lost = new Set<number | undefined>();
+  return {
+    ...checker,
+    interests: [...(checker.interests ?? []), "signer"],
+    observesBuilders: true,
+    observe(event) {
+      if (event.type === "signer") return void (event.what.type === "fault" && event.what.fault === "lose" && lost.add(event.node));
+      if (event.type === "phase" && event.phase === "heal") lost.clear();
+      if (!("validator" in event) || event.validator < scenario.weights.length) return checker.observe(event);
+      const validator = validatorOfNode(scenario, event.validator);
+      return validator !== undefined && lost.has(validator) ? checker.observe({ ...event, validator }) : undefined;
+    },
+  };
+}
+
 export function createSignersChecker(scenario: Scenario): Checker {
   /** By validator, epoch and view. */
   const released = new Map<string, SignedPayload[]>();
@@ -48,7 +68,7 @@ export function createSignersChecker(scenario: Scenario): Checker {
 
   function onReleased(
     { atUs, validator, node }: TraceEventOf<"signer">,
-    { payload, isRecorded, isHostile }: Extract<SignerEvent, { type: "released" }>,
+    { payload, isRecorded, isHostile, hasBlock }: Extract<SignerEvent, { type: "released" }>,
   ): Violation | undefined {
     const key = `${validator} ${payload.epoch} ${payload.view}`;
     const earlier = released.get(key) ?? [];
@@ -58,7 +78,9 @@ export function createSignersChecker(scenario: Scenario): Checker {
     if (!isRecorded) return reportUnrecorded(atUs, [validator], `${what} that is not on its disk.`);
     if (earlier.some((each) => each.kind === payload.kind && each.blockHash === payload.blockHash)) return undefined;
     released.set(key, [...earlier, payload]);
-    const isUnstored = !isHostile && payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
+    if (isHostile || payload.kind === "proposal" || !needsBlock({ ...payload, kind: payload.kind })) return undefined;
+    if (hasBlock === false) return reportUnrecorded(atUs, [validator], `${what}, and that block is not on its disk.`);
+    const isUnstored = hasBlock === undefined && payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
     return isUnstored ? reportInvalid(atUs, [validator], `${what} before node ${node} had stored that block.`) : undefined;
   }
 
@@ -74,7 +96,7 @@ export function createSignersChecker(scenario: Scenario): Checker {
     const validator = validatorOfNode(scenario, from);
     if (message.type !== "vote" || validator === undefined || !hasSigner(scenario, validator)) return undefined;
     const { ballot } = message.vote;
-    if (ballot.kind === "commit" || !namesBlock(ballot) || stored.has(`${from} ${ballot.blockHash}`)) return undefined;
+    if (!needsBlock(ballot) || stored.has(`${from} ${ballot.blockHash}`)) return undefined;
     return reportInvalid(atUs, [validator], `Node ${from} sent ${nameOf(ballot)}, and has not stored that block.`);
   }
 
@@ -89,6 +111,9 @@ export function createSignersChecker(scenario: Scenario): Checker {
     },
   };
 }
+
+/** A commit vote follows a QC, so a quorum has its block. */
+const needsBlock = (ballot: VotePayload): boolean => ballot.kind !== "commit" && namesBlock(ballot);
 
 function areConflicting(left: SignedPayload, right: SignedPayload): boolean {
   if (left.kind === "proposal" || right.kind === "proposal") return left.kind === right.kind && left.blockHash !== right.blockHash;

@@ -210,7 +210,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     transmit: (from, to, message) => transmit(from, to, message, 0),
     onSave: () => undefined,
     startValidator(index) {
-      nodes[index]?.start();
+      if (pairs?.isLost(index) !== true) nodes[index]?.start();
       refreshLinks();
     },
     stopValidator(index, how) {

@@ -281,6 +281,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "signingStop":
         case "signMessage":
         case "showSigner":
+        case "fetchSignerBlock":
         case "roleChanged":
         case "releaseLease":
           return;

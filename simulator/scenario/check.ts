@@ -127,9 +127,13 @@ function signerMistakes({ signers, weights, byzantine, phases, expect }: Scenari
   if (expect !== "pass") mistakes.push({ path: "signers", message: "asks for expect: pass: must be left out" });
   if (byzantine.some(({ validator }) => validators.includes(validator)))
     mistakes.push({ path: "signers.validators", message: "must name no Byzantine validator, whose strategies need local keys" });
-  for (const [index, { validator, atMs }] of faults.entries()) {
+  for (const [index, { type, validator, atMs, forMs }] of faults.entries()) {
     const path = `signers.faults[${index}]`;
     if (!validators.includes(validator)) mistakes.push({ path: `${path}.validator`, message: "must be one of signers.validators" });
+    if (type === "lose" && forMs !== undefined)
+      mistakes.push({ path: `${path}.for`, message: "a lost node never returns: must be left out" });
+    if (type === "lose" && faults.slice(0, index).some((other) => other.type === type && other.validator === validator))
+      mistakes.push({ path: `${path}.validator`, message: "has lost a node already: must keep its other one" });
     if (atMs >= phases.faultsMs)
       mistakes.push({ path: `${path}.at`, message: `must lie within the fault phase: below ${phases.faultsMs}` });
   }

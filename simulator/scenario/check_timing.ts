@@ -91,9 +91,12 @@ function repeatMistakes(fault: Fault, { phases: { faultsMs } }: Scenario): reado
     : [["times", `the last repeat begins at ${lastMs}: must lie within the fault phase, below ${faultsMs}`]];
 }
 
-function permanenceMistakes({ action, isPermanent }: Fault, { signers }: Scenario): readonly KeyMistake[] {
+function permanenceMistakes({ action, isPermanent, targets }: Fault, { signers, weights }: Scenario): readonly KeyMistake[] {
   if (isPermanent === undefined) return [];
   if (MOMENTARY.includes(action.type)) return [["forMs", `a ${action.type} is over at once: must be left out`]];
   if (action.type === "message") return [["forMs", "a message is sent only once: must not be forever"]];
-  return signers === undefined ? [] : [["forMs", "forever cannot be used with signers"]];
+  if (signers === undefined) return [];
+  const validator = action.type === "crash" && targets === undefined ? action.validator : weights.length;
+  const isWhole = validator < weights.length && !signers.validators.includes(validator);
+  return isWhole ? [] : [["forMs", "with signers, forever goes only with a kill of a validator that has none, by its index; see lose"]];
 }

@@ -6,6 +6,8 @@ import { nodesOfValidator, SIGNER_FAULTS, type SignerFault } from "./signer_plan
 
 const SIGNERS_MAX = 4;
 const FAULTS_MAX = 6;
+/** `lose` has seeds of its own. */
+const PASSING_FAULTS = SIGNER_FAULTS.filter((type) => type !== "lose");
 /** Long enough for a lease to run out and for peers to replace the links. */
 const FAULT_MS_MAX = 5_000;
 
@@ -16,7 +18,7 @@ export function seedWithSigners(scenario: Scenario): Scenario {
   const honest = [...weights.keys()].filter((index) => !byzantine.some(({ validator }) => validator === index));
   const validators = stream.shuffled(honest).slice(0, stream.between(1, SIGNERS_MAX));
   const faults = Array.from({ length: stream.between(1, FAULTS_MAX) }, (): SignerFault => {
-    const [type, validator] = [stream.pick(SIGNER_FAULTS), stream.pick(validators)];
+    const [type, validator] = [stream.pick(PASSING_FAULTS), stream.pick(validators)];
     return { type, validator, atMs: stream.below(phases.faultsMs), forMs: stream.between(20, FAULT_MS_MAX) };
   });
   const signed = { ...scenario, signers: { validators, faults } };

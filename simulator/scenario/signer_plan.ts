@@ -4,7 +4,8 @@
  *  wrongClock: its wall clock is a minute behind. stuckWorkers: it gets no transactions from peers. splitBrain: its reports are lost, and
  *  it goes on as the validator whatever the signer says. killSigner: between the next write and its answers. signerPowerCut: during the
  *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14.
- *  hostile: the active node asks for votes and proposals that no honest one would, and is then shut out (RS16). */
+ *  hostile: the active node asks for votes and proposals that no honest one would, and is then shut out (RS16). lose: the active
+ *  node reaches only its signer and other such nodes, and dies for good within 200 ms, with its disk (RS19). */
 export const SIGNER_FAULTS = [
   "kill",
   "freeze",
@@ -19,6 +20,7 @@ export const SIGNER_FAULTS = [
   "conflicts",
   "handover",
   "hostile",
+  "lose",
 ] as const;
 export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
 

@@ -1,19 +1,25 @@
 /** Injects the faults of a scenario's `signers`. Each strikes the node that is active at its time, and ends with the fault phase at the
- *  latest. */
+ *  latest, except for `lose`. */
 
 import { assert, unreachable } from "../../types/assert.ts";
+import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { createMeter, type Meter, meterOf } from "../cluster/fault_meters.ts";
 import type { FaultAction } from "../scenario/manifest.ts";
 import type { SignerFault } from "../scenario/signer_plan.ts";
+import { createStream } from "../trace/streams.ts";
 import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { Pair, PairNode } from "./pairs.ts";
 
 const CLOCK_OFFSET_MS = -60_000;
+/** How long a lost node outlives its uplink. */
+const DYING_US = [0, 200_000] as const;
 
 export interface SignerFaults {
   /** Ends all faults, and prevents those still to come. */
   end(): void;
+  /** Puts a new machine with an empty disk in the place of each lost node. Call it once the chain has gone on without them. */
+  replaceLost(): void;
   /** EF2: by the index in `signers.faults`. */
   effects(): readonly EffectCount[];
 }
@@ -51,6 +57,13 @@ export function beginSignerFaults(cluster: SimulatedCluster): SignerFaults {
       for (const end of endings) end();
       endings.clear();
     },
+    replaceLost() {
+      const nodes = fixture.scenario.signers?.validators.flatMap((validator) => cluster.pairs?.pairOf(validator)?.nodes ?? []) ?? [];
+      for (const own of nodes.filter(({ isLost }) => isLost)) {
+        own.isLost = false;
+        Object.assign(cluster.nodes[own.node] ?? {}, { disk: emptyDisk(fixture, own.node) });
+      }
+    },
     effects: () => faults.map((_, index) => meters.get(index)?.read() ?? { count: 0, reason: isOver ? NO_EFFECT.late : NO_EFFECT.ended }),
   };
 }
@@ -68,6 +81,10 @@ function signerMeterOf(cluster: SimulatedCluster, { type }: SignerFault, { pair,
   switch (type) {
     case "kill":
       return meterOf(cluster, id, { type: "crash", validator, unsynced: "lost" });
+    case "lose": {
+      const count = Number(cluster.nodes[validator]?.state === "up");
+      return { reach: () => undefined, read: () => (count > 0 ? { count } : { count, reason: "the node was not running" }) };
+    }
     case "freeze":
       return meterOf(cluster, id, { type: "pause", validator });
     case "hungDisk":
@@ -120,6 +137,8 @@ function apply(
       if (wasRunning) cluster.stopValidator(node, { why: "crash", unsynced: "lost" });
       return () => wasRunning && cluster.startValidator(node);
     }
+    case "lose":
+      return lose(cluster, active, atMs);
     case "freeze":
       process?.pause();
       return announced({ type: "pause", validator: node }, () => process?.resume());
@@ -174,4 +193,14 @@ function apply(
     default:
       return unreachable(type);
   }
+}
+
+/** Nodes that are lost at the same time die together, like a site. Returns what ends the node at once. */
+function lose(cluster: SimulatedCluster, own: PairNode, atMs: number): () => void {
+  const die = (): void => {
+    if (own.isLost) cluster.stopValidator(own.node, { why: "wipe", unsynced: "lost" });
+  };
+  own.isLost = true;
+  cluster.scheduler.after(createStream(cluster.fixture.scenario.seed, `lose/${atMs}`).between(...DYING_US), die);
+  return die;
 }

@@ -36,6 +36,8 @@ export interface PairNode {
   isDeaf: boolean;
   /** The fault `stuckWorkers`, with the time at which they first got something to check. */
   stuckWorkers: { sinceUs?: number } | undefined;
+  /** The fault `lose`: it has no uplink, and does not start again. */
+  isLost: boolean;
   /** Its network is being opened again, so it sends and receives nothing. */
   isDialing: boolean;
   /** SB1: since when it has been connecting as a standby. */
@@ -81,7 +83,7 @@ export class Pairs {
     this.#roundTripUs = 1_000 * longestRoundTripMs(scenario.topology);
     for (const validator of scenario.signers?.validators ?? []) {
       const numbers = nodesOfValidator(scenario, validator);
-      const nodes = numbers.map((node) => ({ node, ...STOPPED, standbySinceUs: 0, heardUs: 0, changes: 0 }));
+      const nodes = numbers.map((node) => ({ node, ...STOPPED, isLost: false, standbySinceUs: 0, heardUs: 0, changes: 0 }));
       const pair = {
         validator,
         signer: new SimulatedSigner(parts.host, { validator, nodes: numbers }),
@@ -98,13 +100,21 @@ export class Pairs {
     return this.#pairs.get(validator);
   }
 
+  isLost(node: number): boolean {
+    return this.#byNode.get(node)?.own.isLost === true;
+  }
+
   /** The validator whose links this node has. */
   linkOf(node: number): number | undefined {
     return this.#byNode.get(node)?.own.hasLinks === false ? undefined : validatorOfNode(this.#parts.host.fixture.scenario, node);
   }
 
   /** The nodes that get a message. One for validators only goes to whichever node has that validator's links. */
-  receiversOf(message: WireMessage, { from, to }: { readonly from: number; readonly to: number }): readonly number[] {
+  receiversOf(message: WireMessage, link: { readonly from: number; readonly to: number }): readonly number[] {
+    return this.#routeOf(message, link).filter((node) => this.isLost(node) === this.isLost(link.from));
+  }
+
+  #routeOf(message: WireMessage, { from, to }: { readonly from: number; readonly to: number }): readonly number[] {
     const sender = this.#byNode.get(from);
     const receiver = this.#byNode.get(to);
     if (sender?.own.isDialing === true) return [];

@@ -28,6 +28,7 @@ export function createRemoteSigning(
     const { effect, lease } = request;
     if (lease === undefined || !isCurrent(request)) return;
     if (effect.type === "showSigner") client.send({ type: "show", proof: effect.proof });
+    if (effect.type === "fetchSignerBlock") client.send({ type: "fetch", lease, blockHash: effect.blockHash });
     if (effect.type === "signingStop" && effect.change.type === "stopped") client.send({ type: "stop", lease, stop: effect.change.stop });
     if (effect.type === "signMessage")
       client.sign(effect.request, (signature) => input({ type: "messageSigned", id: effect.id, signature }));
@@ -76,6 +77,7 @@ const TO_SIGNER: readonly ReplicaEffect["type"][] = [
   "signProposal",
   "signMessage",
   "showSigner",
+  "fetchSignerBlock",
   "signingStop",
   "releaseLease",
 ];
@@ -89,6 +91,6 @@ const epochOf = (effect: BallotEffect): number => (effect.type === "signVote" ? 
 function requestOf(effect: BallotEffect): BallotRequest {
   const { admittedBy } = effect;
   return effect.type === "signVote"
-    ? { kind: "vote", ballot: effect.ballot, admittedBy }
+    ? { kind: "vote", ballot: effect.ballot, admittedBy, ...(effect.block && { block: effect.block }) }
     : { kind: "proposal", header: effect.header, admittedBy };
 }

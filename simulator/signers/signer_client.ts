@@ -98,6 +98,8 @@ export class SimulatedClient {
     const { input, isDeaf } = this.#options;
     if (message.type === "status") this.#onStatus(message.id, message.status);
     if (message.type === "signed") this.#onSigned(message);
+    if (message.type === "fetched" && message.lease === this.lease)
+      input({ type: "signerBlock", blockHash: message.blockHash, bytes: message.block });
     if (message.type === "revoked" && message.lease === this.lease && !isDeaf()) this.#lose();
     if (message.type === "releaseAsked" && message.lease === this.lease) input({ type: "releaseAsked" });
     if (message.type !== "granted") return;

@@ -2,9 +2,11 @@
  *  Every vote and proposal that it releases becomes a trace event, whether or not a node sends it on. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { SignerChange, SignerEffect, SignerInput, SignerMachine, SignerState } from "../../engine/signer/interface.ts";
+import { finalViewOf } from "../../engine/signer/blocks.ts";
+import type { SignerEffect, SignerInput, SignerMachine, SignerState, SignerStep, VotedBlock } from "../../engine/signer/interface.ts";
 import { createSignerMachine } from "../../engine/signer/signer.ts";
 import { applyChange, newSignerState } from "../../engine/signer/state.ts";
+import { decodeBlockInPlace } from "../../types/blocks/block_parts.ts";
 import { type BallotRequest, type FromSigner, isBallotRequest, SIGNER_LEASE_MS, type ToSigner } from "../../types/signer/messages.ts";
 import { holdsVotePayload } from "../checks/recorded_first.ts";
 import { emptyDisk } from "../cluster/assembly.ts";
@@ -35,7 +37,7 @@ interface Connection {
 }
 
 interface Write {
-  readonly changes: SignerChange[];
+  readonly steps: SignerStep[];
   readonly effects: SignerEffect[];
 }
 
@@ -45,6 +47,8 @@ export class SimulatedSigner {
   /** It dies in its next write of a safety record, before or after the sync. */
   diesAt: "before" | "after" | undefined;
   isHolderHostile = false;
+  /** RS21: for tests, its grants are those of release 0.5.0. */
+  isOlder = false;
   /** EF2: what faults have done to it. */
   readonly counts = { deaths: 0, conflicts: 0, invented: 0, handovers: 0 };
   readonly #host: Host;
@@ -54,8 +58,9 @@ export class SimulatedSigner {
   readonly #hostile: HostileNode;
   readonly #connections = new Map<number, Connection>();
   #disk: SignerState;
+  readonly #blocks: VotedBlock[] = [];
   #machine: SignerMachine | undefined;
-  #next: Write = { changes: [], effects: [] };
+  #next: Write = { steps: [], effects: [] };
   #isSyncing = false;
   #lastConnection = 0;
 
@@ -87,6 +92,7 @@ export class SimulatedSigner {
       requiresProofs: true,
       wallMs: () => this.#host.scheduler.nowUs / 1_000,
       state: this.#disk,
+      blocks: this.#blocks,
     });
   }
 
@@ -140,9 +146,9 @@ export class SimulatedSigner {
 
   #step(input: SignerInput): void {
     if (this.#machine === undefined) return;
-    const { change, effects } = this.#machine.step(input, this.#host.scheduler.nowUs / 1_000);
-    if (change !== undefined) this.#next.changes.push(change);
-    for (const effect of effects) {
+    const step = this.#machine.step(input, this.#host.scheduler.nowUs / 1_000);
+    this.#next.steps.push(step);
+    for (const effect of step.effects) {
       if (effect.type === "send" && effect.awaitsSync) this.#next.effects.push(effect);
       else this.#perform(effect);
     }
@@ -151,34 +157,39 @@ export class SimulatedSigner {
 
   #sync(): void {
     if (this.#isSyncing) return;
-    const { changes, effects } = this.#next;
-    this.#next = { changes: [], effects: [] };
-    if (changes.length === 0) {
+    const { steps, effects } = this.#next;
+    this.#next = { steps: [], effects: [] };
+    if (steps.every(({ block, change }) => block === undefined && change === undefined)) {
+      this.#write(steps);
       for (const effect of effects) this.#perform(effect);
       return;
     }
     const [min, max] = this.#host.fixture.scenario.protocol.syncMs;
     this.#isSyncing = true;
     this.#host.scheduler.after(Math.round((min + this.#stream.real() * (max - min)) * 1_000), () => {
-      const diesAt = changes.some(({ type }) => type === "record") ? this.diesAt : undefined;
+      const diesAt = steps.some(({ change }) => change?.type === "record") ? this.diesAt : undefined;
       this.#isSyncing = false;
-      if (diesAt !== "before") this.#write(changes);
+      if (diesAt !== "before") this.#write(steps);
       if (diesAt !== undefined) return this.#die();
       for (const effect of effects) this.#perform(effect);
       this.#sync();
     });
   }
 
-  #write(changes: readonly SignerChange[]): void {
+  #write(steps: readonly SignerStep[]): void {
     const wasStopped = this.#disk.position.stop !== undefined;
-    this.#disk = changes.reduce(applyChange, this.#disk);
+    for (const { block, change, droppedBlocks } of steps) {
+      if (block !== undefined) this.#blocks.push(block);
+      if (change !== undefined) this.#disk = applyChange(this.#disk, change);
+      this.#blocks.splice(0, droppedBlocks);
+    }
     if (!wasStopped && this.#disk.position.stop !== undefined) this.#emit(this.#validator, { type: "stopped" });
   }
 
   #die(): void {
     this.counts.deaths++;
     this.#machine = undefined;
-    this.#next = { changes: [], effects: [] };
+    this.#next = { steps: [], effects: [] };
     this.#emit(this.#validator, { type: "died" });
     for (const id of [...this.#connections.keys()]) this.#perform({ type: "close", connection: id });
   }
@@ -189,7 +200,9 @@ export class SimulatedSigner {
     if (effect.type === "close") this.#connections.delete(connection.id);
     const message = effect.type === "close" ? "closed" : effect.message;
     if (message !== "closed" && message.type === "signed") this.#noteAnswer(connection, message);
-    this.#carry(connection, "node", () => connection.receive(message));
+    const isOlderGrant = this.isOlder && message !== "closed" && message.type === "granted";
+    const sent = isOlderGrant ? { ...message, grant: { ...message.grant, blocks: undefined } } : message;
+    this.#carry(connection, "node", () => connection.receive(sent));
   }
 
   #noteAnswer(connection: Connection, { id, result }: Extract<FromSigner, { type: "signed" }>): void {
@@ -198,7 +211,8 @@ export class SimulatedSigner {
     connection.ballots.delete(id);
     const payload = payloadOf(asked.request);
     const isHostile = id >= FIRST_HOSTILE_ID;
-    if (result.ok) this.#emit(connection.node, { type: "released", payload, isRecorded: this.#isRecorded(payload), isHostile });
+    const onDisk = { isRecorded: this.#isRecorded(payload), hasBlock: this.isOlder ? undefined : this.#hasBlock(payload) };
+    if (result.ok) this.#emit(connection.node, { type: "released", payload, ...onDisk, isHostile });
     else if (!isHostile) this.#emit(connection.node, { type: "refused", payload, refusal: result.refusal });
     if (!result.ok || isHostile) return;
     this.#hostile.noteSigned(asked.request);
@@ -216,6 +230,12 @@ export class SimulatedSigner {
     return payload.kind === "proposal"
       ? record?.proposedHash === payload.blockHash
       : holdsVotePayload(record, { ...payload, kind: payload.kind });
+  }
+
+  #hasBlock({ view, blockHash }: SignedPayload): boolean {
+    const stored = this.#blocks.findLast((block) => block.blockHash === blockHash);
+    const header = stored && decodeBlockInPlace(stored.bytes)?.header;
+    return header === undefined ? view <= finalViewOf(this.#disk.position) : hashHeader(header) === blockHash;
   }
 
   #emit(node: number, what: SignerEvent): void {

@@ -96,6 +96,7 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
   conflicts: "conflicting requests sent",
   handover: "handovers requested",
   hostile: "invented requests sent",
+  lose: FAULT_UNITS.crash,
 };
 
 /** Whether these have an effect is no matter of chance. */

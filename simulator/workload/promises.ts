@@ -49,7 +49,9 @@ export function createPromises(isFinal: (hash: TransactionHash) => boolean): Pro
       return `Validator ${validator} refused transaction ${hash} with ${refusal.code}, after it had reported it as final.`;
     },
     noteProposal({ validator, proposal }) {
-      const { final } = wordOf(validator);
+      const { final, finalHeight } = wordOf(validator);
+      // RS19: a validator's second node repeats a recorded proposal, whose very block may be final on the first.
+      if (proposal.header.height <= finalHeight) return undefined;
       const again = proposal.transactionHashes.find((hash) => final.has(hash));
       if (again === undefined) return undefined;
       return `Validator ${validator} proposed transaction ${again} in view ${proposal.header.view}, after it had reported it as final.`;

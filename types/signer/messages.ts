@@ -1,11 +1,11 @@
 /** The messages between a node and its remote signer (engine/signer/SPEC.md).
  *
  *  One connection's `show`, `stop`, `release`, votes and proposals are handled in order, and votes and proposals are answered in order.
- *  Other requests may overtake them or fall behind, but a list never overtakes a `show`. */
+ *  Other requests may overtake them or fall behind, but a list never overtakes a `show`. Reports and their answers overtake blocks. */
 
 import type { BlockHeader } from "../blocks/block_header.ts";
 import type { BoundaryProof } from "../blocks/boundary.ts";
-import type { Epoch, Height, StoreId, ValidatorSetHash, View } from "../ids.ts";
+import type { BlockHash, Epoch, Height, StoreId, ValidatorSetHash, View } from "../ids.ts";
 import type { Report } from "../members/member_report.ts";
 import type { ReadinessProof } from "../members/member_request.ts";
 import type { UnsignedInclusionList } from "../sealing/inclusion_list.ts";
@@ -24,6 +24,11 @@ export const SIGNER_VIEWS_KEPT = 256;
 export const SIGNER_SHOW_VIEWS = 16;
 /** Views with a record. Only a chain that certifies so many views without finalizing any gets there. */
 export const SIGNER_RECORDS_MAX = 2 ** 18;
+/** RS20: the signer keeps a block until it is so many views below the highest CC or FC, since a standby in step may lack so many. */
+export const SIGNER_BLOCK_VIEWS_KEPT = 64;
+/** RS20: above either bound, its oldest block goes. */
+export const SIGNER_BLOCK_BYTES_KEPT = 256 * 2 ** 20;
+export const SIGNER_BLOCKS_MAX = 4_096;
 /** RS12: a node reports at this interval. */
 export const SIGNER_REPORT_MS = 250;
 /** RS12: the default of `leaseMs`. */
@@ -31,9 +36,10 @@ export const SIGNER_LEASE_MS = 1_500;
 /** RS12: the lease of a signer that has only one node. */
 export const SIGNER_SOLE_LEASE_MS = 10_000;
 
-/** Recorded. `admittedBy`: the certificate by which the node entered that view, if it has one. */
+/** Recorded. `admittedBy`: the certificate by which the node entered that view, if it has one. `block`: RS19, the encoded block
+ *  of a prepare, fast or keep vote. */
 export type BallotRequest =
-  | { readonly kind: "vote"; readonly ballot: VotePayload; readonly admittedBy: Certificate | undefined }
+  | { readonly kind: "vote"; readonly ballot: VotePayload; readonly admittedBy: Certificate | undefined; readonly block?: Uint8Array }
   | { readonly kind: "proposal"; readonly header: BlockHeader; readonly admittedBy: Certificate | undefined };
 
 export type MessageRequest =
@@ -84,6 +90,9 @@ export type ChainProof =
   | { readonly type: "certificate"; readonly certificate: Certificate }
   | { readonly type: "boundary"; readonly proof: BoundaryProof };
 
+/** RS19: a block, as the vote that carried it names it. */
+export type BlockName = Omit<VotePayload, "kind">;
+
 export interface Grant {
   readonly lease: number;
   readonly store: StoreId;
@@ -96,6 +105,8 @@ export interface Grant {
   readonly records: readonly SafetyRecord[];
   /** The last boundary proof, the highest CC or FC, and the anchor's certificate, where they exist. */
   readonly proofs: readonly ChainProof[];
+  /** RS19: the blocks that the signer holds, oldest first. RS21: left out if the signer or the node is of release 0.5.0 or earlier. */
+  readonly blocks?: readonly BlockName[] | undefined;
 }
 
 export interface NodeReport {
@@ -126,6 +137,7 @@ export type ToSigner =
   | { readonly type: "show"; readonly proof: ChainProof }
   | { readonly type: "stop"; readonly lease: number; readonly stop: SigningStop }
   | { readonly type: "release"; readonly lease: number }
+  | { readonly type: "fetch"; readonly lease: number; readonly blockHash: BlockHash }
   /** As a connection's first message: a command's connection, which replaces none. */
   | { readonly type: "handover" };
 
@@ -133,6 +145,8 @@ export type FromSigner =
   | { readonly type: "status"; readonly id: number; readonly status: SignerStatus }
   | { readonly type: "signed"; readonly id: number; readonly result: SignResult }
   | { readonly type: "granted"; readonly grant: Grant }
+  /** Without a block if the signer has dropped it meanwhile. */
+  | { readonly type: "fetched"; readonly lease: number; readonly blockHash: BlockHash; readonly block?: Uint8Array }
   | { readonly type: "revoked"; readonly lease: number }
   | { readonly type: "releaseAsked"; readonly lease: number }
   | { readonly type: "handedOver"; readonly outcome: HandoverOutcome };

@@ -319,6 +319,9 @@ function layOut(
   }
   const head = recentFinalHeaders.at(-1);
   const genesisRoot = roots[0]?.root;
+  // RS15: an export cannot parse the transactions of a signer's blocks, which a hostile node may have made up.
+  const parse = createParser({ application: options.application, keygen: options.sealing?.keygen });
+  const pendingBlocks = source.pendingBlocks.filter(({ block }) => parseBody(parse, block) !== undefined);
   assert(genesisRoot !== undefined, "the genesis root is known");
   return {
     consensus: {
@@ -336,12 +339,12 @@ function layOut(
             }
           : { ...head, blockHash: hashHeader(head) },
       finalCertificate: source.finalHead?.certificate,
-      proposals: source.pendingBlocks.map(({ block }) => proposalOf(block)),
+      proposals: pendingBlocks.map(({ block }) => proposalOf(block)),
       recentFinalHeaders,
       stop: source.stop,
     },
     roots,
-    pendingBlocks: source.pendingBlocks,
+    pendingBlocks,
     shares: source.shares,
     recentLanes: options.sealing === undefined ? [] : recentLanesOf(options, finalHeight),
     recentOpenings: recentDecryptionsOf(source, finalHeight),

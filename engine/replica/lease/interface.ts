@@ -1,5 +1,6 @@
 /** The replica's inputs and effects with a remote signer (RS8 to RS11, RS14). With local keys none of them occurs. */
 
+import type { BlockHash } from "../../../types/ids.ts";
 import type { ChainProof, Grant, MessageRequest } from "../../../types/signer/messages.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 
@@ -9,6 +10,8 @@ export type LeaseInput =
   | { readonly type: "leaseLost" }
   /** RS14: the operator has asked for a handover. */
   | { readonly type: "releaseAsked" }
+  /** The answer to `fetchSignerBlock`. Undefined: the signer has dropped the block. */
+  | { readonly type: "signerBlock"; readonly blockHash: BlockHash; readonly bytes: Uint8Array | undefined }
   /** The answer to `signMessage`. Undefined: refused, and the replica asks again when the message is next due. Unknown ids are ignored. */
   | { readonly type: "messageSigned"; readonly id: number; readonly signature: Uint8Array | undefined };
 
@@ -16,6 +19,8 @@ export type LeaseEffect =
   | { readonly type: "signMessage"; readonly id: number; readonly request: MessageRequest }
   /** RS4: to the signer, in order with the requests. */
   | { readonly type: "showSigner"; readonly proof: ChainProof }
+  /** RS19: asks for a block that the grant lists. */
+  | { readonly type: "fetchSignerBlock"; readonly blockHash: BlockHash }
   /** RS10 is met, or the lease is lost: open the network again. An `epochBegan` precedes it. */
   | { readonly type: "roleChanged"; readonly isActive: boolean }
   /** The moment of a handover has come (RS14), or the grant is of an epoch that has ended. `roleChanged` precedes it if we were active. */
@@ -25,7 +30,9 @@ export type LeaseEffect =
 export interface RemoteBallot {
   /** The certificate by which we entered that view. */
   readonly admittedBy?: Certificate | undefined;
-  /** RS8: this request leaves only after the step's write, and later requests wait behind it. */
+  /** RS19: the encoded block of the vote. */
+  readonly block?: Uint8Array;
+  /** RS21: this request leaves only after the step's write, and later requests wait behind it. */
   readonly awaitsWrite?: true;
 }
 

@@ -1,13 +1,23 @@
 /** The replica's state with a remote signer. RS9: until it has taken the lease, the replica is that of a full node. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { type Epoch, type ValidatorIndex, View } from "../../../types/ids.ts";
-import type { Grant } from "../../../types/signer/messages.ts";
+import type { BlockName, Grant } from "../../../types/signer/messages.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { OwnKeys } from "../epochs/epochs.ts";
 import type { LeaseStatus } from "./interface.ts";
 
 export type CastVote = Extract<ConsensusEffect, { type: "castVote" }>;
+
+/** RS19: a block from the signer, whose contents match its hash. */
+export interface FetchedBlock extends BlockName {
+  readonly block: Block;
+  /** orphan: consensus has its parent's certificate. proposed: it has been given the block. */
+  stage: "arrived" | "orphan" | "proposed";
+  /** When its missing transactions may go to the workers again. */
+  verifyAtMs: number;
+}
 
 export interface Lease {
   /** Who we are with the lease: our index in a fixed set, or our keys where the set can change. */
@@ -29,6 +39,12 @@ export interface Lease {
   /** RS10: recorded votes and keeps whose block we have not stored, and the last request for such a block. */
   heldBack: readonly CastVote[];
   blockRequest: SyncRequest | undefined;
+  /** RS19: blocks of recent views that the signer has. */
+  carried: readonly BlockName[];
+  /** RS19: the grant's blocks on their way from the signer into this node. */
+  unfetched: BlockName[];
+  fetching: BlockName | undefined;
+  fetched: FetchedBlock[];
   /** RS14: we release the lease at this time, or once a proposal of ours from this view on is certified. */
   handover: { readonly dueMs: number; readonly fromView: View } | undefined;
 }
@@ -45,6 +61,10 @@ export function createLease(identity: Pick<Lease, "self" | "own">): Lease {
     nextId: 1,
     heldBack: [],
     blockRequest: undefined,
+    carried: [],
+    unfetched: [],
+    fetching: undefined,
+    fetched: [],
     handover: undefined,
   };
 }
@@ -56,3 +76,6 @@ export function leaseStatusOf({ grant, taken }: Lease): LeaseStatus {
 
 /** True if a remote signer signs for us now. */
 export const isHolder = (lease: Lease | undefined): boolean => lease !== undefined && leaseStatusOf(lease) === "active";
+
+/** RS21: true if we work with a signer that stores no blocks. */
+export const hasOlderSigner = ({ taken }: Lease): boolean => taken !== undefined && taken.blocks === undefined;

@@ -7,7 +7,8 @@ import { type MessageRequest, SIGNER_SHOW_VIEWS, SIGNER_UNPROVEN_VIEWS, SIGNER_V
 import { namesBlock } from "../../../types/votes/skip.ts";
 import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
 import { type Context, sendRequest } from "../context.ts";
-import { type CastVote, isHolder, type Lease } from "./lease.ts";
+import { type CastVote, hasOlderSigner, isHolder, type Lease } from "./lease.ts";
+import { blockToCarry } from "./signer_blocks.ts";
 
 /** More requests than this are not made while the signer is slow. Each is made again when it is next due. */
 const PENDING_MAX = 256;
@@ -44,10 +45,18 @@ export function requestVote(context: Context, lease: Lease, cast: CastVote): voi
   // A recorded commit vote may be another node's invention. Consensus fetches the block of a real QC, and then repeats the vote.
   if (ballot.kind === "commit" && isResend && !hasStoredBlock(context, ballot)) return;
   raiseAnchor(context, lease, ballot.kind === "commit" ? ballot.view : ballot.view - SIGNER_UNPROVEN_VIEWS);
-  // A recorded fast vote forbids the timeout (FF4). If its block were lost in a power cut, the view could never end.
-  const awaitsWrite = ballot.kind === "fastVote" && !isResend;
+  // RS21: a recorded fast vote forbids the timeout (FF4). If a power cut took the only copy of its block, the view could never end.
+  const awaitsWrite = hasOlderSigner(lease) && ballot.kind === "fastVote" && !isResend;
   const admittedBy = context.consensus.admittedTo(ballot.view);
-  context.outbox.effects.push({ type: "signVote", ballot, isResend, admittedBy, ...(awaitsWrite && { awaitsWrite }) });
+  const block = blockToCarry(context, lease, ballot);
+  context.outbox.effects.push({
+    type: "signVote",
+    ballot,
+    isResend,
+    admittedBy,
+    ...(block && { block }),
+    ...(awaitsWrite && { awaitsWrite }),
+  });
 }
 
 export function requestProposal(context: Context, lease: Lease, cast: Extract<ConsensusEffect, { type: "castProposal" }>): void {

@@ -18,6 +18,7 @@ import { submitDueMessage } from "../sealing/keygen_flow.ts";
 import type { LeaseInput } from "./interface.ts";
 import { isHolder, type Lease } from "./lease.ts";
 import { acceptSignature } from "./requests.ts";
+import { acceptSignerBlock } from "./signer_blocks.ts";
 
 /** RS14: how long a handover waits for a proposal of ours. */
 const HANDOVER_WAIT_MS = 1_000;
@@ -37,6 +38,8 @@ export function acceptLeaseInput(context: Context, input: LeaseInput): void {
       return;
     case "messageSigned":
       return acceptSignature(lease, input);
+    case "signerBlock":
+      return acceptSignerBlock(lease, input);
     default:
       return unreachable(input);
   }
@@ -66,6 +69,10 @@ function setGrant(lease: Lease, grant: Grant | undefined): void {
   lease.handover = undefined;
   lease.heldBack = [];
   lease.pending.clear();
+  lease.carried = grant?.blocks ?? [];
+  lease.unfetched = [...lease.carried];
+  lease.fetching = undefined;
+  lease.fetched = [];
 }
 
 function isReleaseDue(context: Context, lease: Lease): boolean {
@@ -124,8 +131,7 @@ function changeRole(
   reopenAs(context);
   context.feed({ type: "start" });
   for (const certificate of known.certificates) context.feed({ type: "certificate", from: SELF, certificate });
-  for (const { proposal } of known.blocks)
-    if (!recovered.proposals.includes(proposal)) context.feed({ type: "proposal", from: SELF, proposal });
+  for (const { proposal } of known.blocks) if (!recovered.proposals.includes(proposal)) context.feed({ type: "inheritedBlock", proposal });
   drainFinalQueue(context);
   settle();
   // An idle chain executes no block that would send these.

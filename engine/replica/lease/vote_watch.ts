@@ -9,8 +9,6 @@ import type { ReplicaEffect, ReplicaInput, ReplicaStatus } from "../interface.ts
 const NO_VOTE_MS = 10_000;
 /** R5: a view may last 3Δ before we owe its timeout. */
 const NO_VOTE_DELTAS = 4;
-/** Faulty leaders alone cannot lose so many rounds of views in a row. */
-const LOST_ROUNDS = 2;
 
 /** noSteps: inputs wait, as behind a write that hangs. noPeers: no validator is heard. missedProposals: proposals arrive and get no
  *  vote. noVotes: none of these, so the chain may be halted for another reason. */
@@ -22,7 +20,7 @@ export interface VoteSample {
   readonly leaseMs: number;
   /** How long a signature worker has had checks and given no result. */
   readonly workerSilentMs: number;
-  readonly status: Pick<ReplicaStatus, "lease" | "waitingFor" | "deltaMs" | "isClockBehind" | "consecutiveTimeouts">;
+  readonly status: Pick<ReplicaStatus, "lease" | "waitingFor" | "deltaMs" | "isClockBehind">;
   readonly hasWaitingInputs: boolean;
   /** The weights of the present set, ours included, by the numbers that senders have. */
   readonly weights: readonly number[];
@@ -39,8 +37,6 @@ export class VoteWatch {
   #grantedMs: number | undefined;
   /** The last time at which we signed in a new view, or owed nothing. */
   #settledMs = 0;
-  /** The time of our last vote for a new block, or of the grant. */
-  #votedMs = 0;
   /** The wall clock minus the monotonic one, at the last sample. */
   #clockOffsetMs: number | undefined;
   /** When the wall clock was set back by more than R14 allows for, until our next vote for another leader's block. */
@@ -57,7 +53,6 @@ export class VoteWatch {
     if (input.type === "leaseGranted") {
       this.#grantedMs = nowMs;
       this.#settledMs = nowMs;
-      this.#votedMs = nowMs;
     }
     if (input.type === "proposal" && input.from.type === "validator" && input.proposal.header.view > this.#votedView) {
       const { validator } = input.from;
@@ -88,9 +83,7 @@ export class VoteWatch {
       if (this.#missed.size > 0 && nowMs - (this.#setBackMs ?? nowMs) >= leaseMs) return "clockSetBack";
       if (this.#hasMissedHonestProposal(sample)) return "missedProposals";
     }
-    // Every view times out while only standbys have the last certified block, since no validator asks them for it.
-    const sinceMs = isVoter && status.consecutiveTimeouts > LOST_ROUNDS * count ? this.#votedMs : this.#settledMs;
-    return nowMs - sinceMs >= Math.max(NO_VOTE_MS, NO_VOTE_DELTAS * status.deltaMs, leaseMs) ? "noVotes" : undefined;
+    return nowMs - this.#settledMs >= Math.max(NO_VOTE_MS, NO_VOTE_DELTAS * status.deltaMs, leaseMs) ? "noVotes" : undefined;
   }
 
   /** Less than a third of the weight could send proposals that deserve no vote, and so move every validator's lease. */
@@ -115,7 +108,6 @@ export class VoteWatch {
     this.#signedView = Math.max(this.#signedView, view);
     if ((kind !== "vote" && kind !== "fastVote") || view <= this.#votedView) return;
     this.#votedView = view;
-    this.#votedMs = nowMs;
     // A node with a wrong clock or stuck workers still votes for its own blocks.
     if (view === this.#proposedView) return;
     this.#grantedMs = undefined;

@@ -1,6 +1,6 @@
 # The active node has a fast vote recorded that reaches nobody, and dies. The standby never got that proposal, and the view cannot end
 # without its keep. It must fetch and store the block first. With this seed, another validator leads that view.
-# Covers: RS10
+# Covers: RS10, RS19
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: signer_unseen_block

@@ -97,6 +97,7 @@ export const optionsOf = (state: SignerState, change: Partial<SignerOptions> = {
   leaseMs: 1_500,
   wallMs: () => 1_700_000_000_000,
   state,
+  blocks: [],
   ...change,
 });
 

@@ -63,7 +63,7 @@ t.test("RS8: a request leaves before the write, and its vote after both the writ
   t.match(inputs.slice(1), [{ type: "signedVote", vote: { signature: SIGNATURE } }, { type: "signedVote" }]);
 });
 
-t.test("RS8: a fast vote is requested after its write, and everything later waits behind it", async (t) => {
+t.test("RS21: beside an older signer a fast vote is requested after its write, and everything later waits behind it", async (t) => {
   const { signer, calls, step } = fixture();
   const fast = vote(2, { awaitsWrite: true });
   step(vote(1), fast, { type: "showSigner" }, { type: "signingStop", change: { type: "stopped" } }, vote(3));

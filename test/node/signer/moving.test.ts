@@ -3,13 +3,16 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { signEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { bodyRootOf, hashEach, hashHeader } from "../../../crypto/hashes.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { readKeyFile, writeKeyFile } from "../../../node/config/key_store.ts";
+import { BlockFiles, readBlocks } from "../../../node/signer/block_files.ts";
 import { exportValidator } from "../../../node/signer/export.ts";
 import { importValidator } from "../../../node/signer/import.ts";
 import { readJournal } from "../../../node/signer/journal.ts";
 import { readNodeKeyFile } from "../../../node/signer/node_keys.ts";
-import { RecordFile, readRecord } from "../../../node/signer/record.ts";
+import { blocksPlaceOf, RecordFile, readRecord } from "../../../node/signer/record.ts";
 import { resumeSigner } from "../../../node/signer/resume.ts";
 import { resetSigner } from "../../../node/signer/upkeep.ts";
 import { copyStore, restoreStore } from "../../../storage/copying.ts";
@@ -17,8 +20,12 @@ import { openFileStore } from "../../../storage/file_store.ts";
 import { hookFiles, trackFiles } from "../../../storage/files/files.ts";
 import { readIdentity } from "../../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
+import { blockCodec } from "../../../types/blocks/block.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../../types/votes/signing.ts";
+import { Signers } from "../../../types/votes/validator_set.ts";
 import { committedRecord, EMPTY, scriptedSaves, timedOutRecord, votedRecord } from "../../storage/fixtures.ts";
-import { baseOf, CHAIN_ID, KEYS, PASSPHRASE, start, VALIDATOR } from "./support.ts";
+import { headerOver } from "../../support/consensus_fixture.ts";
+import { baseOf, bls, CHAIN_ID, DOMAIN, KEYS, PASSPHRASE, start, VALIDATOR } from "./support.ts";
 
 t.setTimeout(600_000);
 
@@ -202,4 +209,38 @@ t.test("RS5, RS6, RS15: an export refuses a store that could sign in views that 
   await node.withStore(catchUp, { hasRemoteSigner: true });
   await node.export();
   t.equal(await node.withStore((store) => store.id()), node.state().position.store);
+});
+
+/** A signed and justified block above the store's final one. */
+function votedBlockOf(view: number, change = {}) {
+  const transactions = [Uint8Array.of(view)];
+  const body = { transactionCount: 1, bodyBytes: 1, bodyRoot: bodyRootOf(hashEach(transactions)) };
+  const header = headerOver(undefined, view, { count: 1, change: { height: 3, parentView: view - 1, ...body } });
+  const ballot = { kind: "vote", epoch: 0, view: view - 1, height: 2, blockHash: header.parentHash };
+  const parentCertificate = { ballot, signers: Signers.of([0]), signature: bls.sign(KEYS.blsSecretKey, voteSigningBytes(DOMAIN, ballot)) };
+  const blockHash = hashHeader(header);
+  const signature = signEd25519(KEYS.ed25519Seed, proposalSigningBytes(DOMAIN, view, blockHash));
+  const block = { header, parentCertificate, timeoutCertificates: [], transactions, lists: [], signature, ...change };
+  return { block, voted: { epoch: 0, view, height: 3, blockHash, bytes: blockCodec.encode(block) } };
+}
+
+t.test("RS15, RS19: the blocks of votes move to the signer, and back unless they are damaged or forged", async (t) => {
+  const node = await validatorOf(t);
+  const { block, voted } = votedBlockOf(6);
+  await node.withStore((store) => store.save({ ...EMPTY, blocks: [{ blockHash: voted.blockHash, block }] }));
+  await node.import();
+  const place = blocksPlaceOf(node.common, readRecord(node.common).record);
+  t.same(readBlocks(place), [voted]);
+  const blocks = BlockFiles.open(place).files;
+  blocks.save([
+    votedBlockOf(7).voted,
+    votedBlockOf(8, { transactions: [Uint8Array.of(0)] }).voted,
+    votedBlockOf(9, { signature: new Uint8Array(64) }).voted,
+    { ...votedBlockOf(10).voted, blockHash: votedBlockOf(11).voted.blockHash },
+    { ...votedBlockOf(12).voted, bytes: Uint8Array.of(1) },
+  ]);
+  blocks.close();
+  node.record([{ type: "position", position: { ...node.state().position, anchor: 7 } }]);
+  await node.export();
+  t.same(await node.withStore((store) => store.recovered.pendingBlocks.map((each) => each.block.header.view).sort()), [6, 7]);
 });

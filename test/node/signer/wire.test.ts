@@ -7,7 +7,7 @@ import { answerRequest } from "../../../engine/signer/requests.ts";
 import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { parseHostPort } from "../../../node/signer/channel.ts";
 import { fromSignerFormat, toSignerFormat } from "../../../node/signer/wire.ts";
-import { boundaryOf, certified, freshState, GENESIS, holding, optionsOf, REPORT, setOf, vote } from "../../engine/signer/fixture.ts";
+import { A, boundaryOf, certified, freshState, GENESIS, holding, optionsOf, REPORT, setOf, vote } from "../../engine/signer/fixture.ts";
 import { REQUESTS } from "../../engine/signer/samples.ts";
 import { alwaysLoadedFrom } from "../../support/loaded_files.ts";
 import { createPrng } from "../../support/prng.ts";
@@ -20,20 +20,23 @@ const TO_SIGNER = [
   { type: "stop", lease: 2, stop: { kind: "keep", view: 9 } },
   { type: "release", lease: 2 },
   { type: "handover" },
+  { type: "hello" },
+  { type: "fetch", lease: 2, blockHash: A },
 ];
 
 t.test("RS7: every message decodes to what was encoded", async (t) => {
   const signer = holding();
   signer.show(boundaryOf(GENESIS, setOf(1), 20));
   signer.show(certified("commit", 22, setOf(1)));
-  for (const view of [23, 24, 999]) signer.ask(vote("fastVote", view, { epoch: 1 }));
+  for (const view of [23, 24, 999]) signer.ask({ ...vote("fastVote", view, { epoch: 1 }), block: Uint8Array.of(1) });
+  signer.send({ type: "fetch", lease: 2, blockHash: A });
   signer.send({ type: "stop", lease: 1, stop: { kind: "proposal", view: 9 } });
   signer.report(1);
   signer.send({ type: "handover" }, 0, 7);
   signer.nowMs = 1_500;
   signer.report(1);
   const sent = signer.effects.map(({ message }) => message);
-  t.equal(new Set(sent.map(({ type }) => type)).size, 6);
+  t.equal(new Set(sent.map(({ type }) => type)).size, 7);
   for (const message of sent) t.same(fromSignerFormat.decode(fromSignerFormat.encode(message)), message, message.type);
   for (const message of TO_SIGNER) t.same(toSignerFormat.decode(toSignerFormat.encode(message)), message, message.type);
 });

@@ -45,7 +45,7 @@ function idleChainAt(height: number) {
       view += count;
       if (!runUntil((status) => status.view >= view && status.waitingFor === "timeouts")) throw new Error(`view ${view} was not given up`);
     },
-    /** The first nodes certify a block that no standby gets, and fail. They return when the standbys have the leases. */
+    /** The first nodes certify a block that no standby gets, and fail. */
     failAfterCommitVotes(): void {
       const committed = new Set<number>();
       hooks.receive = undefined;
@@ -56,8 +56,6 @@ function idleChainAt(height: number) {
       runUntil(() => committed.size === FIRST_NODES.length);
       hooks.filter = undefined;
       restart(STANDBYS);
-      if (!runUntil(({ consecutiveTimeouts }) => consecutiveTimeouts > 1)) throw new Error("the standbys lose no views");
-      for (const node of FIRST_NODES) cluster.startValidator(node);
     },
     goesOn(): boolean {
       hooks.receive = undefined;
@@ -93,7 +91,7 @@ t.test("RS2: the QC of the last final block outlives two restarts, also when its
   }
 });
 
-t.test("RS13: the leases return to the only nodes that have the last certified block", async (t) => {
+t.test("RS19: it goes on if only the signers have the last certified block", async (t) => {
   const chain = idleChainAt(3);
   chain.failAfterCommitVotes();
   t.ok(chain.goesOn());

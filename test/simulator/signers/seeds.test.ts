@@ -4,6 +4,7 @@ import t from "tap";
 import { parseSimulateOptions } from "../../../simulator/options.ts";
 import { scenarioMistakes } from "../../../simulator/scenario/check.ts";
 import { expandEpochSeed, expandSeed } from "../../../simulator/scenario/expand.ts";
+import { expandLossSeed } from "../../../simulator/scenario/expand_loss.ts";
 import { seedWithSigners } from "../../../simulator/scenario/expand_signers.ts";
 import { readValue } from "../../../simulator/scenario/read.ts";
 import { parseScenario } from "../../../simulator/scenario/schema.ts";
@@ -12,14 +13,15 @@ import { writeScenario } from "../../../simulator/scenario/write.ts";
 
 const SCENARIOS = Array.from({ length: 40 }, (_, index) => seedWithSigners((index % 2 === 0 ? expandSeed : expandEpochSeed)(index + 1)));
 
-t.test("SC12: seedWithSigners: every seed can pass, and together they draw each fault", async (t) => {
-  t.same(SCENARIOS.flatMap(scenarioMistakes), []);
-  const drawn = new Set(SCENARIOS.flatMap(({ signers }) => signers?.faults.map(({ type }) => type) ?? []));
+t.test("SC12: seeds with signers: every seed can pass, and together they draw each fault", async (t) => {
+  const all = [...SCENARIOS, expandLossSeed(2)];
+  t.same(all.flatMap(scenarioMistakes), []);
+  const drawn = new Set(all.flatMap(({ signers }) => signers?.faults.map(({ type }) => type) ?? []));
   t.same([...drawn].sort(), [...SIGNER_FAULTS].sort());
 });
 
 t.test("writeScenario: a scenario with signers is read back as it was", async (t) => {
-  for (const scenario of SCENARIOS.slice(0, 8)) {
+  for (const scenario of [...SCENARIOS.slice(0, 8), expandLossSeed(18)]) {
     const read = readValue(writeScenario(scenario), "yaml");
     t.same(parseScenario(read.ok ? read.value : undefined), { ok: true, scenario }, scenario.name);
   }
@@ -27,7 +29,11 @@ t.test("writeScenario: a scenario with signers is read back as it was", async (t
 
 t.test("SIM10: parseScenario: signers that cannot be, are named", async (t) => {
   const kill = { type: "kill", validator: 0, at: "1s" };
+  const lose = { ...kill, type: "lose" };
   const rows = [
+    [{ signers: { validators: [0], faults: [{ ...lose, for: "1s" }] } }, "signers.faults[0].for", /never returns/],
+    [{ signers: { validators: [0], faults: [lose, lose] } }, "signers.faults[1].validator", /keep its other one/],
+    [{ signers: { validators: [0] }, faults: [{ ...kill, for: "forever" }] }, "faults[0].for", /a validator that has none/],
     [{ signers: { validators: [4] } }, "signers.validators[0]", /from 0 to 3/],
     [{ signers: { validators: [1, 1] } }, "signers.validators", /each validator once/],
     [{ signers: { validators: [1] }, byzantine: [{ validator: 1, strategy: "silentLeader" }] }, "signers.validators", /no Byzantine/],

@@ -9,7 +9,7 @@ import { STANDBY_SCENARIOS } from "../../../testnet/chaos/process_scenarios/stan
 t.setTimeout(1_500_000);
 
 for (const { name } of STANDBY_SCENARIOS) {
-  // A fast vote is requested only after the node's write, so one scenario has those.
+  // A recorded fast vote forbids the timeout, so one scenario has those.
   const finality = name === "signer_dies_before_answer" ? "fast" : "standard";
   t.test(`TN44, RS10: ${name}, with ${finality} finality`, { timeout: 600_000 }, async (t) => {
     const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", ["--scenario", name, "--finality", finality, "--json"]);

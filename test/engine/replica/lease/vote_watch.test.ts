@@ -27,7 +27,7 @@ function firstObstacle({ stepAt = () => undefined, status = {}, hasVoted = true,
       ...sample,
       nowMs,
       wallMs: nowMs < 1_000 ? nowMs : nowMs - setBackMs,
-      status: { lease: "active", waitingFor: "votes", deltaMs: 100, consecutiveTimeouts: 8, ...status },
+      status: { lease: "active", waitingFor: "votes", deltaMs: 100, ...status },
     });
     if (obstacle !== undefined) return `${obstacle} ${nowMs}`;
   }
@@ -51,7 +51,6 @@ t.test("RS13: a node that cannot vote says so", async (t) => {
     ],
     ["it stays waiting on an idle chain", { hasVoted: false, status: { lease: "waiting", waitingFor: "idle" } }, "noVotes 10000"],
     ["it only repeats a vote", { stepAt: () => [TIMER, [signs("vote", 0)]] }, "noVotes 10000"],
-    ["every view is lost", { stepAt: (view) => [TIMER, [signs("timeout", view)]], status: { consecutiveTimeouts: 9 } }, "noVotes 10000"],
     ["views are long", { status: { deltaMs: 5_000 } }, "noVotes 20000"],
   ];
   for (const [name, given, expected] of cases) t.equal(firstObstacle(given), expected, name);
@@ -68,8 +67,8 @@ t.test("RS13: a node that votes, or owes no vote, reports nothing", async (t) =>
     ["the chain has not begun", { status: { waitingFor: "genesisTime" } }],
     ["the signer is stopped", { status: { waitingFor: "stopped" } }],
     ["it is a candidate", { isInSet: false, hearsValidator: false }],
-    ["it votes in views that are lost", { stepAt: (view) => [TIMER, [signs("vote", view)]], status: { consecutiveTimeouts: 9 } }],
-    ["it is the standby", { hearsValidator: false, status: { lease: "none", consecutiveTimeouts: 9 } }],
+    ["every view is lost", { stepAt: (view) => [TIMER, [signs("timeout", view)]] }],
+    ["it is the standby", { hearsValidator: false, status: { lease: "none" } }],
   ];
   for (const [name, given] of cases) t.equal(firstObstacle(given), undefined, name);
 });

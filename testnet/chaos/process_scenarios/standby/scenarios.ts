@@ -1,4 +1,4 @@
-/** TN44: scenarios in which validator 0 has a signer and two nodes. Their scripts load only when one of them runs. */
+/** TN44: scenarios in which validator 0, or every validator, has a signer and two nodes. Their scripts load only when one of them runs. */
 
 import type { ProcessScenario } from "../scenario.ts";
 
@@ -56,4 +56,17 @@ export const STANDBY_SCENARIOS: readonly ProcessScenario[] = [
   scenarioOf("signer_refuses_conflicts", "A hostile node holds the lease and asks for conflicting signatures. The signer gives none.", {
     script: "askForConflicts",
   }),
+  {
+    name: "standby_after_site_loss",
+    purpose: "All active nodes die for good, after blocks that no standby has seen. The standbys go on with the blocks of their signers.",
+    validators: 4,
+    takesCheckout: false,
+    traffic: {},
+    // RS20: few enough blocks that a slow script does not leave the standbys 64 views behind.
+    load: 2,
+    prepare: () => ({
+      chaos: { signers: { hasStandby: true }, breaksConnections: true, watches: [] },
+      tell: async (stage) => (await import("./site_loss.ts")).loseSite(stage),
+    }),
+  },
 ];

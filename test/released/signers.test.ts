@@ -1,0 +1,49 @@
+/** RS21: the signer, the folder and the node's client of release 0.5.0, from its sources, in every pairing with today's. What a replica
+ *  does beside such a signer is in test/simulator/signers/older_signer.test.ts. */
+
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import t from "tap";
+import { A, B, vote } from "../engine/signer/fixture.ts";
+import * as today from "../node/signer/support.ts";
+import { checkOut, skipWithout } from "./releases.ts";
+
+t.setTimeout(240_000);
+
+const RELEASE = "7a88b491";
+const BLOCK = new Uint8Array(300_000).fill(7);
+const AGES = ["old", "new"] as const;
+
+t.test(`RS21: nodes, signers and folders of release ${RELEASE} work with today's`, { skip: skipWithout(RELEASE) }, async (t) => {
+  const sources = checkOut(t, RELEASE);
+  const sides = { new: today, old: await import(pathToFileURL(join(sources, "test/node/signer/support.ts")).href) };
+  const pairings = AGES.flatMap((folder) => AGES.flatMap((signer) => AGES.map((node) => ({ folder, signer, node }))));
+  for (const ages of pairings) {
+    await t.test(JSON.stringify(ages), async (t) => {
+      // The folder has a vote that its own release has recorded.
+      const maker = sides[ages.folder];
+      const { folder, accessOf } = await maker.folderOf(t);
+      const earlier = await maker.start(t, folder);
+      const first = maker.connect(t, accessOf(earlier.address));
+      await first.becomes("holder");
+      t.ok((await first.client.sign({ ...vote("fastVote", 7), block: BLOCK })).ok);
+      await first.client.close();
+      earlier.close();
+
+      const { address } = await sides[ages.signer].start(t, folder);
+      const holder = sides[ages.node].connect(t, accessOf(address));
+      await holder.becomes("holder");
+      const [{ records, blocks }] = holder.seen.grants;
+      const listed = ages.signer === "new" && ages.node === "new" ? { old: [], new: [A] }[ages.folder] : undefined;
+      t.strictSame([records.map(({ view }) => view), blocks?.map(({ blockHash }) => blockHash)], [[7], listed]);
+      t.ok((await holder.client.sign({ ...vote("vote", 8, { blockHash: B }), ...(blocks && { block: BLOCK }) })).ok);
+
+      const standby = sides[ages.node === "old" ? "new" : "old"].connect(t, accessOf(address, 1));
+      await standby.becomes("standby");
+      t.match(await holder.client.sign(vote("timeout", 7)), { refusal: "conflict" });
+      await standby.becomes("holder");
+      t.match(standby.seen.grants[0].records, [{ view: 7 }, { view: 8, votedHash: B }], "a standby of the other release takes over");
+      t.ok((await standby.client.sign(vote("timeout", 8))).ok);
+    });
+  }
+});
