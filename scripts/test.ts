@@ -40,7 +40,8 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const deno = findRuntime("deno");
   const runtimes = [findRuntime("node"), deno].filter((runtime) => runtime !== undefined);
-  const catalogue = { checks: listChecks(deno), files: findTestFiles(), runtimes, durations: readDurations(), mutants: readMutants() };
+  const checks = listChecks(deno, { isComplete: options.keepsProgress });
+  const catalogue = { checks, files: findTestFiles(), runtimes, durations: readDurations(), mutants: readMutants() };
   const turn = options.budgetSeconds === undefined ? undefined : (options.turn ?? turnOf(PROJECT_ROOT));
   if (!options.isRecording) return runGate(catalogue, { ...options, turn });
   const names = catalogue.files.flatMap((file) => [`node ${file}`, `deno ${file}`]);

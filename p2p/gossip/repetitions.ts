@@ -41,7 +41,7 @@ export function createRepetitions(limits: Pick<NetworkLimits, "gossipSeenMs" | "
 
   const treatmentOf = (seen: Seen | undefined, from: PeerKey, nowMs: number): Treatment => ({
     isHandedOver: seen === undefined || nowMs - seen.handedOverMs >= limits.gossipRepeatMs,
-    isForwarded: seen === undefined || seen.source === from,
+    isForwarded: seen === undefined || (seen.source === from && nowMs - seen.forwardedMs >= limits.gossipRepeatMs),
   });
 
   return {

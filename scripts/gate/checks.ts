@@ -52,8 +52,8 @@ const COVERING_SEEDS = "1..3";
 /** A slice takes about two minutes. */
 const MUTANT_SLICES = 40;
 
-/** All checks. Without Deno its compiler's check is left out. */
-export function listChecks(deno: Runtime | undefined): Check[] {
+/** All checks. Without Deno its compiler's check is left out. Without the solver the proof is too, but a complete run then fails. */
+export function listChecks(deno: Runtime | undefined, { isComplete = false } = {}): Check[] {
   const tool = (name: string, group: CheckGroup, script: string, ...args: readonly string[]): Check => ({
     name,
     group,
@@ -76,7 +76,7 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     tsc("tsc", "."),
     ...simulations(tool),
     // Without the solver, test/consensus/proof.test.ts reports the skip.
-    ...(hasPeerInLongGate("z3-solver") ? [long(tool("the safety proof", "simulate", "scripts/prove.ts"))] : []),
+    ...(isComplete || hasPeerInLongGate("z3-solver") ? [long(tool("the safety proof", "simulate", "scripts/prove.ts"))] : []),
     ...mutantSlices(tool).map(long),
     ...packageChecks(tool).map(long),
     long(tsc("tsc consensus, engine, ledger and types", PURE_PROJECT)),

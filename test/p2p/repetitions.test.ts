@@ -53,6 +53,15 @@ t.test("GR1, GR2: other messages are handed over each time, and forwarded once, 
   fc.assert(fc.property(networks, holds), { numRuns: 20 });
 });
 
+t.test("GR2: a peer that repeats a vote every millisecond gets it forwarded four times a second", async (t) => {
+  const repetitions = createRepetitions(NETWORK_LIMITS);
+  const times = Array.from({ length: 1_000 }, (_, nowMs) => nowMs);
+  t.same(
+    times.filter((nowMs) => repetitions.take("id", { from: "a", isVote: true, nowMs }).isForwarded),
+    [0, 250, 500, 750],
+  );
+});
+
 t.test("GR1: copies that arrive together by several ways are handed over once", async (t) => {
   const nodes = flood(Array(5).fill(Array(5).fill(20)), { count: 3, isVote: true });
   t.same(
