@@ -70,15 +70,14 @@ class FileStore implements Store {
     readonly limits: StoreLimits;
     readonly locks: readonly FileLock[];
   }) {
-    const { parts } = options;
-    this.#parts = parts;
+    this.#parts = options.parts;
     this.#index = options.index;
     this.#snapshots = options.snapshots;
     this.#limits = options.limits;
     this.#locks = options.locks;
-    this.#context = contextOf(parts, (height) => this.finality(height)?.blockHash);
+    this.#context = contextOf(this.#parts, (height) => this.finality(height)?.blockHash);
     this.#synced = this.#logEnds();
-    this.#recovered = recoveredFrom(parts, this.#snapshots.load(this.#isLogged));
+    this.#recovered = recoveredFrom(this.#parts, this.#snapshots.load(this.#isLogged));
   }
 
   get recovered(): Recovered {

@@ -41,7 +41,7 @@ export function statusRoutes(core: NodeCore, modules: readonly HostedModule[]): 
 
 type Status = ResponseOf<typeof statusRoute>;
 
-/** HK7 */
+/** HK7: a gap is left out once its blocks are pruned. */
 function historyGapsOf({ oldestHeight }: NodeCore, modules: readonly HostedModule[]): Status["historyGaps"] {
   const gaps = modules.flatMap(({ service }) => service?.gaps ?? []).filter(({ toHeight }) => toHeight >= oldestHeight);
   return gaps.length === 0 ? undefined : gaps;
