@@ -33,7 +33,7 @@ export interface SignerState {
   readonly records: readonly SafetyRecord[];
 }
 
-/** RS19. */
+/** RS19: the encoded block that a vote has carried. */
 export interface VotedBlock extends BlockName {
   readonly bytes: Uint8Array;
 }

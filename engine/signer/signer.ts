@@ -120,7 +120,7 @@ class Signer implements SignerMachine {
     }
   }
 
-  /** RS19. A repetition may bring the block of a vote that a node of release 0.5.0 has had recorded. */
+  /** RS19, RS21: a repetition may bring the block of a vote that a node of release 0.5.0 has had recorded. */
   #storeBlockOf(request: SignRequest): void {
     if (request.kind !== "vote" || request.block === undefined || request.ballot.kind === "commit" || !namesBlock(request.ballot)) return;
     const { kind: _, ...name } = request.ballot;

@@ -2,13 +2,15 @@
  *  boundary proofs that it needs. RS10: no vote leaves for a block that this node has not stored. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
+import { encodeBlockParts } from "../../../types/blocks/block_parts.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
+import { concatBytes } from "../../../types/bytes.ts";
 import { type MessageRequest, SIGNER_SHOW_VIEWS, SIGNER_UNPROVEN_VIEWS, SIGNER_VIEWS_AHEAD } from "../../../types/signer/messages.ts";
 import { namesBlock } from "../../../types/votes/skip.ts";
 import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
+import { blockOf } from "../blocks/bodies.ts";
 import { type Context, sendRequest } from "../context.ts";
 import { type CastVote, hasOlderSigner, isHolder, type Lease } from "./lease.ts";
-import { blockToCarry } from "./signer_blocks.ts";
 
 /** More requests than this are not made while the signer is slow. Each is made again when it is next due. */
 const PENDING_MAX = 256;
@@ -101,6 +103,15 @@ function raiseAnchor(context: Context, lease: Lease, viewMin: number): void {
 function showCertificate({ outbox }: Context, lease: Lease, certificate: Certificate): void {
   outbox.effects.push({ type: "showSigner", proof: { type: "certificate", certificate } });
   if (certificate.ballot.view > lease.anchor) lease.anchor = certificate.ballot.view;
+}
+
+/** RS19: the encoded block for the request of this vote. Undefined if it needs none, or the signer has it or stores none (RS21). */
+function blockToCarry({ blocks }: Context, lease: Lease, ballot: VotePayload): Uint8Array | undefined {
+  const body = ballot.kind === "commit" ? undefined : blocks.bodies.get(ballot.blockHash);
+  if (lease.grant?.blocks === undefined || body?.transactions.isWhole !== true) return undefined;
+  if (lease.carried.some(({ blockHash }) => blockHash === ballot.blockHash)) return undefined;
+  lease.carried = [...lease.carried.filter(({ view }) => view >= ballot.view), ballot];
+  return concatBytes(encodeBlockParts(blockOf(body, "lent")));
 }
 
 /** A commit vote follows a QC, so a quorum has its block. */

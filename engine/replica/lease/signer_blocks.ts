@@ -1,14 +1,12 @@
-/** RS19 on the node: a vote carries its block to the signer, and a new holder fetches those that it lacks. They may be a hostile node's,
+/** RS19 on the node: a new holder fetches the blocks of its signer's votes that it lacks. They may be a hostile node's,
  *  so they are checked like a stranger's proposals, with the signatures of their transactions. */
 
 import { hashHeader } from "../../../crypto/hashes.ts";
-import { decodeBlockInPlace, encodeBlockParts } from "../../../types/blocks/block_parts.ts";
-import { concatBytes } from "../../../types/bytes.ts";
+import { decodeBlockInPlace } from "../../../types/blocks/block_parts.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { BlockName } from "../../../types/signer/messages.ts";
-import type { VotePayload } from "../../../types/votes/vote.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
-import { type Body, blockOf } from "../blocks/bodies.ts";
+import type { Body } from "../blocks/bodies.ts";
 import { drainFinalQueue } from "../blocks/final_flow.ts";
 import { proposalOf } from "../blocks/recovery.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint } from "../context.ts";
@@ -18,15 +16,6 @@ import type { FetchedBlock, Lease } from "./lease.ts";
 const SELF = { type: "self" } as const;
 /** A block that comes without decryption results is never blamed on its source. */
 const SIGNER = "signer" as PeerKey;
-
-/** The encoded block for the request of this vote. Undefined if it needs none, or the signer has it or stores none (RS21). */
-export function blockToCarry({ blocks }: Context, lease: Lease, ballot: VotePayload): Uint8Array | undefined {
-  const body = ballot.kind === "commit" ? undefined : blocks.bodies.get(ballot.blockHash);
-  if (lease.grant?.blocks === undefined || body?.transactions.isWhole !== true) return undefined;
-  if (lease.carried.some(({ blockHash }) => blockHash === ballot.blockHash)) return undefined;
-  lease.carried = [...lease.carried.filter(({ view }) => view >= ballot.view), ballot];
-  return concatBytes(encodeBlockParts(blockOf(body, "lent")));
-}
 
 export function acceptSignerBlock(lease: Lease, { blockHash, bytes }: Extract<LeaseInput, { type: "signerBlock" }>): void {
   const name = lease.fetching;
