@@ -147,6 +147,12 @@ export const MANIFEST_CODECS: readonly Codec<SnapshotManifest>[] = [
 
 const decodeManifest = (bytes: Uint8Array) => MANIFEST_CODECS.find(({ version }) => version === bytes[0])?.decode(bytes);
 
+/** Whether the state has a receipt history (X59), unverified. */
+export function hasReceiptHistory(manifest: Uint8Array): boolean {
+  const decoded = decodeManifest(manifest);
+  return decoded?.ok === true && decoded.value.edge.length > 0;
+}
+
 /** The active modules that a manifest lists, unverified. Empty if it does not decode. */
 export function modulesOfManifest(bytes: Uint8Array): readonly PlannedModule[] {
   const decoded = decodeManifest(bytes);

@@ -86,5 +86,8 @@ export const STORE_LIMITS: StoreLimits = {
   beatenProofsMax: 1_024,
 };
 
+/** HK6: no start replays more. The oldest snapshot that a store keeps is at most so far back. */
+export const REPLAY_BLOCKS_MAX = STORE_LIMITS.commonSnapshotsKept * STORE_LIMITS.commonHeightsApart;
+
 /** I4: until a run is complete it is in memory; after a crash it is read from the blocks again. */
 export const HISTORY_LIMITS: HistoryRangesOptions["limits"] = { runPositions: 65_536, runHeights: 1_024, rangeBytes: 64 * 1024 * 1024 };

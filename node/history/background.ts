@@ -1,7 +1,7 @@
 /** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them.
  *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. */
 
-import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { fullDiskOf, withDiskCause } from "../../storage/files/full_disk.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import { blockedMs } from "../threads/blocked_time.ts";
 
@@ -14,7 +14,8 @@ export interface BackgroundWork {
 }
 
 /** HK5: the error that makes the node wait for free space. Undefined for any other failure. */
-export function fullDiskFailureOf(cause: unknown): CommandFailure | undefined {
+export function fullDiskFailureOf(error: unknown, directory: string): CommandFailure | undefined {
+  const cause = withDiskCause(error, directory);
   if (fullDiskOf(cause)?.isWorthWaiting !== true) return undefined;
   return new CommandFailure("environment", `a history could not be written: ${messageOf(cause)}; free space on the disk`, { cause });
 }
@@ -62,8 +63,8 @@ export function createBackgroundWork(options: {
   readonly lag?: () => number;
   /** Called when the work begins to fail, or fails for another reason. It is retried. */
   readonly onFailure: (reason: string) => void;
-  /** HK5: called once, in place of `onFailure`. Nothing is done afterwards. Without it, a full disk is a failure like any other. */
-  readonly onFullDisk?: (error: unknown) => void;
+  /** HK5: `fail` is called once, in place of `onFailure`. Nothing is done afterwards. Without it, a full disk is a failure like any other. */
+  readonly disk?: { readonly directory: string; readonly fail: (error: unknown) => void };
 }): BackgroundWork {
   const { proceed, onFailure } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -82,10 +83,10 @@ export function createBackgroundWork(options: {
       complaint = "";
       return true;
     } catch (error) {
-      const full = options.onFullDisk && fullDiskFailureOf(error);
+      const full = options.disk && fullDiskFailureOf(error, options.disk.directory);
       const reason = messageOf(error);
       isDiskFull = full !== undefined;
-      if (isDiskFull) options.onFullDisk?.(full);
+      if (isDiskFull) options.disk?.fail(full);
       else if (reason !== complaint) onFailure(reason);
       complaint = reason;
       return false;

@@ -1,14 +1,14 @@
 /** Records what blocks leave for a module's file, behind execution. Executing a block only queues its rows. They are written by a timer,
  *  before a read, and durably before a snapshot, so replaying blocks after a crash restores whatever was lost. */
 
+import type { AppendedBlock } from "../../storage/indexes/chain_database.ts";
 import type { ExecutionResult } from "../../types/application.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
 import type { ModuleService, ServiceContext } from "../modules/service.ts";
 import { type KeeperContext, type KeeperKind, openKeeper } from "./keeper.ts";
-import { type Recorded, type RecordedFile, startRecording } from "./recording.ts";
+import { activeSince, type Recorded, type RecordedFile, startRecording } from "./recording.ts";
 
-export interface RowsOfBlock<Row> {
-  readonly height: Height;
+export interface RowsOfBlock<Row> extends AppendedBlock {
   readonly timeMs: number;
   readonly entries: readonly Row[];
 }
@@ -36,12 +36,13 @@ export type RowKeeperKind<Row, Reads> = KeeperKind<ChainId, RowKeeper<Row> & Rea
 interface RowOptions<File, Reads> extends Pick<KeeperContext, "store" | "log" | "fail"> {
   /** For the log and the status. */
   readonly history: string;
+  readonly directory: string;
   open(): File;
   /** `file` writes the queue first. */
   readsOf(file: () => File): Reads;
 }
 
-/** From this size on, the queue is written at once. If that fails the queue is dropped, and the file has a gap. */
+/** From this size on, the queue is written at once. If that fails the queue is dropped (HK8). */
 const QUEUED_BYTES_MAX = 16 * 1024 * 1024;
 /** In one write of the timer. A block is never split. */
 const WRITTEN_BYTES = 128 * 1024;
@@ -49,6 +50,7 @@ const WRITTEN_BYTES = 128 * 1024;
 const ROW_BYTES = 512;
 const FORGOTTEN_AT_ONCE = 64;
 
+/** The kind has the name of its module. */
 export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Reads>(
   kind: RowKeeperKind<Row, Reads>,
   context: ServiceContext,
@@ -60,8 +62,9 @@ export function startBlockRecorder<Row extends { readonly data: Uint8Array }, Re
     onExecuted({ height, timeMs }, result) {
       const entries = rowsOf(result);
       const bytes = entries.reduce((sum, { data }) => sum + ROW_BYTES + data.length, ROW_BYTES);
+      const since = activeSince(context.ledger.modules.active.filter(({ api }) => api.name === kind.name));
       // HK7: blocks without rows are noted too, or they could not be told from a gap.
-      kept.tell(bytes).note({ height, timeMs, entries, bytes });
+      kept.tell(bytes).note({ height, since, timeMs, entries, bytes });
     },
     onFinal: () => kept.tell(0).noteFinal(),
     beforeSnapshot: () => kept.call.sync(),
@@ -113,9 +116,10 @@ export function keepRows<Row, File extends RowFile<Row>, Reads>(options: RowOpti
     note(block) {
       queue.push(block);
       queuedBytes += block.bytes;
-      recording.noteMore();
+      recording.noteQueued(block.height);
       if (queuedBytes < QUEUED_BYTES_MAX) return;
       flush();
+      if (queue[0] !== undefined) recording.noteDropped(queue[0].height);
       [queue.length, queuedBytes] = [0, 0];
     },
     noteFinal() {

@@ -88,7 +88,7 @@ export function startHistory(options: {
     proceed,
     lag: () => store.finalHeight - Math.max(history.height, store.oldestHeight),
     onFailure: (reason) => log.warn({ height: history.height, reason }, "the history of accounts stands still and is tried again"),
-    onFullDisk: options.fail,
+    disk: options,
   });
   work.noteMore();
   return {

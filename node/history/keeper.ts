@@ -66,12 +66,12 @@ export interface LedgerReads {
 export function openKeeper<Setup, K extends Keeper, Context>(
   kind: KeeperKind<Setup, K, Context>,
   setup: Setup,
-  context: NoInfer<Context> & Pick<KeeperContext, "fail"> & { readonly historyThread?: HistoryThread | undefined },
+  context: NoInfer<Context> & Pick<KeeperContext, "dataDirectory" | "fail"> & { readonly historyThread?: HistoryThread | undefined },
 ): Kept<K> {
   try {
     return context.historyThread?.open(kind, setup) ?? keptHere(kind.open(setup, context));
   } catch (error) {
-    const full = fullDiskFailureOf(error);
+    const full = fullDiskFailureOf(error, context.dataDirectory);
     if (full !== undefined) context.fail(full);
     throw error;
   }

@@ -3,6 +3,7 @@
 
 import { join } from "node:path";
 import { sha256 } from "../../crypto/hashes.ts";
+import type { AppendedBlock } from "../../storage/indexes/chain_database.ts";
 import { type EventsOfBlock, MODULE_EVENTS_FILE, ModuleEvents } from "../../storage/module_events.ts";
 import { assert } from "../../types/assert.ts";
 import type { ChainId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
@@ -36,8 +37,7 @@ export interface ModuleEventHistory {
   find(key: Uint8Array, range: Parameters<ModuleEvents["find"]>[1]): (EventPosition & EventJson & { readonly timeMs: TimestampMs })[];
 }
 
-export interface ExecutedEvents {
-  readonly height: Height;
+export interface ExecutedEvents extends AppendedBlock {
   readonly timeMs: TimestampMs;
   readonly events: readonly ModuleEvent[];
 }
@@ -49,7 +49,7 @@ export interface ModuleEventRecorder extends ModuleEventHistory, Recorded {
   flush(): void;
 }
 
-/** Once so many events and blocks are queued, execution writes them itself. If that fails they are dropped, and the history resumes after a gap. */
+/** Once so many events and blocks are queued, execution writes them itself. If that fails they are dropped (HK8). */
 const QUEUED_MAX = 65_536;
 /** Events and blocks in one write of the timer. A block is never split. */
 const WRITTEN_AT_ONCE = 256;
@@ -59,13 +59,21 @@ export const EVENTS_KEEPER: KeeperKind<ChainId, ModuleEventRecorder> = {
   name: "events of modules",
   open(chainId, { dataDirectory, ledger, store, log, fail }) {
     const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
-    return createModuleEventRecorder({ open, known: ledger.modules.known, oldestHeight: () => store.oldestHeight, log, fail });
+    return createModuleEventRecorder({
+      open,
+      directory: dataDirectory,
+      known: ledger.modules.known,
+      oldestHeight: () => store.oldestHeight,
+      log,
+      fail,
+    });
   },
 };
 
 export function createModuleEventRecorder(options: {
   /** Called with the first block, so that a chain without declared modules gets no file. May throw; it is called again. */
   readonly open: () => ModuleEvents;
+  readonly directory: string;
   /** Every version that this node has. */
   readonly known: readonly ModuleApi[];
   /** Events below the store's oldest block are deleted. */
@@ -121,9 +129,10 @@ export function createModuleEventRecorder(options: {
     note(block) {
       queue.push(block);
       queued += 1 + block.events.length;
-      recording.noteMore();
+      recording.noteQueued(block.height);
       if (queued < QUEUED_MAX) return;
       flush();
+      if (queue[0] !== undefined) recording.noteDropped(queue[0].height);
       [queue.length, queued] = [0, 0];
     },
     get gaps() {

@@ -1,8 +1,6 @@
 /** TH7: the ledger's half of a node. It is the same code on the main thread and on its own. */
 
-import { join } from "node:path";
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
-import { lastHeightIn } from "../../storage/indexes/chain_database.ts";
 import { assert } from "../../types/assert.ts";
 import { fees } from "../../types/fees/fees.ts";
 import type { Height } from "../../types/ids.ts";
@@ -10,6 +8,7 @@ import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
 import { startFeed } from "../feed/setup.ts";
 import type { HistoryThread } from "../history/keeper.ts";
+import { lastHeightsOf } from "../history/last_heights.ts";
 import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
 import { HISTORY_THREAD_LIMITS, startHistoryThread } from "../history/thread/start.ts";
@@ -155,8 +154,11 @@ export class Host implements LedgerHost, LedgerFacts {
     application.listen(modules);
     this.#running = { access, modules };
     this.#cleanups.push({ name: "modules", run: async () => modules.stop() });
-    const files = config.rpc.history ? parts.flatMap(({ node }) => node.databases ?? []) : [];
-    return files.flatMap((name) => lastHeightIn(join(dataDirectory, name)) ?? []);
+    if (!config.rpc.history || ledger === undefined) return [];
+    const newest = store.snapshots.heights.at(-1);
+    const manifest = newest === undefined ? undefined : store.snapshots.at(newest)?.manifest;
+    const nodes = parts.map(({ node }) => node);
+    return lastHeightsOf(nodes, { dataDirectory, known: ledger.modules.known, manifest });
   }
 
   async #startHistoryThread(access: ChainAccess): Promise<HistoryThread | undefined> {

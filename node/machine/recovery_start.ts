@@ -17,7 +17,7 @@ import type { LedgerReply, LedgerRequest } from "../../engine/replica/ledger/mes
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
-import { STORE_LIMITS } from "../../storage/limits.ts";
+import { REPLAY_BLOCKS_MAX } from "../../storage/limits.ts";
 import type { Application } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
@@ -100,11 +100,8 @@ export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "rec
   store.recoverBelow(Height.of(Math.max(certifiedHeight, finalHead.height + 1 - EXECUTION_LAG_MAX)));
 }
 
-/** A replay from genesis may be as long as one from the oldest snapshot that a store keeps. */
-const GENESIS_REPLAY_BLOCKS_MAX = STORE_LIMITS.commonSnapshotsKept * STORE_LIMITS.commonHeightsApart;
-
 /** HK6: makes recovery begin at a snapshot that every history has reached. `recorded` has their last heights. A history that ends below all
- *  snapshots is left out, and gets a gap. */
+ *  snapshots is left out, and gets a gap. One without rows is rebuilt from the earliest. */
 export function replayForHistories(
   store: Pick<Store, "recovered" | "recoverBelow" | "oldestHeight" | "finalHeight"> & {
     readonly snapshots: Pick<Store["snapshots"], "heights">;
@@ -113,9 +110,9 @@ export function replayForHistories(
   log: Pick<Logger, "warn">,
 ): void {
   const newest = store.recovered.snapshot?.height ?? 0;
-  const starts = [...(store.finalHeight <= GENESIS_REPLAY_BLOCKS_MAX ? [0] : []), ...store.snapshots.heights];
+  const starts = [...(store.finalHeight <= REPLAY_BLOCKS_MAX ? [0] : []), ...store.snapshots.heights];
   const earliest = starts.find((height) => height + 1 >= store.oldestHeight) ?? newest;
-  const reached = Math.min(...recorded.filter((height) => height >= earliest));
+  const reached = Math.min(...recorded.map((height) => height || earliest).filter((height) => height >= earliest));
   if (reached >= newest) return;
   log.warn({ height: reached, snapshot: newest }, "a history ends below the newest snapshot, and is completed by a longer replay");
   store.recoverBelow(Height.of(reached));

@@ -4,6 +4,7 @@
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
@@ -25,6 +26,13 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly fileKinds?: readonly string[];
   /** NM4: its SQLite files that a backup includes. Leave out what it can derive again. */
   readonly databases?: readonly string[];
+  /** HK6: for `databases` that a replay rebuilds when they are missing or empty. */
+  readonly recorded?: {
+    /** Whether they must have rows at a snapshot with these active modules. */
+    isDue(snapshot: { readonly modules: readonly Pick<ModuleApi, "name" | "legacy">[]; readonly hasReceiptHistory: boolean }): boolean;
+    /** Releases up to 0.5.0 appended only the blocks that had rows. */
+    readonly wasSparse?: boolean;
+  };
   /** Routes are served on every chain. While there is no service they should respond with "notFound". */
   routes?(view: ModuleView<Service>): readonly ServedRoute[];
   /** Adds to `GET /v1/status`. `fields` declares what the route itself does not; a field that neither declares is dropped. */

@@ -5,7 +5,7 @@ import { open, readdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Hono } from "hono";
-import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
+import { describeDisk, FREE_SPACE_MIB_MIN, fullDiskOf, PROBE_FILE } from "../../storage/files/full_disk.ts";
 import { BOUNDARY_FILE } from "../../storage/logs/boundary_log.ts";
 import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
@@ -16,7 +16,6 @@ import type { Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 
 const MIB = 2 ** 20;
-const FREE_SPACE_MIB_MIN = 4;
 const LOOK_INTERVAL_MS = 1_000;
 const REMIND_INTERVAL_MS = 60_000;
 
@@ -73,7 +72,7 @@ async function freeSpaceMibFor(dataDirectory: string): Promise<number> {
 
 /** Tests free space by writing, so that quotas and reserved blocks count too. Returns the error, if any. */
 async function tryFreeSpace(directory: string, freeSpaceMib: number): Promise<unknown> {
-  const path = `${directory}/room.tmp`;
+  const path = `${directory}/${PROBE_FILE}`;
   try {
     const file = await open(path, "w", 0o600);
     try {

@@ -3,7 +3,7 @@
 import fs from "node:fs";
 import { constants } from "node:os";
 import { dirname } from "node:path";
-import { isSqliteFull } from "../indexes/sqlite.ts";
+import { isSqliteFull, isSqliteUnavailable } from "../indexes/sqlite.ts";
 
 /** ENOSPC: the disk is full. EDQUOT: a quota is exhausted. EFBIG: a file size limit is reached, which free space does not fix. */
 const FULL_CODES = ["ENOSPC", "EDQUOT", "EFBIG"] as const;
@@ -26,6 +26,28 @@ export function fullDiskOf(error: unknown): FullDisk | undefined {
     innermost = { path: typeof path === "string" ? path : innermost?.path, isWorthWaiting: code !== "EFBIG" };
   }
   return innermost;
+}
+
+/** A node with less free space waits. */
+export const FREE_SPACE_MIB_MIN = 4;
+/** Written to test for free space, so that quotas and reserved blocks count too. */
+export const PROBE_FILE = "room.tmp";
+
+/** I9, HK5: SQLite reports a full quota as an I/O error, or as a file that it cannot open. If a write of our own to the directory finds no
+ *  space either, this returns an error with that cause. Otherwise it returns `error`. */
+export function withDiskCause(error: unknown, directory: string): unknown {
+  if (!(error instanceof Error) || !isSqliteUnavailable(error) || fullDiskOf(error) !== undefined) return error;
+  const path = `${directory}/${PROBE_FILE}`;
+  try {
+    try {
+      fs.writeFileSync(path, new Uint8Array(FREE_SPACE_MIB_MIN * 2 ** 20), { mode: 0o600, flush: true });
+    } finally {
+      fs.rmSync(path, { force: true });
+    }
+  } catch (cause) {
+    if (fullDiskOf(cause)?.isWorthWaiting === true) return new Error(`${error.message}, and the disk or a quota is full`, { cause });
+  }
+  return error;
 }
 
 /** Returns "the disk mounted at /data (0 MiB of 8 MiB free)", or as much of that as can be determined. */

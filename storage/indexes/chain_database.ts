@@ -1,7 +1,7 @@
 /** SQLite files that hold what executing one chain produced. Each has a table `marks` with its format version, chain id, first and last height.
  *  HK7: the table `gaps` has the heights that are missing between its rows. */
 
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
@@ -10,8 +10,9 @@ import { isSqliteUnavailable, syncDatabase } from "./sqlite.ts";
 const USED_BYTES_SQL =
   "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
 
-/** Releases up to 0.5.0 have no such table. A row without an end stands for a damaged file that this one has replaced. */
+/** Releases up to 0.5.0 have no such table. */
 const GAPS_SCHEMA = "CREATE TABLE IF NOT EXISTS gaps (from_height INTEGER PRIMARY KEY, to_height INTEGER)";
+const FILE_ENDS = ["", "-wal", "-shm"];
 /** The newest are reported. */
 const GAPS_MAX = 16;
 
@@ -19,6 +20,12 @@ const GAPS_MAX = 16;
 export interface HeightGap {
   readonly fromHeight: Height;
   readonly toHeight: Height;
+}
+
+export interface AppendedBlock {
+  readonly height: Height;
+  /** HK7: the height at which the history begins on this chain. A new file that begins later has a gap. */
+  readonly since?: number | undefined;
 }
 
 /** The base of such a file: it knows which heights the file holds, and appends blocks. */
@@ -42,7 +49,7 @@ export abstract class ChainDatabase {
     const marks = database.prepare("SELECT first, height FROM marks").get();
     this.#first = Height.of(Number(marks?.first));
     this.#height = Height.of(Number(marks?.height));
-    this.#hasGapsTable = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'gaps'").get() !== undefined;
+    this.#hasGapsTable = hasGapsTable(database);
     this.#gaps = this.#readGaps();
   }
 
@@ -77,7 +84,7 @@ export abstract class ChainDatabase {
   }
 
   /** Appends blocks in ascending order, all or none. After a gap, `first` moves to the block behind it. Earlier rows stay. */
-  protected append<Block extends { readonly height: Height }>(blocks: readonly Block[], insert: (block: Block) => void): void {
+  protected append<Block extends AppendedBlock>(blocks: readonly Block[], insert: (block: Block) => void): void {
     if (blocks.length === 0) return;
     let [first, height] = [this.#first, this.#height];
     inTransaction(this.#database, () => {
@@ -86,7 +93,7 @@ export abstract class ChainDatabase {
         assert(block.height > height, "heights are written in order");
         if (block.height !== height + 1) {
           first = block.height;
-          this.#noteGap({ fromHeight: Height.next(height), toHeight: Height.previous(first) });
+          this.#noteGap(height > 0 ? height + 1 : Math.max(1, block.since ?? first), first - 1);
         }
         height = block.height;
         insert(block);
@@ -98,16 +105,14 @@ export abstract class ChainDatabase {
     if (hasSkipped) this.#gaps = this.#readGaps();
   }
 
-  /** A new file begins wherever its module does, which is a gap only if it replaces a damaged one. */
-  #noteGap({ fromHeight, toHeight }: HeightGap): void {
-    if (fromHeight === 1) this.#database.prepare("UPDATE gaps SET to_height = ?").run(toHeight);
-    else if (this.#hasGapsTable || !this.#wasSparse) this.#database.prepare("INSERT INTO gaps VALUES (?, ?)").run(fromHeight, toHeight);
+  #noteGap(from: number, to: number): void {
+    if (from <= to && (this.#hasGapsTable || !this.#wasSparse)) this.#database.prepare("INSERT INTO gaps VALUES (?, ?)").run(from, to);
   }
 
   #readGaps(): readonly HeightGap[] {
     if (!this.#hasGapsTable) return [];
     return this.#database
-      .prepare("SELECT from_height, to_height FROM gaps WHERE to_height IS NOT NULL ORDER BY from_height DESC LIMIT ?")
+      .prepare("SELECT from_height, to_height FROM gaps ORDER BY from_height DESC LIMIT ?")
       .all(GAPS_MAX)
       .map((row) => ({ fromHeight: Height.of(Number(row.from_height)), toHeight: Height.of(Number(row.to_height)) }))
       .reverse();
@@ -145,11 +150,11 @@ export function openChainDatabase(options: {
     isDamaged = !error.message.includes("no such table");
   }
   database?.close();
-  for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
+  if (isDamaged) keepDamaged(file);
+  for (const end of FILE_ENDS) rmSync(`${file}${end}`, { force: true });
   const fresh = new DatabaseSync(file);
   try {
     fresh.exec(`${options.schema}; ${GAPS_SCHEMA}`);
-    if (isDamaged) fresh.exec("INSERT INTO gaps VALUES (1, NULL)");
     fresh.prepare("INSERT INTO marks VALUES (?, ?, 1, 0)").run(version, chainId);
   } catch (error) {
     fresh.close();
@@ -158,20 +163,30 @@ export function openChainDatabase(options: {
   return fresh;
 }
 
-/** HK6: the last height in such a file. Undefined if it has none, or cannot be read, which its keeper reports. */
-export function lastHeightIn(file: string): Height | undefined {
-  if (!existsSync(file)) return undefined;
+/** HK7: the copy replaces an earlier one. */
+function keepDamaged(file: string): void {
+  for (const end of FILE_ENDS) rmSync(`${file}.damaged${end}`, { force: true });
+  for (const end of FILE_ENDS) if (existsSync(`${file}${end}`)) renameSync(`${file}${end}`, `${file}.damaged${end}`);
+}
+
+/** HK6: the last height in such a file. 0 if it is missing or empty, or cannot be read, which its keeper reports. Undefined for a sparse
+ *  file of 0.5.0, whose last row does not tell how far it is complete. */
+export function lastHeightIn(file: string, { wasSparse = false }: { readonly wasSparse?: boolean } = {}): Height | undefined {
+  if (!existsSync(file)) return Height.ZERO;
   let database: DatabaseSync | undefined;
   try {
     database = new DatabaseSync(file);
-    const height = Number(database.prepare("SELECT height FROM marks").get()?.height);
-    return height > 0 ? Height.of(height) : undefined;
+    const height = Height.of(Number(database.prepare("SELECT height FROM marks").get()?.height ?? 0));
+    return wasSparse && !hasGapsTable(database) ? undefined : height;
   } catch {
-    return undefined;
+    return Height.ZERO;
   } finally {
     database?.close();
   }
 }
+
+const hasGapsTable = (database: DatabaseSync): boolean =>
+  database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'gaps'").get() !== undefined;
 
 /** Commits all that `write` does, or nothing if it throws. */
 export function inTransaction(database: DatabaseSync, write: () => void): void {

@@ -13,7 +13,7 @@ import type { FrameLocation } from "../logs/segmented_log.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { removeDatabase } from "./range_files.ts";
 import type { HashStart } from "./run_pages.ts";
-import { sqliteSettings } from "./sqlite.ts";
+import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "./transaction_runs.ts";
 
 export type IndexRow =
@@ -43,7 +43,7 @@ export class IndexDatabase {
     if (hasOldRows) this.#findOldRow = database.prepare("SELECT height, position FROM transactions WHERE hash = ?");
   }
 
-  /** The index of the store `storeId`; undefined when there is none that can be read. */
+  /** The index of the store `storeId`; undefined when it is missing or damaged. Throws when it cannot be used now. */
   static openExisting(files: Files, path: string, storeId: Uint8Array): IndexDatabase | undefined {
     if (!files.exists(path)) return undefined;
     let database: DatabaseSync | undefined;
@@ -57,8 +57,11 @@ export class IndexDatabase {
         return new IndexDatabase(database, marks);
       }
     } catch (error) {
-      // Any error is handled the same way, since the index can be rebuilt from the logs.
-      if (!(error instanceof Error)) throw error;
+      // I9: only an error of the content is a reason to rebuild the index.
+      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
+        database?.close();
+        throw error;
+      }
     }
     database?.close();
     return undefined;

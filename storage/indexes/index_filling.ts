@@ -4,13 +4,14 @@
 import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
 import type { Files } from "../files/files.ts";
-import { fullDiskOf } from "../files/full_disk.ts";
+import { fullDiskOf, withDiskCause } from "../files/full_disk.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { FrameLocation, LogPosition } from "../logs/segmented_log.ts";
 import type { StoreParts } from "../recovery.ts";
 import { IndexDatabase } from "./index_database.ts";
 import { IndexRange } from "./index_range.ts";
 import { type RangeFile, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
+import { isSqliteUnavailable } from "./sqlite.ts";
 import { INDEX_NAME, type IndexLocation, StoreIndex } from "./store_index.ts";
 
 interface IndexOptions {
@@ -26,22 +27,34 @@ interface OpenDatabase extends RangeFile {
 
 /** Returns an index that covers all of the logs. An unusable range is deleted, and the one before it continues. */
 export function openIndex(options: IndexOptions): StoreIndex {
-  const { parts, limits } = options;
+  const opened: OpenDatabase[] = [];
+  try {
+    openRanges(options, opened);
+    return completeIndex(options, opened);
+  } catch (error) {
+    // Closing frees the space of the write-ahead logs, so the cause is determined first.
+    const failure = withDiskCause(error, options.directory);
+    for (const { database } of opened) database.close();
+    throw failure;
+  }
+}
+
+/** Takes each range that it deletes out of `found`. */
+function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex {
+  const { parts } = options;
   const place: IndexLocation = { ...options, storeId: parts.storeId };
-  for (let found = openRanges(options); found.length > 0; found = found.slice(0, -1)) {
+  while (found.length > 0) {
     const newest = found.at(-1) as OpenDatabase;
     try {
       if (fits(newest.database, parts)) {
-        const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, limits) }));
+        const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, options) }));
         return fill(new StoreIndex(place, ranges), parts, endOf(found));
       }
     } catch (error) {
       // SQLite found damage in the index. Damage in our own logs recurs in the last attempt, and is thrown there.
-      if (!(error instanceof Error) || fullDiskOf(error) !== undefined) {
-        for (const { database } of found) database.close();
-        throw error;
-      }
+      if (!(error instanceof Error) || fullDiskOf(error) !== undefined || isSqliteUnavailable(error)) throw error;
     }
+    found.pop();
     newest.database.close();
     removeDatabase(options.files, `${options.directory}/${newest.name}`);
   }
@@ -54,12 +67,11 @@ export function openIndex(options: IndexOptions): StoreIndex {
   }
 }
 
-/** Opens the existing ranges up to the first incomplete one, which continues to grow. Later ranges are rebuilt. */
-function openRanges({ files, directory, parts }: IndexOptions): readonly OpenDatabase[] {
+/** Adds to `found` the existing ranges up to the first incomplete one, which continues to grow. Later ranges are rebuilt. */
+function openRanges({ files, directory, parts }: IndexOptions, found: OpenDatabase[]): void {
   const { live } = parts.journal;
   const all = rangeFilesAmong(files.list(directory), INDEX_NAME);
   const pruned = rangesBelow(all, live.oldestHeight);
-  const found: OpenDatabase[] = [];
   let isWhole = true;
   for (const [index, file] of all.entries()) {
     const path = `${directory}/${file.name}`;
@@ -74,7 +86,6 @@ function openRanges({ files, directory, parts }: IndexOptions): readonly OpenDat
     const next = all[index + 1];
     isWhole &&= database !== undefined && next !== undefined && reaches(database, Height.previous(next.first));
   }
-  return found;
 }
 
 function reaches({ marks, runs }: IndexDatabase, height: Height): boolean {

@@ -8,6 +8,7 @@ import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { BlockHash, Height, TransactionHash } from "../../types/ids.ts";
 import { StoreError } from "../errors.ts";
+import { withDiskCause } from "../files/full_disk.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { StoredFinality } from "../logs/live_state.ts";
@@ -19,6 +20,7 @@ import { PendingRun } from "./pending_run.ts";
 
 export class IndexRange {
   readonly #database: IndexDatabase;
+  readonly #directory: string;
   readonly #limits: StoreLimits;
   readonly #blocks = new Map<BlockHash, Height>();
   readonly #operations = new Map<Height, FrameLocation>();
@@ -33,7 +35,8 @@ export class IndexRange {
   #bytes: number | undefined;
   #failure: unknown;
 
-  constructor(database: IndexDatabase, limits: StoreLimits) {
+  constructor(database: IndexDatabase, { directory, limits }: { readonly directory: string; readonly limits: StoreLimits }) {
+    this.#directory = directory;
     this.#database = database;
     this.#limits = limits;
     this.#marks = database.marks;
@@ -167,7 +170,7 @@ export class IndexRange {
         this.#runs = later;
       } else this.#database.runs.mergeSome();
     } catch (error) {
-      this.#failure = error;
+      this.#failure = withDiskCause(error, this.#directory);
     }
   }
 

@@ -20,14 +20,14 @@ export function syncDatabase(database: DatabaseSync): void {
   }
 }
 
-/** SQLite reports ENOSPC with this code. It reports a full quota as an I/O error, and the store's own next write then names the cause. */
+/** SQLite reports ENOSPC with this code. For a full quota see `withDiskCause`. */
 export function isSqliteFull(error: unknown): boolean {
   return hasResult(error, RESULTS.full);
 }
 
-/** True when the disk, a limit or another process is at fault, so that the error says nothing about the database's content. */
+/** True when the disk, a limit or another process is at fault, so that the error, or its cause, says nothing about the database's content. */
 export function isSqliteUnavailable(error: unknown): boolean {
-  return Object.values(RESULTS).some((result) => hasResult(error, result));
+  return Object.values(RESULTS).some((result) => hasResult(error, result)) || (error instanceof Error && isSqliteUnavailable(error.cause));
 }
 
 /** Primary result codes with SQLite's own text, which is all that Deno gives for an error of `exec`. */

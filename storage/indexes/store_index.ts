@@ -5,6 +5,7 @@ import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type TransactionHash } from "../../types/ids.ts";
 import type { Files } from "../files/files.ts";
+import { withDiskCause } from "../files/full_disk.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { StoredFinality } from "../logs/live_state.ts";
@@ -147,7 +148,11 @@ export class StoreIndex {
 }
 
 function createRange({ files, directory, storeId, limits }: IndexLocation, file: RangeFile): OpenRange {
-  return { ...file, range: new IndexRange(IndexDatabase.create(files, `${directory}/${file.name}`, storeId), limits) };
+  try {
+    return { ...file, range: new IndexRange(IndexDatabase.create(files, `${directory}/${file.name}`, storeId), { directory, limits }) };
+  } catch (error) {
+    throw withDiskCause(error, directory);
+  }
 }
 
 const highest = (left: Height, right: Height): Height => (left > right ? left : right);

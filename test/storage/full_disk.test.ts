@@ -11,7 +11,7 @@ import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
 import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
-import { failCommits, sqliteFull } from "../support/synced_databases.ts";
+import { failCommits, fillQuota, sqliteFull, sqliteIoError } from "../support/synced_databases.ts";
 import { CHAIN_ID, describeStore, EMPTY, IDENTITY, scriptedSaves } from "./fixtures.ts";
 
 const { EDQUOT, EFBIG, EIO } = os.constants.errno;
@@ -80,6 +80,29 @@ t.test(
     for (const each of [again, twin]) await each.close();
   },
 );
+
+t.test("I9: an I/O error of the index is waited for only if a quota is full, and deletes no index", async (t) => {
+  let [isFailing, isFull] = [false, false];
+  const root = t.testdir();
+  failCommits(t, () => (isFailing ? sqliteIoError() : undefined));
+  fillQuota(t, () => isFull);
+  const outcomeOf = (done: Promise<unknown>) => done.catch((error) => (fullDiskOf(error)?.isWorthWaiting ? "waits" : "ends"));
+  for (const expected of ["ends", "waits"]) {
+    const open = () => openFileStore({ identity: IDENTITY, directory: `${root}/${expected}`, limits: { indexQueueRowsMax: 0 } });
+    const store = await open();
+    const file = `${root}/${expected}/index.sqlite`;
+    fs.linkSync(file, `${root}/${expected}.link`);
+    [isFailing, isFull] = [true, expected === "waits"];
+    const saveAll = async () => {
+      for (const save of scriptedSaves(6)) await store.save(save);
+    };
+    t.equal(await outcomeOf(saveAll()), expected);
+    await store.close();
+    t.equal(await outcomeOf(open()), expected);
+    t.equal(fs.statSync(file).nlink, 2, "the file is the same");
+    [isFailing, isFull] = [false, false];
+  }
+});
 
 t.test("sqliteSettings: a sync flushes the drive on macOS too", async (t) => {
   const database = new DatabaseSync(":memory:");

@@ -1,7 +1,7 @@
 /** What a power cut leaves of this thread's SQLite files, at worst: each as it was after its last commit with `synchronous = FULL`.
  *  `chaos --kernel --scenario power_cut` shows the same on a real file system. */
 
-import { copyFileSync, mkdirSync, statSync } from "node:fs";
+import fs, { copyFileSync, mkdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { Test } from "tap";
@@ -30,6 +30,21 @@ export function keepSyncedDatabases(t: Test, directory: string): readonly string
 
 /** The error of a full disk, as SQLite gives it. */
 export const sqliteFull = (): Error => Object.assign(new Error("database or disk is full"), { code: "ERR_SQLITE_ERROR", errcode: 13 });
+
+/** The error of a failing disk, and of a full quota, as SQLite gives it. */
+export const sqliteIoError = (): Error => Object.assign(new Error("disk I/O error"), { code: "ERR_SQLITE_ERROR", errcode: 778 });
+
+/** While `isFull`, a test for free space meets a full quota. */
+export function fillQuota(t: Test, isFull: () => boolean): void {
+  const { writeFileSync } = fs;
+  fs.writeFileSync = (path, ...rest) => {
+    if (isFull()) throw Object.assign(new Error("quota exceeded"), { code: "EDQUOT", path });
+    writeFileSync(path, ...rest);
+  };
+  t.teardown(() => {
+    fs.writeFileSync = writeFileSync;
+  });
+}
 
 /** While `failure` returns an error for a file's name, that file's commits throw it. */
 export function failCommits(t: Test, failure: (name: string) => Error | undefined): void {

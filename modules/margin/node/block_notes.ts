@@ -3,6 +3,7 @@
 
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import type { LedgerReader } from "../../../node/modules/service.ts";
+import type { AppendedBlock } from "../../../storage/indexes/chain_database.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { Height } from "../../../types/ids.ts";
@@ -28,8 +29,7 @@ export interface ContractSample {
   readonly openInterest: number;
 }
 
-export interface MarginBlock {
-  readonly height: Height;
+export interface MarginBlock extends AppendedBlock {
   readonly timeMs: number;
   /** No position can have existed before it. */
   readonly isFirst: boolean;
@@ -78,7 +78,8 @@ export function createBlockNotes(ledger: Pick<LedgerReader, "service" | "modules
       }
       const triggerEvents = moduleEvents.filter((each) => each.module === margin.id && TRIGGER_EVENTS.includes(each.event));
       const marketEvents = bookings.length === 0 ? undefined : events?.bytes;
-      return { height, timeMs, isFirst, bookings, accounts, samples: sampler.read(module, timeMs, bookings), marketEvents, triggerEvents };
+      const samples = sampler.read(module, timeMs, bookings);
+      return { height, since: module.fromHeight, timeMs, isFirst, bookings, accounts, samples, marketEvents, triggerEvents };
     },
   };
 }

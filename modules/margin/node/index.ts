@@ -46,6 +46,7 @@ export const node: NodeModule<MarginNodeService> = {
   start: startMargin,
   fileKinds: ["margin"],
   databases: [MARGIN_FILE],
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin") },
   routes: marginRoutes,
   topics: marginTopics,
   addMetrics({ gauge, counter }, { core }) {

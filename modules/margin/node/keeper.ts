@@ -16,7 +16,7 @@ export interface MarginKeeper extends Recorded, ReturnType<typeof readsOf> {
   note(block: MarginBlock): void;
 }
 
-/** Once so many rows are queued, they are written at once. If that fails they are dropped, and the history resumes after a gap. */
+/** Once so many rows are queued, they are written at once. If that fails they are dropped (HK8). */
 const QUEUED_MAX = 65_536;
 /** Rows in one write of the timer. A block is never split. */
 const WRITTEN_AT_ONCE = 256;
@@ -26,7 +26,7 @@ export const history: KeeperKind<ChainId, MarginKeeper> = {
   open: (chainId, context) => record(MarginHistory.open({ file: join(context.dataDirectory, MARGIN_FILE), chainId }), context),
 };
 
-function record(file: MarginHistory, { store, log, fail }: KeeperContext): MarginKeeper {
+function record(file: MarginHistory, { dataDirectory, store, log, fail }: KeeperContext): MarginKeeper {
   const queue: MarginBlock[] = [];
   let queued = 0;
   const latestSamples = new Map<number, ContractSample>();
@@ -48,6 +48,7 @@ function record(file: MarginHistory, { store, log, fail }: KeeperContext): Margi
 
   const recording = startRecording({
     history: "margin",
+    directory: dataDirectory,
     file: () => file,
     oldestHeight: () => store.oldestHeight,
     writeSome: () => write(WRITTEN_AT_ONCE),
@@ -72,10 +73,11 @@ function record(file: MarginHistory, { store, log, fail }: KeeperContext): Margi
       hasGap = false;
       queue.push(block);
       queued += rowsOf(block);
-      recording.noteMore();
+      recording.noteQueued(block.height);
       if (queued < QUEUED_MAX) return;
       flush();
       hasGap = queue.length > 0;
+      if (queue[0] !== undefined) recording.noteDropped(queue[0].height);
       queue.length = 0;
       queued = 0;
     },

@@ -2,11 +2,16 @@
 
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
+import { lastHeightsOf } from "../../../node/history/last_heights.ts";
+import { kernelNode } from "../../../node/rpc/modules/index.ts";
 import { fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { call } from "../../../test/node/rpc/fake_core.ts";
 import { failCommits, keepSyncedDatabases, sqliteFull } from "../../../test/support/synced_databases.ts";
 import { tradeHistoryRoute } from "../../../types/markets/history_routes.ts";
+import { node as marketsNode } from "../../markets/node/index.ts";
+import { node as rollupsNode } from "../../rollups/node/index.ts";
 import { MARGIN_FILE, MarginHistory } from "../node/history_store.ts";
+import { node as marginNode } from "../node/index.ts";
 import { BTC, idOf } from "../sim/fixture.ts";
 import { allFillsRoute } from "../wire/history_routes.ts";
 import { indexedFixture } from "./indexed_fixture.ts";
@@ -93,4 +98,24 @@ t.test("HK7: a gap is named in the log and the status, also after a restart, and
     return database.prepare("SELECT count(*) AS count FROM fills WHERE height <= ?").get(height).count;
   }
   t.same([1, height + 1].map(earlierFillsAfterPruning), [4, 0]);
+});
+
+t.test("HK6, HK7: a missing file asks for a replay if its module is active, and names what the replay does not bring", async (t) => {
+  const { fixture, node, folder, join, trade } = tradedChain(t);
+  const snapshot = trade(2);
+  trade(1);
+  const { known } = fixture.ledger.modules;
+  const nodes = [marketsNode, marginNode, kernelNode, rollupsNode];
+  const heightsAt = ({ manifest }) => nodes.map((each) => lastHeightsOf([each], { dataDirectory: `${folder}/none`, known, manifest }));
+  t.same(heightsAt(snapshot), [[0], [0], [0], []]);
+  t.same(heightsAt({ manifest: undefined }), [[], [], [], []], "without a snapshot");
+  const later = join("later", snapshot);
+  later.follow();
+  for (const each of [node, later]) beforeSnapshot(each);
+  t.same(node.loggedGaps, []);
+  t.same(later.loggedGaps, [
+    { history: "markets", fromHeight: 1, toHeight: snapshot.height },
+    { history: "margin", fromHeight: 1, toHeight: snapshot.height },
+  ]);
+  later.stop();
 });

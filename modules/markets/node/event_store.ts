@@ -5,7 +5,7 @@
  *  few rows and can pass heights from before the file began. */
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
-import { ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
+import { type AppendedBlock, ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
@@ -49,7 +49,7 @@ export interface SlotName extends SubaccountId {
   readonly slot: number;
 }
 
-export interface WrittenBlock extends MarketBlock {
+export interface WrittenBlock extends MarketBlock, AppendedBlock {
   readonly names: readonly SlotName[];
   readonly trades: readonly BlockTrades[];
 }
@@ -99,7 +99,7 @@ export class MarketEvents extends ChainDatabase {
     if (this.height > 0 && this.#statements.findStart.get() === undefined) this.noteStart(this.first, this.knownFromMs);
   }
 
-  /** Deletes and recreates a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
+  /** Replaces a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
   static open({ file, chainId }: { readonly file: string; readonly chainId: ChainId }): MarketEvents {
     return new MarketEvents(openChainDatabase({ file, chainId, version: VERSION, settings: SETTINGS, schema: SCHEMA }));
   }

@@ -22,6 +22,7 @@ export const node: NodeModule<MarketsService> = {
   start: startMarkets,
   fileKinds: ["markets", "orders", "trading"],
   databases: [MARKETS_FILE],
+  recorded: { isDue: ({ hasReceiptHistory }) => hasReceiptHistory },
   routes: (view) => [...marketRoutes(view), ...historyRoutes(view), ...proofRoutes(view)],
   status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
   addMetrics({ gauge }, view) {

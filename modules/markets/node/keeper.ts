@@ -5,6 +5,7 @@ import { messageOf } from "../../../node/command/failure.ts";
 import { fullDiskFailureOf } from "../../../node/history/background.ts";
 import type { KeeperContext, KeeperKind } from "../../../node/history/keeper.ts";
 import type { Recorded } from "../../../node/history/recording.ts";
+import type { AppendedBlock } from "../../../storage/indexes/chain_database.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { HISTORY_LIMITS } from "../../../storage/limits.ts";
 import type { BlockEvents, ExecutableBlock } from "../../../types/application.ts";
@@ -21,7 +22,7 @@ import { createMarketRecorder } from "./recorder.ts";
 
 type Names = ReadonlyMap<number, SubaccountId | undefined>;
 
-export interface NotedBlock extends Pick<ExecutableBlock, "height" | "timeMs"> {
+export interface NotedBlock extends Pick<ExecutableBlock, "height" | "timeMs">, AppendedBlock {
   readonly events: BlockEvents | undefined;
   /** The subaccounts that its events name, by slot. */
   readonly names: Names;
@@ -51,8 +52,8 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: 
   const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
   const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };
   const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
-  const recorder = createMarketRecorder({ events, oldestHeight, log, fail, waitingBytesMax: WAITING_BYTES_MAX });
-  const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log, fail });
+  const recorder = createMarketRecorder({ events, directory, oldestHeight, log, fail, waitingBytesMax: WAITING_BYTES_MAX });
+  const index = startOrderIndex({ places, directory, recorder, blockHashAt, oldestHeight, log, fail });
   let traders: { readonly places: HistoryRanges; readonly index: AccountIndex; readonly history: AccountHistory } | undefined;
 
   function accountHistory(): AccountHistory {
@@ -76,10 +77,10 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: 
     openAccounts() {
       try {
         const trading = HistoryRanges.open({ name: "trading", positionsMax: EVENTS_MAX, ...shared });
-        const accounts = startAccountIndex({ places: trading, recorder, blockHashAt, oldestHeight, log, fail });
+        const accounts = startAccountIndex({ places: trading, directory, recorder, blockHashAt, oldestHeight, log, fail });
         traders = { places: trading, index: accounts, history: createAccountHistory({ events, recorder, index, accounts }) };
       } catch (error) {
-        const full = fullDiskFailureOf(error);
+        const full = fullDiskFailureOf(error, directory);
         if (full !== undefined) fail(full);
         log.warn({ reason: messageOf(error) }, "the orders of accounts are not listed: their index cannot be made");
       }

@@ -38,7 +38,8 @@ export interface OrderIndex extends EventIndex {
 export interface IndexOptions {
   /** Opened with `positionsMax: EVENTS_MAX`. */
   readonly places: HistoryRanges;
-  readonly recorder: Pick<MarketRecorder, "first" | "height" | "blockAt" | "nameOf">;
+  readonly directory: string;
+  readonly recorder: Pick<MarketRecorder, "first" | "height" | "isPaused" | "blockAt" | "nameOf">;
   readonly blockHashAt: (height: Height) => BlockHash | undefined;
   /** The node's oldest block. The index forgets everything below it. */
   readonly oldestHeight: () => Height;
@@ -74,6 +75,8 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
   /** Undefined: no height waits. */
   function readNext(): MarketBlock | undefined {
     const height = Height.of(Math.max(places.height + 1, recorder.first));
+    // HK8: a restart brings the heights that would be skipped.
+    if (recorder.isPaused && height > places.height + 1) return undefined;
     const block = height > recorder.height ? undefined : recorder.blockAt(height);
     const blockHash = options.blockHashAt(height);
     if (block === undefined || blockHash === undefined) return undefined;
@@ -93,7 +96,7 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
     proceed,
     lag: () => recorder.height - places.height,
     onFailure: (reason) => log.warn({ height: places.height, reason }, "the index of orders stands still and is tried again"),
-    onFullDisk: options.fail,
+    disk: options,
   });
   work.noteMore();
   return {

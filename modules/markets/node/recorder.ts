@@ -3,7 +3,7 @@
 
 import type { KeeperContext } from "../../../node/history/keeper.ts";
 import { type Recording, startRecording } from "../../../node/history/recording.ts";
-import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
+import type { ExecutionResult } from "../../../types/application.ts";
 import type { Height } from "../../../types/ids.ts";
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
 import { eventsOfType, slotsIn } from "./event_scan.ts";
@@ -12,14 +12,14 @@ import { noteEdge, noteEntry } from "./event_trees.ts";
 
 type Names = Pick<MarketsReader, "subaccountAt">;
 
-export interface MarketRecorder extends Omit<Recording, "noteMore"> {
+export interface MarketRecorder extends Omit<Recording, "noteMore" | "noteQueued" | "noteDropped"> {
   /** All heights from here to `height` are known. */
   readonly first: Height;
   readonly height: Height;
   /** Call it before a block is executed. After a gap it reads `historyEdge`: the state's Merkle nodes that cover the earlier heights. */
   prepare(height: Height, historyEdge: () => readonly Uint8Array[] | undefined): void;
   /** Call it after each executed block, in order. */
-  note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: Names | undefined): void;
+  note(block: Pick<WrittenBlock, "height" | "since" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: Names | undefined): void;
   /** Undefined: this node has no events of that height. */
   blockAt(height: Height): MarketBlock | undefined;
   nameOf(slot: number, height: Height): SubaccountId | undefined;
@@ -29,6 +29,7 @@ const BLOCKS_AT_ONCE = 64;
 
 export function createMarketRecorder(options: {
   readonly events: MarketEvents;
+  readonly directory: string;
   /** The node's oldest block. Everything below it is deleted, except candles. */
   readonly oldestHeight: () => Height;
   readonly log: KeeperContext["log"];
@@ -36,7 +37,7 @@ export function createMarketRecorder(options: {
   /** The approximate bound on the queue. */
   readonly waitingBytesMax: number;
 }): MarketRecorder {
-  const { events, log } = options;
+  const { events } = options;
   const waiting = new Map<Height, WrittenBlock>();
   /** For each queued block that follows a gap, the Merkle nodes that cover the earlier heights. */
   const edges = new Map<Height, readonly Uint8Array[] | undefined>();
@@ -83,12 +84,13 @@ export function createMarketRecorder(options: {
   });
   const { flush, sync, stop } = recording;
 
-  /** While the file cannot be written, the queue is dropped whenever it is full. Recording then resumes after a gap. */
+  /** HK8: while the file is not written, the queue is dropped whenever it is full. */
   function boundQueue(): void {
     if (waitingBytes < options.waitingBytesMax) return;
     flush();
-    if (waiting.size === 0) return;
-    log.warn({ height: events.height, count: waiting.size }, "too much waits to be written down of the markets, and is forgotten");
+    const [first] = waiting.keys();
+    if (first === undefined) return;
+    recording.noteDropped(first);
     for (const rows of [waiting, edges, names]) rows.clear();
     waitingBytes = 0;
   }
@@ -107,7 +109,7 @@ export function createMarketRecorder(options: {
       const known = [...waiting.keys()].at(-1) ?? events.height;
       if (height > known + 1 || known === 0) edges.set(height, historyEdge());
     },
-    note({ height, timeMs }, { events: blockEvents }, reader) {
+    note({ height, since, timeMs }, { events: blockEvents }, reader) {
       // Blocks that are replayed at a start may be recorded already.
       if (blockEvents === undefined || height <= events.height || waiting.has(height)) {
         edges.delete(height);
@@ -115,10 +117,10 @@ export function createMarketRecorder(options: {
       }
       const { bytes, eventsRoot, receiptsRoot } = blockEvents;
       const names = reader === undefined ? [] : newNames(bytes, reader, height);
-      const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
+      const block = { height, since, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
       waitingBytes += bytesOf(block);
-      recording.noteMore();
+      recording.noteQueued(height);
     },
     flush,
     sync,
@@ -129,6 +131,9 @@ export function createMarketRecorder(options: {
       if (latest !== undefined && latest.height <= height) return { owner: latest.name.owner, number: latest.name.number };
       const later = [...waiting.values()].filter((block) => block.height <= height);
       return later.flatMap((block) => block.names).findLast((name) => name.slot === slot) ?? events.nameOf(slot, height);
+    },
+    get isPaused() {
+      return recording.isPaused;
     },
     get gaps() {
       return recording.gaps;

@@ -5,6 +5,7 @@ import type { Activation } from "../../../ledger/modules/legacy.ts";
 import type { ModulesReader } from "../../../ledger/modules/reader.ts";
 import { messageOf } from "../../../node/command/failure.ts";
 import { type Asked, type Kept, openKeeper } from "../../../node/history/keeper.ts";
+import { activeSince } from "../../../node/history/recording.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
@@ -115,7 +116,8 @@ export function startMarkets(context: ServiceContext): MarketsService {
       const bytes = events?.bytes ?? new Uint8Array(0);
       const names = namesIn(bytes, (slot) => reader?.subaccountAt(slot));
       lastNames = names;
-      kept?.tell(BLOCK_BYTES + bytes.length + NAME_BYTES * names.size).note({ height, timeMs, events, names, edge });
+      const since = edge && activeSince([...(activation ? [activation] : []), ...ledger.modules.active]);
+      kept?.tell(BLOCK_BYTES + bytes.length + NAME_BYTES * names.size).note({ height, since, timeMs, events, names, edge });
       if (reader === undefined) return;
       depth.note(block, reader);
       if (events !== undefined) byOwner.note({ height, timeMs, events: bytes }, { subaccountAt: (slot) => names.get(slot) });

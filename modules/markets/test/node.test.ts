@@ -228,7 +228,8 @@ t.test(
       write(blocks);
     };
     const log = { warn: () => undefined };
-    const recorder = createMarketRecorder({ events, oldestHeight: () => Height.of(1), log, waitingBytesMax: 10_000 });
+    let oldest = 1;
+    const recorder = createMarketRecorder({ events, oldestHeight: () => Height.of(oldest), log, waitingBytesMax: 10_000 });
     const runTo = (height: number): void => {
       while (fixture.ledger.height < height) {
         const block = fixture.block({ open: [[BOB, place("sell", { id: fixture.ledger.height })]] });
@@ -246,6 +247,9 @@ t.test(
     t.ok(first > 50, `${first}`);
     isFull = false;
     runTo(61);
+    recorder.flush();
+    t.same([events.height, recorder.blockAt(Height.of(61))?.height], [5, 61], "HK8: it is paused, and streams go on");
+    oldest = 7;
     recorder.flush();
     t.same([events.first, events.height, recorder.first], [first, 61, first]);
     const [rested] = streamedEvents(events.blockAt(Height.of(61)) as MarketBlock, (slot) => recorder.nameOf(slot, Height.of(61)));

@@ -86,6 +86,7 @@ t.test("NM1, X60: upgrade plans bring a node part, receipt proofs and the market
   for (const when of ["without a restart", "after a restart"]) {
     const plan = { fromHeight: second.height, parametersHash: hashMarketParameters(terms) };
     t.hasStrict(await status(), { markets: plan }, when);
+    t.equal((await status()).historyGaps, undefined, "HK7: a history that a plan begins has no gap");
     t.strictSame((await jsonOf(node, "markets")).markets, [], when);
     t.strictSame((await jsonOf(node, `accounts/${account.id}/fills`)).fills, [], when);
     t.match(await provenReceipt(written.hash), proven, when);

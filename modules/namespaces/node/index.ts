@@ -17,6 +17,7 @@ export const node: NodeModule<Recorder> = {
   start: (context) => (context.keepsHistory ? startRecorder(context) : undefined),
   fileKinds: ["namespaces"],
   databases: [ENTRY_FILE],
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "namespaces"), wasSparse: true },
   routes(view) {
     const budget = createBudget({ ...READ_TIME, nowMs: performance.now() });
     return [

@@ -10,6 +10,7 @@ export const history: RowKeeperKind<EntriesOfBlock["entries"][number], EntryRead
   name: "namespaces",
   open: (chainId, { dataDirectory, store, log, fail }) =>
     keepRows({
+      directory: dataDirectory,
       store,
       log,
       fail,

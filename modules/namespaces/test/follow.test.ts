@@ -134,7 +134,8 @@ t.test("SQ6: entries are on disk before a snapshot, a replay adds none, and gaps
   const [dataDirectory, chainId, hash] = [temporary(t), "c".repeat(64), "1".repeat(64)];
   const store = { oldestHeight: 1 };
   const warnings: unknown[] = [];
-  const service = startRecorder({ chainId, dataDirectory, store, log: { warn: (fields) => warnings.push(fields) } });
+  const ledger = { modules: { active: [{ api, fromHeight: 1 }] } };
+  const service = startRecorder({ chainId, dataDirectory, ledger, store, log: { warn: (fields) => warnings.push(fields) } });
   const { appended } = api.events;
   const execute = (height) => {
     const payload = encodePayload(appended, {

@@ -28,6 +28,7 @@ export const node: NodeModule<Recorder> = {
   },
   fileKinds: ["rollups"],
   databases: [BATCH_FILE],
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "rollups"), wasSparse: true },
   routes(view) {
     const budget = createBudget({ ...READ_TIME, nowMs: performance.now() });
     return [

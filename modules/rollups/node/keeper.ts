@@ -10,6 +10,7 @@ export const history: RowKeeperKind<BatchRow, BatchReads> = {
   name: "rollups",
   open: (chainId, { dataDirectory, store, log, fail }) =>
     keepRows({
+      directory: dataDirectory,
       store,
       log,
       fail,

@@ -4,6 +4,7 @@ import { createBudget } from "../../../p2p/rate_limiter.ts";
 import { MODULE_EVENTS_FILE } from "../../../storage/module_events.ts";
 import { openKeeper } from "../../history/keeper.ts";
 import { EVENTS_KEEPER } from "../../history/module_events.ts";
+import { activeSince } from "../../history/recording.ts";
 import type { NodeModule } from "../../modules/interface.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 import type { ModulesCore } from "./core.ts";
@@ -20,6 +21,7 @@ const EVENT_BYTES = 256;
 
 export const kernelNode: NodeModule<ModulesCore> = {
   databases: [MODULE_EVENTS_FILE],
+  recorded: { isDue: ({ modules }) => modules.some(({ legacy }) => legacy === undefined) },
   start,
   routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
 };
@@ -45,9 +47,10 @@ function start(context: ServiceContext): ModulesCore {
     },
     onExecuted({ height, timeMs }, { moduleEvents = [], moduleFailures }) {
       if (moduleFailures !== undefined) droppedPlan.note(height, moduleFailures);
-      if (events === undefined || ledger.modules.active.every(({ api }) => api.legacy !== undefined)) return;
+      const since = activeSince(ledger.modules.active.filter(({ api }) => api.legacy === undefined));
+      if (events === undefined || since === undefined) return;
       const bare = moduleEvents.map(({ attachment: _, ...event }) => event);
-      events.tell(bare.reduce((sum, { payload }) => sum + EVENT_BYTES + payload.length, 0)).note({ height, timeMs, events: bare });
+      events.tell(bare.reduce((sum, { payload }) => sum + EVENT_BYTES + payload.length, 0)).note({ height, since, timeMs, events: bare });
     },
     beforeSnapshot: () => events?.call.sync(),
     get gaps() {

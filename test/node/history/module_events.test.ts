@@ -85,12 +85,16 @@ t.test("E34, HK7: pruning and a gap move the first height, and only pruning dele
 
 t.test("a file that cannot be written stops no block: events wait up to a bound, and the history resumes after a gap", async (t) => {
   let isBroken = true;
-  const { recorder, note, positionsOf, warnings } = recorderOn(t, join(t.testdir(), "events.sqlite"), { isBroken: () => isBroken });
+  let oldest = 1;
+  const options = { isBroken: () => isBroken, oldest: () => oldest };
+  const { recorder, note, positionsOf, warnings } = recorderOn(t, join(t.testdir(), "events.sqlite"), options);
   note(1, Array(70_000).fill(1));
   note(2, [1]);
   recorder.flush();
   t.match(warnings, [{ history: "events", reason: "the file is locked" }]);
   isBroken = false;
+  t.equal(positionsOf(1), "", "HK8: it is paused until the dropped block is pruned");
+  oldest = 2;
   t.equal(positionsOf(1), "2-0");
   t.equal(recorder.first, 2);
 });
