@@ -44,8 +44,7 @@ export function createMachine(options: ConsensusOptions): Machine {
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
-  const isKeyShared = options.harness?.isKeyShared === true;
-  const foreign = isKeyShared ? undefined : foreignAmong(held, { self, records, finalView: finalHead.view, options });
+  const foreign = options.harness?.isKeyShared ? undefined : foreignAmong(held, { self, records, finalView: finalHead.view, options });
   return {
     options,
     epoch: domain.epoch,

@@ -75,6 +75,7 @@ export function createKeygenSession(options: KeygenOptions): KeygenSession {
       if (shareKey !== undefined && !suite.isDealOfShare(deal, shareKey)) return false;
       return suite.isDealWellFormed({ deal, threshold, recipients: recipients.length, context: contextOf(dealt) });
     },
+    // KG9: one equation checks all shares of a reveal.
     isRevealGood: (deal, silent, shares) => suite.areDealtShares({ deal, recipients: silent, shares }),
   };
 }
