@@ -37,6 +37,8 @@ export interface Senders {
 }
 
 const RESULT_MS_MAX = 5_000;
+const OUTAGE_MS_MAX = 120_000;
+const OUTAGE_POLL_MS = 500;
 const LEVEL_MS_MAX = 30_000;
 const LEVEL_POLL_MS = 20;
 /** Open and unlinked. The node decides which transactions have priority. */
@@ -57,6 +59,15 @@ export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets
     });
     if (!(result instanceof ClientError)) executed++;
     return result;
+  }
+
+  /** On a slow machine, a scenario's faults can take all nodes down before its workload has begun. */
+  async function attemptUntilSent(client: Client, operations: Operations): Promise<Receipt | ClientError> {
+    for (const untilMs = runningMs() + OUTAGE_MS_MAX; ; await pause(OUTAGE_POLL_MS, signal)) {
+      const result = await attempt(client, operations);
+      const isOutage = result instanceof ClientError && result.type === "notSent" && result.reason === "unanswered";
+      if (!isOutage || signal.aborted || runningMs() > untilMs) return result;
+    }
   }
 
   function own(work: Promise<unknown>): void {
@@ -89,7 +100,7 @@ export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets
     },
     require: (client, operations, done = []) =>
       retryAfterStandstill(async () => {
-        const result = await attempt(client, operations);
+        const result = await attemptUntilSent(client, operations);
         if (result instanceof ClientError)
           throw new CommandFailure(
             result.reason === "moduleInactive" ? "usage" : "liveness",
