@@ -42,7 +42,12 @@ export function startMaker(senders: Senders, { client, market, side, operationsP
   // Order ids count for the subaccount, across its markets.
   let nextId = market * 1_000 * CHURN_ID_FIRST;
   let lastMs = Date.now();
+  /** Of a transaction without a result. They would pile up until the maker has too many orders, which a move then ends (SH5). */
+  let unknown: readonly number[] = [];
+  const cancelsOf = (ids: readonly number[]) => ids.map((id) => cancelOrder({ market, id }));
   senders.repeat(EVERY_MS, async () => {
+    if (unknown.length > 0 && !(await senders.send(client, cancelsOf(unknown)))?.results.length) return;
+    unknown = [];
     const count = Math.min(BATCH_MAX, Math.floor((operationsPerSecond() * (Date.now() - lastMs)) / 2_000));
     if (count === 0) return;
     lastMs = Date.now();
@@ -50,12 +55,15 @@ export function startMaker(senders: Senders, { client, market, side, operationsP
     const cancelled = open.splice(0);
     const placed = Array.from({ length: count }, () => nextId++);
     const receipt = await senders.send(client, [
-      ...cancelled.map((id) => cancelOrder({ market, id })),
+      ...cancelsOf(cancelled),
       ...placed.map((id) => placeOrder(restingOrder(market, id))),
       placeOrder({ market, id: nextId++, side, price: FIRST_PRICE, size: SIZE, tillMs: Date.now() + TRADE_LIFE_MS }),
     ]);
     const results = receipt?.results ?? [];
-    if (results.length === 0) return;
+    if (results.length === 0) {
+      unknown = [...cancelled, ...placed];
+      return;
+    }
     tally.cancels += cancelled.length;
     tally.missed += cancelled.filter((_, at) => results[at] !== "ok").length;
     tally.unfunded += results.filter((name) => name === "freeTooLow").length;
