@@ -5,15 +5,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "../../../../client/modules/client.ts";
 import { orThrow } from "../../../../client/modules/errors.ts";
 import type { EventMethod } from "../../../../client/modules/interface.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
 import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import { CheckFailure } from "../../../../testnet/verdict/failures.ts";
 import type { Fields, Values } from "../../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
 import { rollups } from "../../api.ts";
 
 type State = InferShape<typeof rollups.queries.stateOf.output>;
 
+const CLOCK_CHECK = "rollups.clocksStandInHalt";
 const SHARED = { validators: 4, takesCheckout: false } as const;
 
 const falseClaim: ProcessScenario = {
@@ -50,7 +51,7 @@ const sequencerGone: ProcessScenario = {
 const haltInDispute: ProcessScenario = {
   ...SHARED,
   name: "halt_in_dispute",
-  purpose: "The chain stands for three periods in the middle of a rollup's dispute: no clock runs out, and the false claim is refuted.",
+  purpose: "The chain stands for three periods in the middle of a rollup's dispute: its clocks stand too, and the false claim is refuted.",
   traffic: { rollup: "50", "false-claims": true, "false-steps": "200" },
   prepare: () => ({
     async tell(stage) {
@@ -70,9 +71,13 @@ const haltInDispute: ProcessScenario = {
       const refuted = await countRefuted(stage);
       await stage.act("restart V2 and V3 after three periods", [2, 3], command("restart", 2), command("restart", 3));
       await stage.goOn();
+      // The clocks are read directly. A timeout would not show it, since the moves themselves may use up a clock on a slow machine.
+      const after = await stateWhen(stage, "the rollup is read", () => true);
+      const leftOutMs = Number(after.blockTimeMs - state.blockTimeMs - (after.disputeMs - state.disputeMs));
+      if (leftOutMs < 2 * state.periodMs)
+        throw new CheckFailure(CLOCK_CHECK, "safety", `MK36: the clocks left out only ${leftOutMs} ms of a halt of three periods`);
+      stage.check({ name: CLOCK_CHECK, count: 1, unit: "halts" });
       await until("the false claim is refuted", async () => (await countRefuted(stage)) > refuted);
-      if ((await resolvedAmongParties(stage)).some(({ isTimeout }) => isTimeout))
-        throw new CommandFailure("safety", "MK36: a dispute was decided by its clock, although both sides kept moving");
       await conclude(stage);
     },
   }),
