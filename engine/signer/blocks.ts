@@ -1,6 +1,7 @@
 /** RS19: the blocks of the signer's votes, which it never parses. RS20: they leave in the order in which they came, so that its driver
  *  frees whole files. Safety does not rest on them, and no request is refused for their sake. */
 
+import { bytesEqual } from "../../types/bytes.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import { type BlockName, SIGNER_BLOCK_BYTES_KEPT, SIGNER_BLOCK_VIEWS_KEPT, SIGNER_BLOCKS_MAX } from "../../types/signer/messages.ts";
 import type { SignerPosition, VotedBlock } from "./interface.ts";
@@ -8,6 +9,8 @@ import type { SignerPosition, VotedBlock } from "./interface.ts";
 export class VotedBlocks {
   /** Oldest first. */
   readonly #blocks: VotedBlock[];
+  /** The lease under which a block came, unless that was before our start. */
+  readonly #leases = new WeakMap<VotedBlock, number>();
   #bytes: number;
 
   constructor(stored: readonly VotedBlock[]) {
@@ -23,10 +26,14 @@ export class VotedBlocks {
     return this.#blocks.findLast((block) => block.blockHash === blockHash)?.bytes;
   }
 
-  /** False if it is held already, or its view is full. FF12: a view has one block for each validator's vote at most. */
-  add(block: VotedBlock, { validators }: SignerPosition): boolean {
+  /** False if it is held already, or its view is full. FF12: a view has one block for each validator's vote at most. Each lease may
+   *  correct a block once, since an earlier holder may have sent junk under its hash. */
+  add(block: VotedBlock, { validators }: SignerPosition, lease: number): boolean {
     const ofView = this.#blocks.filter(({ epoch, view }) => epoch === block.epoch && view === block.view);
-    if (ofView.length >= validators.set.validators.length || this.bytesOf(block.blockHash) !== undefined) return false;
+    const held = ofView.findLast(({ blockHash }) => blockHash === block.blockHash);
+    if (held === undefined && ofView.length >= validators.set.validators.length) return false;
+    if (held !== undefined && (this.#leases.get(held) === lease || bytesEqual(held.bytes, block.bytes))) return false;
+    this.#leases.set(block, lease);
     this.#blocks.push(block);
     this.#bytes += block.bytes.length;
     return true;

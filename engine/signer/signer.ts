@@ -90,7 +90,7 @@ class Signer implements SignerMachine {
       case "sign": {
         const { result, change } = hasLease ? answerRequest(message.request, this.#state, this.#options) : refused("noLease");
         if (change !== undefined) this.#record(change);
-        if (result.ok) this.#storeBlockOf(message.request);
+        if (result.ok) this.#storeBlockOf(message.request, message.lease);
         // A repetition waits too: the entry that it repeats may not be synced yet.
         const awaitsSync = isBallotRequest(message.request);
         this.#effects.push({ type: "send", connection, message: { type: "signed", id: message.id, result }, awaitsSync });
@@ -121,11 +121,11 @@ class Signer implements SignerMachine {
   }
 
   /** RS19, RS21: a repetition may bring the block of a vote that a node of release 0.5.0 has had recorded. */
-  #storeBlockOf(request: SignRequest): void {
+  #storeBlockOf(request: SignRequest, lease: number): void {
     if (request.kind !== "vote" || request.block === undefined || request.ballot.kind === "commit" || !namesBlock(request.ballot)) return;
     const { kind: _, ...name } = request.ballot;
     const block = { ...name, bytes: request.block };
-    if (this.#blocks.add(block, this.#state.position)) this.#block = block;
+    if (this.#blocks.add(block, this.#state.position, lease)) this.#block = block;
   }
 
   /** RS7: a node's newer connection replaces its older one. Undefined for a connection that was replaced or has closed. */

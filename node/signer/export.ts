@@ -168,9 +168,11 @@ async function blocksFor(store: Store, from: { readonly place: RecordPlace; read
   const { validators, boundary } = state.position;
   const start = boundary && { height: boundary.closing.height, view: boundary.closing.view, newcomers: [] };
   const context = { domain: domainOf(chainId, validators), validators, start, bls: (await loadBlsBackend()).suite, verifyEd25519 };
-  return readBlocks(blocksPlaceOf(from.place, from.record)).flatMap(({ blockHash, bytes }) => {
+  const valid = readBlocks(blocksPlaceOf(from.place, from.record)).flatMap(({ blockHash, bytes }) => {
     const block = decodeBlockInPlace(bytes);
     if (block?.header.epoch !== epoch || block.header.view <= finalView || hashHeader(block.header) !== blockHash) return [];
     return isBodyUnderRoot(block) && isBlockJustified(block, context) ? { blockHash, block } : [];
   });
+  // Two leases may each have sent a block.
+  return [...new Map(valid.map((each) => [each.blockHash, each])).values()];
 }

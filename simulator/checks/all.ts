@@ -55,7 +55,7 @@ import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
-import { createSignersChecker, withLocalKeys, withSecondNodes, withSurvivors } from "./signers.ts";
+import { createSignersChecker, withLocalKeys, withSecondNodes, withSecondNodesLists, withSurvivors } from "./signers.ts";
 import { createSkipsChecker } from "./skips.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
@@ -88,7 +88,7 @@ export function createCheckers({
   const lacking = scenario.modules?.lacking.map(({ validator }) => validator);
   const canForge = scenario.protocol.sharedChecks !== undefined || hasFastFinality(scenario);
   const ofOneSet = (): readonly Checker[] => [
-    ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed })),
+    ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed, scenario })),
     createGrowthChecker(cluster, scenario),
   ];
   return [
@@ -127,7 +127,7 @@ export function createChangingSetCheckers(given: {
   const chain = createFinalChain(cluster);
   const activation = createFastActivation(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
-  const sealed = { blocks: createSealedBlocks(), isUndisturbed: hasNoFaults(scenario) };
+  const sealed = { blocks: createSealedBlocks(), isUndisturbed: hasNoFaults(scenario), scenario };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
     const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs, activation });
     epochs.push(consensus);
@@ -234,7 +234,7 @@ export function createConsensusCheckers({
 /** Secrecy and censorship resistance are checked only with at most f Byzantine validators, since they do not hold beyond that. */
 export function createSealingCheckers(
   cluster: CheckedCluster,
-  given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks },
+  given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks; readonly scenario?: Scenario },
 ): readonly Checker[] {
   const { chain, isUndisturbed, blocks = createSealedBlocks() } = given;
   const holders = holdersOf(cluster);
@@ -250,7 +250,7 @@ export function createSealingCheckers(
           createEavesdropper(cluster, { blocks, irrevocable, leaks, suite: cluster.sealingSuite }),
         ]),
     createSealedLaneChecker(cluster, { blocks, isUndisturbed }),
-    ...(isBroken ? [] : [createNoCensorshipChecker(cluster, { blocks, chain })]),
+    ...(isBroken ? [] : [withSecondNodesLists(createNoCensorshipChecker(cluster, { blocks, chain }), given.scenario)]),
     createSameOpeningsChecker(cluster),
   ];
 }

@@ -8,6 +8,7 @@ import type { VotePayload } from "../../types/votes/vote.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { hasSigner, validatorOfNode } from "../scenario/signer_plan.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
+import { isOfBuilders } from "../trace/events.ts";
 import type { SignedPayload, SignerEvent } from "../trace/signer_events.ts";
 import { areEvidence } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -38,6 +39,20 @@ export function withSecondNodes(checker: Checker, scenario: Scenario): Checker {
       if (!("validator" in event)) return checker.observe(event);
       const validator = validatorOfNode(scenario, event.validator);
       return validator === undefined ? undefined : checker.observe({ ...event, validator });
+    },
+  };
+}
+
+/** The checker sees the inclusion lists of both nodes of a validator. A new holder's list may name less than its predecessor's. */
+export function withSecondNodesLists(checker: Checker, scenario: Scenario | undefined): Checker {
+  if (scenario?.signers === undefined) return checker;
+  return {
+    ...checker,
+    observesBuilders: true,
+    observe(event) {
+      if (event.type === "sent" && event.message.type === "list")
+        return checker.observe({ ...event, from: validatorOfNode(scenario, event.from) ?? event.from });
+      return isOfBuilders(event, scenario.weights.length) ? undefined : checker.observe(event);
     },
   };
 }

@@ -139,6 +139,21 @@ export function adoptHeaderSync(context: Context, sync: HeaderSync): void {
   seekBlocks(context);
 }
 
+/** RS19: continues the chain below a proof of finality with the headers that we hold or `find` has, which must match their hashes. */
+export function extendHeaderSync(context: Context, find: (blockHash: BlockHash) => BlockHeader | undefined): void {
+  const { catchUp, bodies } = context.blocks;
+  const sync = catchUp.final;
+  if (sync === undefined) return;
+  const { length } = sync.chain;
+  while (!hasMet(sync, finalHeadOf(context))) {
+    const blockHash = nextOf(sync);
+    const header = bodies.get(blockHash)?.proposal.header ?? find(blockHash);
+    if (header === undefined) break;
+    sync.chain.push({ blockHash, header });
+  }
+  if (sync.chain.length > length) adoptHeaderSync(context, sync);
+}
+
 const nextOf = ({ certificate, chain }: HeaderSync): BlockHash => chain.at(-1)?.header.parentHash ?? certificate.ballot.blockHash;
 
 function askPage(context: Context, sync: HeaderSync): void {

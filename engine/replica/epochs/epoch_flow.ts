@@ -32,7 +32,6 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
     if (context.lease === undefined) outbox.durable.stop = { type: "resumed" };
     outbox.effects.push({ type: "signingStop", change: { type: "resumed" } });
   }
-  const { validators, self } = context.epochContext;
   if (context.sealing !== undefined) setSealingEpoch(context.sealing, context.epochContext);
   const blockHash = hashHeader(proof.closing);
   blocks.tipView = proof.closing.view;
@@ -45,7 +44,12 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   notifyEpoch(context);
   outbox.effects.push({ type: "spreadBoundary", proof });
   context.feed({ type: "start" });
-  // R16: the others asked for our report before we reached this epoch.
+  reportSignatures(context);
+}
+
+/** R16: the others asked for our report before we reached this epoch. */
+export function reportSignatures(context: Context): void {
+  const { validators, self } = context.epochContext;
   for (const index of validators.set.validators.keys()) {
     if (self !== undefined && index !== self) context.feed({ type: "signaturesAsked", by: ValidatorIndex.of(index) });
   }

@@ -21,7 +21,7 @@ export type LeaseEffect =
   | { readonly type: "showSigner"; readonly proof: ChainProof }
   /** RS19: asks for a block that the grant lists. */
   | { readonly type: "fetchSignerBlock"; readonly blockHash: BlockHash }
-  /** RS10 is met, or the lease is lost: open the network again. An `epochBegan` precedes it. */
+  /** RS10 is met, RS22 applies, or the lease is lost: open the network again, unless it has that role already. */
   | { readonly type: "roleChanged"; readonly isActive: boolean }
   /** The moment of a handover has come (RS14), or the grant is of an epoch that has ended. `roleChanged` precedes it if we were active. */
   | { readonly type: "releaseLease" };

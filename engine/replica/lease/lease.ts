@@ -27,6 +27,8 @@ export interface Lease {
   grant: Grant | undefined;
   /** The grant that the consensus core was made with. It follows `grant` at the end of a step. */
   taken: Grant | undefined;
+  /** RS22: we have the validator's links under this grant, and have not taken it yet. */
+  sharing: { readonly grant: Grant; spreadAtMs: number } | undefined;
   /** The epoch in which the grant's proofs were last acted on. */
   provenIn: Epoch | undefined;
   /** RS4: the signer's anchor is at least this. */
@@ -39,7 +41,7 @@ export interface Lease {
   /** RS10: recorded votes and keeps whose block we have not stored, and the last request for such a block. */
   heldBack: readonly CastVote[];
   blockRequest: SyncRequest | undefined;
-  /** RS19: blocks of recent views that the signer has. */
+  /** RS19: blocks of recent views that we have sent under this grant. Those that it lists may be a hostile node's junk. */
   carried: readonly BlockName[];
   /** RS19: the grant's blocks on their way from the signer into this node. */
   unfetched: BlockName[];
@@ -54,6 +56,7 @@ export function createLease(identity: Pick<Lease, "self" | "own">): Lease {
     ...identity,
     grant: undefined,
     taken: undefined,
+    sharing: undefined,
     provenIn: undefined,
     anchor: View.ZERO,
     shownFinalView: View.ZERO,

@@ -105,7 +105,7 @@ function showCertificate({ outbox }: Context, lease: Lease, certificate: Certifi
   if (certificate.ballot.view > lease.anchor) lease.anchor = certificate.ballot.view;
 }
 
-/** RS19: the encoded block for the request of this vote. Undefined if it needs none, or the signer has it or stores none (RS21). */
+/** RS19: the encoded block for the request of this vote. Undefined if it needs none, we have sent it, or the signer stores none (RS21). */
 function blockToCarry({ blocks }: Context, lease: Lease, ballot: VotePayload): Uint8Array | undefined {
   const body = ballot.kind === "commit" ? undefined : blocks.bodies.get(ballot.blockHash);
   if (lease.grant?.blocks === undefined || body?.transactions.isWhole !== true) return undefined;

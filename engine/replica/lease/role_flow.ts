@@ -9,7 +9,7 @@ import { emptySafetyRecord, type SafetyRecord } from "../../../types/votes/safet
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { drainFinalQueue } from "../blocks/final_flow.ts";
 import { armTimer, type Context, finalHeadOf, isBelowCheckpoint, moveTo } from "../context.ts";
-import { acceptBoundary, notifyEpoch } from "../epochs/epoch_flow.ts";
+import { acceptBoundary, notifyEpoch, reportSignatures } from "../epochs/epoch_flow.ts";
 import { membershipOf } from "../epochs/epochs.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import { reopenAs } from "../sealing/decryption_flow.ts";
@@ -19,6 +19,7 @@ import type { LeaseInput } from "./interface.ts";
 import { isHolder, type Lease } from "./lease.ts";
 import { acceptSignature } from "./requests.ts";
 import { acceptSignerBlock } from "./signer_blocks.ts";
+import { endSharing, shareWhileWaiting } from "./waiting_shares.ts";
 
 /** RS14: how long a handover waits for a proposal of ours. */
 const HANDOVER_WAIT_MS = 1_000;
@@ -50,6 +51,7 @@ export function advanceRole(context: Context, lease: Lease, settle: () => void):
   const isReleasing = isReleaseDue(context, lease);
   if (isReleasing) setGrant(lease, undefined);
   if (lease.taken !== undefined && lease.taken !== lease.grant) changeRole(context, { lease, grant: undefined, settle });
+  if (lease.sharing !== undefined && lease.sharing.grant !== lease.grant) endSharing(context, lease);
   if (isReleasing) context.outbox.effects.push({ type: "releaseLease" });
   const { grant } = lease;
   if (grant === undefined || grant === lease.taken) return;
@@ -58,7 +60,12 @@ export function advanceRole(context: Context, lease: Lease, settle: () => void):
     offerProofs(context, grant);
     settle();
   }
-  if (isInStep(context, grant)) changeRole(context, { lease, grant, settle });
+  if (isInStep(context, grant)) return changeRole(context, { lease, grant, settle });
+  const epoch = epochOf(context);
+  shareWhileWaiting(context, lease, grant);
+  settle();
+  // Our own shares may have been the last that the epoch needed.
+  if (epoch !== epochOf(context)) advanceRole(context, lease, settle);
 }
 
 const epochOf = ({ epochContext }: Context): Epoch => epochContext.domain.epoch;
@@ -69,8 +76,8 @@ function setGrant(lease: Lease, grant: Grant | undefined): void {
   lease.handover = undefined;
   lease.heldBack = [];
   lease.pending.clear();
-  lease.carried = grant?.blocks ?? [];
-  lease.unfetched = [...lease.carried];
+  lease.carried = [];
+  lease.unfetched = [...(grant?.blocks ?? [])];
   lease.fetching = undefined;
   lease.fetched = [];
 }
@@ -128,8 +135,11 @@ function changeRole(
   notifyEpoch(context);
   outbox.effects.push({ type: "roleChanged", isActive: grant !== undefined });
   if (grant !== undefined) lease.anchor = anchorOf(grant);
-  reopenAs(context);
+  reopenAs(context, self);
   context.feed({ type: "start" });
+  // RS22: our links stay, and the core of the ended epoch has answered nobody.
+  if (lease.sharing !== undefined) reportSignatures(context);
+  lease.sharing = undefined;
   for (const certificate of known.certificates) context.feed({ type: "certificate", from: SELF, certificate });
   for (const { proposal } of known.blocks) if (!recovered.proposals.includes(proposal)) context.feed({ type: "inheritedBlock", proposal });
   drainFinalQueue(context);

@@ -8,6 +8,7 @@ import type { BlockName } from "../../../types/signer/messages.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
 import type { Body } from "../blocks/bodies.ts";
 import { drainFinalQueue } from "../blocks/final_flow.ts";
+import { extendHeaderSync } from "../blocks/header_flow.ts";
 import { proposalOf } from "../blocks/recovery.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint } from "../context.ts";
 import type { LeaseInput } from "./interface.ts";
@@ -38,6 +39,9 @@ export function advanceSignerBlocks(context: Context, lease: Lease, settle: () =
     context.outbox.effects.push({ type: "fetchSignerBlock", blockHash: name.blockHash });
   }
   if (lease.fetched.length === 0 || isBelowCheckpoint(context)) return;
+  // A peer serves only the headers of blocks that it has validated, which may wait for this very finality.
+  extendHeaderSync(context, (hash) => lease.fetched.find(({ blockHash }) => blockHash === hash)?.block.header);
+  settle();
   lease.fetched = lease.fetched.filter((fetched) => isLacking(context, fetched) && !isHandedOver(context, fetched, settle));
 }
 

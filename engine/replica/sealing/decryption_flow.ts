@@ -41,11 +41,11 @@ export function holdBlock(context: Context, body: Body): void {
 }
 
 /** RS10, RS11: our role has changed. Blocks are held again under the new one, so a validator sends its shares of those that are final. */
-export function reopenAs(context: Context): void {
+export function reopenAs(context: Context, self: ValidatorIndex | undefined): void {
   const { sealing, blocks } = context;
   if (sealing === undefined) return;
   const { openings: before, proposedView } = sealing;
-  setSealingEpoch(sealing, context.epochContext);
+  setSealingEpoch(sealing, { ...context.epochContext, self });
   sealing.proposedView = proposedView;
   for (const blockHash of blocks.retained) {
     const openings = before.openingsOf(blockHash);

@@ -37,6 +37,19 @@ t.test("RS19: a repetition brings the block of a vote that came without one, and
   t.same([signer.writes, granted(signer).map(({ blockHash }) => blockHash)], [1, [A]]);
 });
 
+t.test("RS19: each lease may replace the bytes of a block once, also in a full view", async (t) => {
+  const signer = holding();
+  const send = (block: Uint8Array, lease: number) => signer.ask({ ...vote("keep", 1, { blockHash: hashOf(1) }), block }, { lease });
+  const fetch = (lease: number) => signer.send({ type: "fetch", lease, blockHash: hashOf(1) })[0].block;
+  for (const byte of [7, 8]) t.equal(send(Uint8Array.of(byte), 1), "signed");
+  for (const number of [2, 3, 4]) signer.ask(withBlock("keep", 1, { blockHash: hashOf(number) }));
+  t.same([fetch(1), granted(signer).length], [Uint8Array.of(7), 4]);
+  for (const bytes of [BYTES, Uint8Array.of(9)]) t.equal(send(bytes, 2), "signed");
+  t.same([fetch(2), granted(signer).length], [BYTES, 5]);
+  t.equal(send(BYTES, 3), "signed");
+  t.equal(granted(signer).length, 5, "equal bytes are not stored again");
+});
+
 t.test("RS20: a view has one block for each validator at most, and further keeps are signed all the same", async (t) => {
   const signer = holding();
   for (let number = 1; number <= 6; number++) t.equal(signer.ask(withBlock("keep", 1, { blockHash: hashOf(number) })), "signed");
