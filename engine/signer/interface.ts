@@ -1,5 +1,6 @@
 /** The remote signer as a pure machine: its durable state, inputs and effects. `node/signer/` and the simulator drive it.
- *  The node's side is not here: RS8 when it asks, RS9 what it does without the lease, and RS11 when it gives the lease up. */
+ *  The node's side is not here: RS8 when it asks, RS9 what it does without the lease, and RS11 when it gives the lease up.
+ *  Nor is RS22, what it does while it waits for the next epoch. */
 
 import type { BlsBackend } from "../../types/backends.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
