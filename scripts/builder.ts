@@ -1,11 +1,10 @@
 /** `npm run builder -- …`: one builder, its key, or its registration. See `--help`. */
 
-import { useCompileCache } from "../node/command/compile_cache.ts";
 import { runProgram } from "../node/command/prebuild.ts";
 import { ignoreStraySignals } from "../node/command/signals.ts";
 import { exitIfUnsupported } from "../node/operator/platform.ts";
 
 await exitIfUnsupported();
 ignoreStraySignals();
-useCompileCache();
+(await import("../node/command/compile_cache.ts")).useCompileCache();
 await runProgram("scripts/programs/builder.ts", () => import("./programs/builder.ts"));

@@ -10,7 +10,8 @@ import { type ComparedRow, type Comparison, compareRow, type Row, type Side } fr
 import { untilInterrupted } from "./harness.ts";
 import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
 import { ORDERS_ROW } from "./orders/steps.ts";
-import { compareStarts } from "./start.ts";
+import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
+import { compareStarts, START_ROW } from "./start.ts";
 
 export interface ComparisonPlan {
   readonly rows: readonly Row[];
@@ -19,8 +20,8 @@ export interface ComparisonPlan {
   readonly pairs: number;
   /** Undefined if the row `orders` is not wanted. */
   readonly orders?: OrdersTiming | undefined;
-  /** Whether the row `start` is wanted. */
-  readonly hasStart?: boolean;
+  /** The rows `start` and `signers-…` run only if they are named here. */
+  readonly only?: readonly string[];
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
 }
@@ -29,7 +30,7 @@ const HELP_DEADLINE_MS = 120_000;
 
 /** `wanted` is a commit or a directory. Rejects with Interrupted after a signal, when all processes and files are gone. */
 export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Comparison> {
-  const { seconds, pairs, orders, say } = plan;
+  const { seconds, pairs, orders, say, only = [] } = plan;
   return untilInterrupted((signal) =>
     withCheckout(wanted, { repository: PROJECT_ROOT, install: INSTALL, say, signal, cache: plan.cache }, async (other) => {
       const own = { name: "this checkout", root: PROJECT_ROOT };
@@ -48,7 +49,11 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         const sides = { theirs: ordersSideOf(other, orders, { say, signal }), ours: ordersSideOf(own, orders, { say, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
-      if (plan.hasStart === true) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
+      for (const row of SIGNERS_ROWS.filter(({ name }) => only.includes(name))) {
+        const sides = { theirs: signersSideOf(other, { seconds, signal }), ours: signersSideOf(own, { seconds, signal }) };
+        rows.push(await compareRow(row, { sides, pairs, say }));
+      }
+      if (only.includes(START_ROW.name)) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
       return { against: other.name, seconds: plan.rows.length > 0 ? seconds : (orders?.seconds ?? seconds), rows };
     }),
   );

@@ -87,20 +87,13 @@ const TRANSFERS = rowOf("transfers", "--load 8000", [
   MEMORY,
 ]);
 
-const PAYLOADS = rowOf("payloads", "--load 60000 --application null", [
-  { name: "payloads/s", read: ({ txPerSecond }) => txPerSecond, offered: 60_000 },
-  MEDIAN,
-  MEMORY,
-]);
-
-/** RS19: every block then crosses a connection to a signer, and is written once more. */
-const withSigners = (row: Row): Row => ({ ...row, name: `signers-${row.name}`, args: [...row.args, "--signers"] });
-
 export const ROWS: readonly Row[] = [
-  PAYLOADS,
+  rowOf("payloads", "--load 60000 --application null", [
+    { name: "payloads/s", read: ({ txPerSecond }) => txPerSecond, offered: 60_000 },
+    MEDIAN,
+    MEMORY,
+  ]),
   TRANSFERS,
-  withSigners(PAYLOADS),
-  withSigners(TRANSFERS),
   // This load has 16,384 senders, so none signs often enough for a table (ET2).
   rowOf("rare-keys", "--load 262144", [{ name: "transfers/s", read: ({ txPerSecond }) => txPerSecond }, MEMORY]),
   { ...TRANSFERS, name: "shared", ourArgs: ["--signatures", "shared"] },

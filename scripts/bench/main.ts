@@ -27,6 +27,7 @@ import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 import { SIGNERS_BENCH } from "./signers_bench.ts";
+import { SIGNERS_ROWS } from "./signers_rate.ts";
 import { START_ROW } from "./start.ts";
 
 const COMPONENT_BENCHES = await listComponentBenches();
@@ -48,7 +49,13 @@ const NAMES = [
   ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, PAGES_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name),
   CPU_ORDERS,
 ];
-const ROW_NAMES = [...ROWS.map(({ name }) => name), ORDERS_BENCH.name, CPU_ORDERS, PAGES_BENCH.name, START_ROW.name];
+const ROW_NAMES = [
+  ...ROWS.map(({ name }) => name),
+  ORDERS_BENCH.name,
+  CPU_ORDERS,
+  PAGES_BENCH.name,
+  ...[START_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
+];
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
 const PAIRS_MAX = 100;
@@ -146,9 +153,8 @@ function wantedOf<Named extends { readonly name: string }>(all: readonly Named[]
 }
 
 async function compare(against: string, options: Options): Promise<number> {
-  const { seconds, pairs, orders, cache } = options;
-  const hasStart = options.only.includes(START_ROW.name);
-  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, hasStart, cache, say });
+  const { seconds, pairs, orders, only, cache } = options;
+  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, only, cache, say });
   return printComparison(comparison, describeComparison(comparison), options);
 }
 
