@@ -4,12 +4,15 @@ import t from "tap";
 import { FeeFunds } from "../../node/cli/fee_funds/funds.ts";
 
 /** Reads `balanceAt` each minute. Returns the lines with their minutes. */
-function follow(minutes: number, balanceAt: (minute: number) => number, reserve = 1) {
+function follow(minutes: number, balanceAt: (minute: number) => number, reserveAt = (_minute: number) => 1) {
   const lines = [];
   let minute = 0;
   const funds = new FeeFunds(undefined, (line) => lines.push(`${minute} ${line}`));
   for (; minute <= minutes; minute++)
-    funds.note({ chain: "c", account: "a", asset: "USD", balance: balanceAt(minute), reserve, remedy: "Pay." }, minute * 60_000);
+    funds.note(
+      { chain: "c", account: "a", asset: "USD", balance: balanceAt(minute), reserve: reserveAt(minute), remedy: "Pay." },
+      minute * 60_000,
+    );
   return lines;
 }
 
@@ -25,7 +28,17 @@ t.test("FM1: it warns seven days ahead, then hourly, until a top-up", async (t) 
 });
 
 t.test("FM1: neither one large payment nor a chain without fees causes a warning", async (t) => {
-  t.same([follow(30, (minute) => (minute < 5 ? 50_100 : 100) - minute / 1_000), follow(30, () => 0, 0)], [[], []]);
+  t.same(
+    [
+      follow(30, (minute) => (minute < 5 ? 50_100 : 100) - minute / 1_000),
+      follow(
+        30,
+        () => 0,
+        () => 0,
+      ),
+    ],
+    [[], []],
+  );
 });
 
 t.test("FM1, FM2: an idle program warns at ten reserves, and again at one", async (t) => {
@@ -33,4 +46,12 @@ t.test("FM1, FM2: an idle program warns at ten reserves, and again at one", asyn
     follow(5, (minute) => (minute < 3 ? 9 : 0.5)),
     ["0 warning: a has only 9 USD for its fees. Pay.", "3 warning: a has only 0.5 USD for its fees, less than its reserve of 1. Pay."],
   );
+});
+
+t.test("FM1: a reserve that moves around a threshold causes one warning, until money arrives", async (t) => {
+  const reserveAt = (minute: number): number => 1 + (minute % 2);
+  const minutesAt = (balance: number) =>
+    follow(9, (minute) => (minute < 8 ? balance : 50), reserveAt).map((line) => Number.parseInt(line, 10));
+  t.same(minutesAt(15), [1, 8]);
+  t.same(minutesAt(1.5), [0, 1, 8]);
 });

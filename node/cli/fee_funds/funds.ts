@@ -16,6 +16,7 @@ export type ReadFunds = (signal: AbortSignal | undefined) => Promise<FundsReadin
 
 export type FundsLevel = "enough" | "low" | "reserve";
 
+const SEVERITIES = { enough: 0, low: 1, reserve: 2 };
 const LOW_SECONDS = 7 * 86_400;
 const LOW_RESERVES = 10;
 const WINDOW_MS = 86_400_000;
@@ -30,7 +31,7 @@ export class FeeFunds {
   /** What was spent in each minute of the last day. */
   #samples: { readonly fromMs: number; spent: number }[] = [];
   #readMs = 0;
-  #logged: { readonly level: FundsLevel; readonly atMs: number } = { level: "enough", atMs: 0 };
+  #logged: { readonly level: FundsLevel; readonly balance: number; readonly atMs: number } = { level: "enough", balance: 0, atMs: 0 };
 
   constructor(read: ReadFunds, log: (line: string) => void) {
     this.#read = read;
@@ -67,8 +68,12 @@ export class FeeFunds {
     this.reading = reading;
     this.#readMs = nowMs;
     const { level } = this;
-    if (level === this.#logged.level && (level === "enough" || nowMs - this.#logged.atMs < REPEAT_MS)) return;
-    this.#logged = { level, atMs: nowMs };
+    const worsening = SEVERITIES[level] - SEVERITIES[this.#logged.level];
+    // The reserve moves with the prices and the pending orders, so only new money withdraws a warning.
+    const isToppedUp = worsening < 0 && reading.balance > this.#logged.balance;
+    const isRepeated = level !== "enough" && nowMs - this.#logged.atMs >= REPEAT_MS;
+    if (worsening <= 0 && !isToppedUp && !isRepeated) return;
+    this.#logged = { level, balance: reading.balance, atMs: nowMs };
     this.#log(level === "enough" ? `${reading.account} has enough ${reading.asset} for its fees again` : `warning: ${this.describe()}`);
   }
 
