@@ -5,6 +5,7 @@ import type { FixChoice } from "../integrations/fix/run.ts";
 import { withTrustOptions } from "../node/cli/client.ts";
 import type { Ending } from "../node/cli/commands.ts";
 import { metricsOption } from "../node/cli/fee_funds/watch.ts";
+import { baseUrlOf } from "../node/cli/node_option.ts";
 import { fromOption } from "../node/cli/testnet_account.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 
@@ -14,6 +15,10 @@ export function addFix(program: Command, ending: Ending): void {
     .requiredOption("--data <directory>", "where it keeps sequence numbers, orders and reports across restarts")
     .option("--seed-file <file>", "the key that signs orders, best an agent's; default: SEALSTONE_SEED")
     .addOption(fromOption())
+    .option("--other-node <urls...>", "further nodes to fail over to", (url, before: readonly string[] = []) => [
+      ...before,
+      baseUrlOf(url, "--other-node"),
+    ])
     .option("--host <address>", "the IP address to listen on; any but loopback needs a password", "127.0.0.1")
     .option("--port <number>", "the port to listen on; 0 takes a free one", "9878")
     .option("--password-file <file>", "holds the Password (554) that a Logon must have; default: SEALSTONE_FIX_PASSWORD")

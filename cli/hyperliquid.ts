@@ -6,6 +6,7 @@ import { integer, KEY, TRUST } from "../node/cli/command_input.ts";
 import { command } from "../node/cli/command_table.ts";
 import type { CommandTable } from "../node/cli/commands.ts";
 import { METRICS } from "../node/cli/fee_funds/watch.ts";
+import { baseUrlOf } from "../node/cli/node_option.ts";
 import { printReceipt } from "../node/cli/sending.ts";
 import { readSigner } from "../node/cli/testnet_account.ts";
 
@@ -33,7 +34,12 @@ export const HYPERLIQUID_COMMANDS: CommandTable = {
   "hyperliquid serve": command({
     about: "run the gateway, with its agents' keys only; this is the default",
     isDefault: true,
-    input: { ...DATA, ...TRUST, ...METRICS },
+    input: {
+      ...DATA,
+      ...TRUST,
+      "--other-node <urls...>": { about: "further nodes to fail over to", parse: (url: string) => baseUrlOf(url, "--other-node") },
+      ...METRICS,
+    },
     examples: ["hyperliquid serve", "hyperliquid serve --data bot-2 --node https://rpc.example"],
     run: async (input) => (await import("../integrations/hyperliquid/run.ts")).runGateway(input),
   }),

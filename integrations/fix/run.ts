@@ -20,6 +20,7 @@ import { connectFixVenue } from "./venue.ts";
 
 export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice, MetricsChoice {
   readonly data: string;
+  readonly otherNode?: readonly string[];
   readonly resetTime: string;
   readonly cancelOnDisconnect?: true;
 }
@@ -36,7 +37,7 @@ export async function runFix(choice: FixChoice): Promise<boolean> {
   const listening = await readListening(choice, process.env);
   const dayOf = readResetTime(choice.resetTime);
   const codec = await loadCodec();
-  const client = clientOf(await withStoredCheckpoint(choice), await readSigner(choice));
+  const client = clientOf({ ...(await withStoredCheckpoint(choice)), others: choice.otherNode ?? [] }, await readSigner(choice));
   const cancelOnDisconnect = choice.cancelOnDisconnect === true;
   const reserve = new FeeReserve(client, { log });
   async function start() {

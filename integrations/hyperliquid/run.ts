@@ -18,7 +18,7 @@ import { QUOTE_NAME } from "./listing.ts";
 import { agentOf, readSettings, type Settings } from "./settings.ts";
 import { type SetupChoice, setUp } from "./setup.ts";
 
-type ServeChoice = TrustChoice & JsonChoice & MetricsChoice & { readonly data: string };
+type ServeChoice = TrustChoice & JsonChoice & MetricsChoice & { readonly data: string; readonly otherNode?: readonly string[] };
 
 export async function runSetup(choice: SetupChoice & SignerChoice & JsonChoice & { readonly serve?: true }): Promise<void> {
   if (choice.serve && choice.from === undefined)
@@ -36,7 +36,7 @@ export async function runGateway(choice: ServeChoice): Promise<void> {
   const settings = await readSettings(choice.data);
   if (choice.chain !== undefined && choice.chain !== settings.chain)
     throw usageFailure(`${choice.data} belongs to the chain ${settings.chain}`);
-  const trust = await withStoredCheckpoint({ ...choice, chain: settings.chain });
+  const trust = await withStoredCheckpoint({ ...choice, chain: settings.chain, others: choice.otherNode ?? [] });
   const clients = { spot: clientOf(trust, agentOf(settings, "spot")), perp: clientOf(trust, agentOf(settings, "perp")) };
   const remedy = `Refill this agent with "sealstone hyperliquid setup --data ${choice.data} --fee-funds AMOUNT".`;
   const reserves = Object.values(clients).map((client) => new FeeReserve(client, { log, remedy }));
