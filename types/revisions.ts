@@ -13,7 +13,7 @@ export interface Change {
 }
 
 /** The revision that new chains start with. Declarations, fixtures and seeds of all revisions follow from it. */
-export const LATEST_REVISION: number = 2;
+export const LATEST_REVISION: number = 3;
 
 /** Every revision that a chain can have, from 0. */
 export const REVISIONS: readonly number[] = Array.from({ length: LATEST_REVISION + 1 }, (_, revision) => revision);

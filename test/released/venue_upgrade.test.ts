@@ -1,4 +1,4 @@
-/** UP16 on real processes: a venue of release 0.4.0 gets this release, one validator and one program at a time, and then takes the one plan.
+/** UP16 on real processes: a venue of release 0.4.0 gets this release, one validator and one program at a time, and then takes a plan.
  *  The programs are the same lines with either SDK. */
 
 import { readFileSync } from "node:fs";
@@ -8,7 +8,6 @@ import { pathToFileURL } from "node:url";
 import t from "tap";
 import * as currentSdk from "../../client/index.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { until } from "./local_nodes.ts";
 import { checkOut, skipWithout } from "./releases.ts";
@@ -176,8 +175,8 @@ t.test("UP16: a venue of 0.4.0 is upgraded while it runs, and every account stay
   t.hasStrict(versions, { margin: [1, 2], venue: [1, 2], revision: [1, 2] });
   t.equal(trial.type, "applied");
   t.match(cautions, [/one-way/, /SDK of release 0\.4\.0/]);
-  for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, LATEST_REVISION);
-  t.hasStrict(await plan("--latest"), { isLatest: true });
+  for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 2);
+  t.hasStrict((await plan("revision", "--latest")).raises, [{ name: "revision", from: 2, to: 3 }], "RV4: a second plan goes on");
   t.strictSame(await accounts(), before, "after the plan");
   await t.rejects(clientOf(venue.releasedSdk, "long").margin.health(), { reason: "otherDeclaration" });
 
