@@ -24,11 +24,12 @@ export interface NoiseKeyPair {
 /** Any 32 random bytes are a secret key. */
 export const noiseKeyPairOf = (secretKey: Uint8Array): NoiseKeyPair => ({ secretKey, publicKey: x25519.getPublicKey(secretKey) });
 
-/** The two directions of an open connection. Messages must be decrypted in the order of their encryption. */
+/** The two directions of an open connection. Messages must be decrypted in the order of their encryption. The result is written to
+ *  the start of `into` if that is given, which may be where the input starts. */
 export interface NoiseSession {
-  encrypt(plaintext: Uint8Array): Uint8Array;
+  encrypt(plaintext: Uint8Array, into?: Uint8Array): Uint8Array;
   /** Undefined for a message that is forged, altered, repeated or out of order. */
-  decrypt(ciphertext: Uint8Array): Uint8Array | undefined;
+  decrypt(ciphertext: Uint8Array, into?: Uint8Array): Uint8Array | undefined;
 }
 
 export interface NoiseOpening {
@@ -108,6 +109,8 @@ type Aead = (output: Uint8Array, ...input: readonly (Uint8Array | null)[]) => nu
 const { crypto_aead_chacha20poly1305_ietf_encrypt: encrypt, crypto_aead_chacha20poly1305_ietf_decrypt: decrypt } =
   sodium as unknown as Record<`crypto_aead_chacha20poly1305_ietf_${"encrypt" | "decrypt"}`, Aead>;
 
+const outputOf = (length: number, into: Uint8Array | undefined): Uint8Array => into?.subarray(0, length) ?? new Uint8Array(length);
+
 class CipherState {
   readonly #key: Uint8Array;
   #count = 0n;
@@ -116,16 +119,16 @@ class CipherState {
     this.#key = key;
   }
 
-  encrypt(plaintext: Uint8Array, associated: Uint8Array): Uint8Array {
-    const ciphertext = new Uint8Array(plaintext.length + NOISE_TAG_BYTES);
+  encrypt(plaintext: Uint8Array, associated: Uint8Array, into?: Uint8Array): Uint8Array {
+    const ciphertext = outputOf(plaintext.length + NOISE_TAG_BYTES, into);
     encrypt(ciphertext, plaintext, associated, null, this.#nonce(), this.#key);
     this.#count += 1n;
     return ciphertext;
   }
 
-  decrypt(ciphertext: Uint8Array, associated: Uint8Array): Uint8Array | undefined {
+  decrypt(ciphertext: Uint8Array, associated: Uint8Array, into?: Uint8Array): Uint8Array | undefined {
     if (ciphertext.length < NOISE_TAG_BYTES) return undefined;
-    const plaintext = new Uint8Array(ciphertext.length - NOISE_TAG_BYTES);
+    const plaintext = outputOf(ciphertext.length - NOISE_TAG_BYTES, into);
     try {
       decrypt(plaintext, null, ciphertext, associated, this.#nonce(), this.#key);
       this.#count += 1n;
@@ -188,7 +191,10 @@ class SymmetricState {
     const [first, second] = this.#derive(NOTHING);
     const sending = new CipherState(isInitiator ? first : second);
     const receiving = new CipherState(isInitiator ? second : first);
-    return { encrypt: (plaintext) => sending.encrypt(plaintext, NOTHING), decrypt: (ciphertext) => receiving.decrypt(ciphertext, NOTHING) };
+    return {
+      encrypt: (plaintext, into) => sending.encrypt(plaintext, NOTHING, into),
+      decrypt: (ciphertext, into) => receiving.decrypt(ciphertext, NOTHING, into),
+    };
   }
 
   #derive(secret: Uint8Array): readonly [Uint8Array, Uint8Array] {

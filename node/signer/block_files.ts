@@ -18,8 +18,8 @@ const CHECKED_FROM = 8;
 const HASH_AT = CHECKED_FROM + 5 * 8;
 const HEADER_BYTES = HASH_AT + 32;
 const FILE_BYTES_MAX = 16 * 2 ** 20;
-/** A file grows by so many zeros at once. */
-const SPARE_BYTES = 256 * 1_024;
+/** These zeros follow a block that has made its file grow, so that the next small ones do not. */
+const SPARE = new Uint8Array(256 * 1_024);
 const FREE_FILES_MAX = 8;
 const NAME = /^blocks-\d+$/;
 
@@ -70,10 +70,11 @@ export class BlockFiles {
       const length = HEADER_BYTES + block.bytes.length;
       const open = this.#open !== undefined && this.#open.end + length <= FILE_BYTES_MAX ? this.#open : this.#openNext();
       const { file, end } = open;
-      if (end + length > file.size) file.append([new Uint8Array(Math.min(end + length + SPARE_BYTES, FILE_BYTES_MAX) - file.size)]);
+      const isGrowing = end + length > file.size;
       file.writeAt(headerOf(block, { sequence: ++this.#sequence, token: this.#place.token }), end);
       file.writeAt(block.bytes, end + HEADER_BYTES);
       open.end += length;
+      if (isGrowing) file.append([SPARE.subarray(0, FILE_BYTES_MAX - open.end)]);
       for (const last of this.#used.slice(-1)) last.count += 1;
     }
     if (blocks.length > 0) this.#open?.file.sync();

@@ -46,14 +46,15 @@ t.test("RS20: a file is written over once all its blocks are dropped, and what i
   t.equal(readdirSync(place.directory).filter((name) => name.startsWith("blocks")).length, 2);
 });
 
-/** Two channels without encryption. The sender's socket takes nothing more until `drain`. */
-function slowPair() {
+/** Two channels without encryption. The sender's socket sends nothing until `drain`. */
+function slowPair(pieceBytes = MIB) {
+  const waiting = [];
   const seen = [];
   const socketOf = () => Object.assign(new EventEmitter(), { writableLength: 0, setNoDelay() {}, destroy() {} });
   const [near, far] = [socketOf(), socketOf()];
   near.write = (bytes) => {
     near.writableLength += bytes.length;
-    far.emit("data", bytes);
+    waiting.push(bytes);
   };
   const handlers = { onMessage: (message) => seen.push(readToSigner(message)), onClosed: (reason) => seen.push(reason) };
   const [sender] = [near, far].map((socket) => {
@@ -62,7 +63,11 @@ function slowPair() {
     return channel;
   });
   function drain(): void {
-    while (near.writableLength > 0) Object.assign(near, { writableLength: 0 }).emit("drain");
+    while (near.writableLength > 0) {
+      const bytes = Buffer.concat(waiting.splice(0));
+      for (let at = 0; at < bytes.length; at += pieceBytes) far.emit("data", bytes.subarray(at, at + pieceBytes));
+      Object.assign(near, { writableLength: 0 }).emit("drain");
+    }
   }
   return { seen, drain, send: (message) => sendToSigner(sender, message) };
 }
@@ -79,6 +84,19 @@ t.test("RS19: a report overtakes a block, nothing else does, and a block that is
   send(signing(bytesOf(BLOCK_BYTES_MAX + 65_536)));
   drain();
   t.same(seen.slice(3), ["a block is too long"]);
+});
+
+t.test("RS7: frames that wait in the socket and arrive in any pieces give the same messages, which later ones leave intact", async (t) => {
+  const blocks = [70_000, 5, 200_000, 70_000].map((length, index) => new Uint8Array(length).fill(index + 1));
+  for (const pieceBytes of [7, 65_520, MIB]) {
+    const { seen, drain, send } = slowPair(pieceBytes);
+    for (const [id, block] of blocks.entries()) send({ type: "sign", id, lease: 1, request: { ...vote("vote", 7), block } });
+    drain();
+    t.same(
+      seen.map(({ id, request }) => [id, Buffer.compare(request.block, blocks[id])]),
+      blocks.map((_, id) => [id, 0]),
+    );
+  }
 });
 
 t.test("RS19: the largest block is synced before its vote's record, and reaches the standby after the signer's restart", async (t) => {
