@@ -10,6 +10,7 @@ import { type Answer, BAD_ADDRESS, canRetry, type Fetch, malformed, type RpcFail
 import { integerOf, type JsonObject, objectOf } from "./json.ts";
 import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
+import { NodeProgress } from "./node_progress.ts";
 
 const BLOCK = ["type", "height", "hash", "timeMs", "transactionCount"] as const;
 const streamed = select(chainEvent, [...BLOCK, "index", "sender?", "code", "codeName?", "operationCodes", "header", "certificate"]);
@@ -55,6 +56,8 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 5_000;
 /** A proxy may answer 404 or a page while its node restarts. With the pauses between them, these take about six seconds. */
 const STATUS_RETRIES_MAX = 6;
+/** CL43: a stream expects blocks at least this often. Leaving a node that is only idle costs no more than a connection. */
+const HEARTBEAT_MS_MAX = 7_000;
 
 /** Follows a node's event stream. Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl }))
  *  …`. Never throws. */
@@ -64,6 +67,8 @@ export function followEvents(options: FollowEventsOptions): AsyncGenerator<Chain
 
 export interface EventSource {
   readonly baseUrl: string;
+  /** That of the chain, if it is known. */
+  readonly heartbeatMs?: number;
   /** Runs before each connection. A failure counts as that of the connection. */
   readonly check?: () => Promise<RpcFailure | undefined>;
   /** OL12: a quicker connection for the same events, which is tried first. Undefined: there is none. */
@@ -78,13 +83,19 @@ export async function* followEventsOf(
   const { signal } = options;
   const cursor = createCursor(options.from);
   const sources = given.map((source) => createSource(source, { options, cursor, hasOthers: given.length > 1 }));
+  const isOfNoUse = (each: (typeof sources)[number]): boolean => each.isStalled() || each.isNoNode;
   let pauseMs = PAUSE_MS_MIN;
+  /** The refusal of a node that no longer has the next events. */
+  let lost: RpcFailure | undefined;
   for (let source = sources.shift(); source !== undefined && signal?.aborted !== true; source = sources.shift()) {
     const { failure, hasWorked } = yield* source.connect();
     if (failure?.type === "aborted") return;
     const isRefused = failure !== undefined && !canRetry(failure) && source.isLasting(failure);
-    const isLost = isRefused && hasMovedOn(failure, options) && sources.every((each) => each.isStalled());
-    if (isRefused && (sources.length === 0 || isLost)) return yield { type: "refused", failure };
+    source.isNoNode = failure !== undefined && !canRetry(failure) && !isRefused;
+    lost = isRefused && hasMovedOn(failure, options) ? failure : hasWorked ? undefined : lost;
+    const ending =
+      isRefused && sources.length === 0 ? failure : sources.every(isOfNoUse) && (isRefused || source.isNoNode) ? lost : undefined;
+    if (ending !== undefined) return yield { type: "refused", failure: ending };
     if (isRefused) continue;
     sources.push(source);
     if (hasWorked) pauseMs = PAUSE_MS_MIN;
@@ -109,7 +120,10 @@ interface Ended {
   readonly hasWorked: boolean;
 }
 
-function createSource({ baseUrl, check, openLink }: EventSource, { options, cursor, hasOthers }: Following) {
+function createSource(
+  { baseUrl, check, openLink, heartbeatMs = HEARTBEAT_MS_MAX }: EventSource,
+  { options, cursor, hasOthers }: Following,
+) {
   const { signal } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const base = baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
@@ -123,9 +137,11 @@ function createSource({ baseUrl, check, openLink }: EventSource, { options, curs
   /** Returns whether anything came. */
   async function* read(
     connection: EventConnection | undefined,
-    { endsIfStalled = false } = {},
+    { endsIfStalled }: { readonly endsIfStalled: boolean },
   ): AsyncGenerator<ChainEvent, boolean, undefined> {
     let hasWorked = false;
+    const progress = new NodeProgress(Math.min(heartbeatMs, HEARTBEAT_MS_MAX));
+    progress.note({ height: (cursor.next ?? 1) - 1 }, performance.now());
     for await (const item of connection?.events ?? []) {
       hasWorked = true;
       const { next } = cursor;
@@ -133,8 +149,8 @@ function createSource({ baseUrl, check, openLink }: EventSource, { options, curs
       if (event !== undefined && (event.type !== "block" || !addsBlocks(options))) yield event;
       const height = item.type === "block" || item.type === "upTo" ? integerOf(item.height) : undefined;
       if (height !== undefined && height >= (next ?? 0)) options.onHeight?.(height as Height);
-      // A stream repeats a height only after 15 s without a block.
-      isStalled = item.type === "upTo" && height !== undefined && height < (next ?? 0);
+      if (height !== undefined) progress.note({ height: Math.max(height, progress.height) }, performance.now());
+      isStalled = progress.isLate;
       if (isStalled && endsIfStalled) break;
     }
     return hasWorked;
@@ -151,7 +167,7 @@ function createSource({ baseUrl, check, openLink }: EventSource, { options, curs
         if (!first.ok) return { failure: first.failure, hasWorked: false };
         cursor.next = first.value;
       }
-      const hasLinkWorked = yield* read(await openLink?.(cursor.next));
+      const hasLinkWorked = yield* read(await openLink?.(cursor.next), { endsIfStalled: true });
       if (hasLinkWorked || signal?.aborted === true) return { failure: undefined, hasWorked: hasLinkWorked };
       const url = `${target.url}?${queryOf(options, cursor.next)}`;
       const connection: EventConnection =
@@ -162,14 +178,18 @@ function createSource({ baseUrl, check, openLink }: EventSource, { options, curs
       return { failure: connection.refusal(), hasWorked };
     },
     isStalled: (): boolean => isStalled,
-    /** `cursor.next` is unknown for as long as it is `/v1/status` that fails. */
+    /** Whether a proxy has responded last in place of the node. */
+    isNoNode: false,
+    /** CL13: a stream that has worked ends only on a node's own refusal. `cursor.next` is unknown while it is `/v1/status` that fails. */
     isLasting: (failure: RpcFailure): boolean =>
       failure === BAD_ADDRESS ||
-      cursor.next !== undefined ||
       (failure.type === "refused" && failure.httpStatus === 401) ||
-      ++statusRetries > STATUS_RETRIES_MAX,
+      (cursor.hasWorked ? isOfNode(failure) : cursor.next !== undefined || ++statusRetries > STATUS_RETRIES_MAX),
   };
 }
+
+/** A proxy's response has no code of its own. */
+const isOfNode = (failure: RpcFailure): boolean => failure.type === "refused" && failure.code !== `http${failure.httpStatus}`;
 
 /** A relative address resolves against the page, and a caller's own `fetch` may accept any address. */
 function isReachable({ url }: Target, options: Pick<FollowEventsOptions, "fetch">): boolean {
@@ -204,8 +224,11 @@ function createCursor(from: Height | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,
+    /** Whether any node has sent anything. */
+    hasWorked: false,
     /** Undefined: the event was yielded before, or only reports the node's progress. */
     take(json: JsonObject): ChainEvent | undefined {
+      place.hasWorked = true;
       const height = integerOf(json.height);
       if (height === undefined) return undefined;
       if (json.type === "block" || json.type === "upTo") place.next = (height + 1) as Height;

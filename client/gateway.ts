@@ -4,6 +4,7 @@
 
 import { FEED_PATH } from "../types/feed/messages.ts";
 import { modulesRoute } from "../types/rpc/module_routes.ts";
+import { PROGRESS_HEADERS, type Progress, writeProgress } from "../types/rpc/progress.ts";
 import { createFeedRelay, type PageSocket } from "./feed/relay.ts";
 import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
@@ -66,7 +67,11 @@ const WAIT_MS_MAX = 60_000;
  *  opinion. */
 const [PROOF_DEADLINES, SECOND_OPINION_DEADLINES] = [3, 0.2];
 const BODY_BYTES_MAX = 1024 * 1024;
-const HEADERS = { "access-control-allow-origin": "*", "access-control-expose-headers": "retry-after", "cache-control": "no-store" };
+const HEADERS = {
+  "access-control-allow-origin": "*",
+  "access-control-expose-headers": ["retry-after", ...PROGRESS_HEADERS].join(", "),
+  "cache-control": "no-store",
+};
 /** An estimate of gas cannot be proven either, and is passed on like a submission. */
 const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch", "/v1/gas"];
 const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing, /v1/modules; and POST ${SUBMISSIONS.join(", ")}`;
@@ -119,11 +124,11 @@ export function createGateway(options: GatewayOptions): Gateway {
     if (!answer.ok) return { type: "failed", reason: "message" in answer.failure ? answer.failure.message : answer.failure.type };
     const reported = attemptOf(answer.value);
     if (reported.type !== "unproven" || body !== undefined) return reported;
-    const { httpStatus, json } = reported.response;
+    const { json } = reported.response;
     const proven = await prove(node, { url, json, signal });
     if (proven === TOO_OLD) return { type: "refused", response: { httpStatus: 410, json: RETIRED_SET }, rank: 0, claim: TOO_OLD };
     if (typeof proven === "string") return { type: "failed", reason: proven };
-    const response = { httpStatus, json: { ...json, proven } };
+    const response = { ...reported.response, json: { ...json, proven } };
     if (Object.keys(proven).length === 0) return { ...reported, response };
     return { type: "index" in proven && !("code" in proven) ? "partial" : "proven", response };
   }
@@ -219,7 +224,7 @@ const bareRefusal = (httpStatus: number): JsonObject => ({
 
 /** Classifies a response before any proof. Only the gateway may set `proven`. */
 function attemptOf(answer: HttpAnswer): Attempt {
-  const { httpStatus } = answer;
+  const { httpStatus, progress } = answer;
   const given = objectOf(answer.json);
   const { proven: _, ...json } = given ?? (httpStatus === 429 ? RATE_LIMITED : bareRefusal(httpStatus));
   const error = objectOf(json.error);
@@ -227,7 +232,7 @@ function attemptOf(answer: HttpAnswer): Attempt {
     return { type: "busy", response: { httpStatus, json, retryAfterMs: integerOf(error?.retryAfterMs) ?? answer.retryAfterMs } };
   if (httpStatus >= 500 || (given === undefined && httpStatus < 400))
     return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
-  const response = { httpStatus, json };
+  const response = { httpStatus, json, progress };
   if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
   const accepted = Array.isArray(json.results) ? json.results.map((each: unknown) => objectOf(each)?.status === "accepted") : undefined;
   const rank = accepted?.filter((isAccepted) => isAccepted).length ?? rankOf(json);
@@ -242,8 +247,8 @@ function rankOf({ status, dropped }: JsonObject): number {
 }
 
 /** The wait is bounded in the body too, which clients prefer to the header. */
-function passOn({ httpStatus, json, retryAfterMs: askedMs }: NodeResponse): Response {
-  if (askedMs === undefined) return answerOf(httpStatus, json);
+function passOn({ httpStatus, json, retryAfterMs: askedMs, progress }: NodeResponse): Response {
+  if (askedMs === undefined) return answerOf(httpStatus, json, progress);
   const retryAfterMs = Math.min(askedMs, RETRY_AFTER_MS_MAX);
   const error = objectOf(json.error);
   const response = answerOf(httpStatus, error?.retryAfterMs === undefined ? json : { ...json, error: { ...error, retryAfterMs } });
@@ -251,5 +256,8 @@ function passOn({ httpStatus, json, retryAfterMs: askedMs }: NodeResponse): Resp
   return response;
 }
 
-const answerOf = (status: number, json: JsonObject): Response =>
-  new Response(JSON.stringify(json), { status, headers: { ...HEADERS, "content-type": "application/json" } });
+function answerOf(status: number, json: JsonObject, progress?: Progress): Response {
+  const response = new Response(JSON.stringify(json), { status, headers: { ...HEADERS, "content-type": "application/json" } });
+  if (progress !== undefined) writeProgress(response.headers, progress);
+  return response;
+}

@@ -1,6 +1,7 @@
 /** CL11: which nodes a gateway asks, in which order, and whose response it passes on. Only a proof ends the search, so no unverified
  *  claim of one node keeps the others from being asked. */
 
+import type { Progress } from "../types/rpc/progress.ts";
 import { RETRY_AFTER_MS_MAX } from "./http.ts";
 import { type JsonObject, objectOf } from "./json.ts";
 
@@ -8,6 +9,7 @@ export interface NodeResponse {
   readonly httpStatus: number;
   readonly json: JsonObject;
   readonly retryAfterMs?: number | undefined;
+  readonly progress?: Progress | undefined;
 }
 
 /** The outcome of asking one node. proven: no other node could do better. partial: proven, but another node may prove more. unproven: an
@@ -76,6 +78,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     const askedMs = attempt.type === "failed" ? attempt.retryAfterMs : attempt.response.retryAfterMs;
     const untilMs = nowMs() + Math.min(askedMs ?? PAUSE_MS, RETRY_AFTER_MS_MAX);
     if (attempt.type === "failed" || (attempt.type === "busy" && !isAboutRequest(attempt.response))) source.pausedUntilMs = untilMs;
+    else if (isLate(attempt.response)) source.pausedUntilMs = untilMs;
     else if (attempt.type !== "refused" && attempt.type !== "busy") source.pausedUntilMs = 0;
     const isLimit = attempt.type === "busy" && attempt.response.httpStatus === 429 && askedMs !== undefined;
     if (isLimit) source.limit = { untilMs, response: attempt.response };
@@ -120,6 +123,9 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
   };
 }
 
+/** CL43: such a node is asked last, and its response is the last choice. */
+const isLate = ({ progress }: NodeResponse): boolean => progress?.isLate === true;
+
 /** Whether the request itself is at fault, as with a nonce that is too far ahead. Any caller can cause that, so it must not pause the
  *  node. */
 function isAboutRequest({ httpStatus, json }: NodeResponse): boolean {
@@ -139,12 +145,16 @@ function choose(attempts: readonly Attempt[], successesMin: number): NodeRespons
   return busy.toSorted((left, right) => (left.retryAfterMs ?? 0) - (right.retryAfterMs ?? 0))[0];
 }
 
-/** Chooses by rank, then by how many nodes agree, then by the order of asking. A rank that fewer than `countMin` nodes reach is ignored. */
+/** Chooses by rank, then by how many nodes agree, then a current node, then by the order of asking. A rank that fewer than `countMin`
+ *  nodes reach is ignored. */
 function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused", countMin = 1): readonly NodeResponse[] {
   const said = attempts.flatMap((attempt) => (attempt.type === type ? [attempt] : []));
   const countOf = (claim: string): number => said.filter((each) => each.claim === claim).length;
+  const lateness = ({ response }: Claimed): number => Number(isLate(response));
   const backed = said.filter((each) => backersOf(each, said) >= countMin);
-  return backed.sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim)).map(({ response }) => response);
+  return backed
+    .sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim) || lateness(left) - lateness(right))
+    .map(({ response }) => response);
 }
 
 /** How many of `all` claim as much. For a batch they must have accepted the same transactions, not just as many. */

@@ -5,6 +5,7 @@ import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import type { Height } from "../types/ids.ts";
 import { withHttpZone } from "../types/rpc/http_date.ts";
+import { type Progress, readProgress } from "../types/rpc/progress.ts";
 import { failure as failureBody } from "../types/rpc/values.ts";
 import { select } from "../types/schema/index.ts";
 import { NO_ADDRESS, targetOf } from "./node_address.ts";
@@ -58,6 +59,7 @@ export interface HttpAnswer {
   readonly json: unknown;
   /** What the header `Retry-After` of a refusal asks for. */
   readonly retryAfterMs?: number | undefined;
+  readonly progress?: Progress | undefined;
 }
 
 export interface RequestBody {
@@ -137,7 +139,10 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
       signal: ending.signal,
       redirect: "manual",
     });
-    return await (response.ok && bytesMax !== undefined ? readBytes(response, bytesMax) : readAnswer(response));
+    const answer = await (response.ok && bytesMax !== undefined ? readBytes(response, bytesMax) : readAnswer(response));
+    // A caller's own `fetch` may return a success without headers.
+    const progress = answer.ok && "headers" in response ? readProgress(response.headers) : undefined;
+    return answer.ok && progress !== undefined ? { ok: true, value: { ...answer.value, progress } } : answer;
   } catch (cause) {
     if (signal?.aborted === true) return { ok: false, failure: { type: "aborted" } };
     if (isLate) return { ok: false, failure: { type: "deadline", deadlineMs } };

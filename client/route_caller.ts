@@ -1,5 +1,6 @@
 /** Calls declared routes of one node. Every outcome is a value, and no request is sent twice (CL5). */
 
+import type { Progress } from "../types/rpc/progress.ts";
 import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
 import { fast } from "../types/rpc/values.ts";
 import { type Answer, type Fetch, malformed, type RequestBody, refusalOf, request } from "./http.ts";
@@ -14,6 +15,10 @@ export interface RpcOptions {
   readonly fetch?: Fetch | undefined;
   /** False sends all transactions over HTTP. Default: over an order link, if the node offers one and `fetch` is the runtime's. */
   readonly orderLinks?: boolean | undefined;
+  /** Gets what each response says of its node's height, if anything, and the `performance.now()` of its request. */
+  readonly onProgress?: ((progress: Progress | undefined, askedMs: number) => void) | undefined;
+  /** Callers with the same object here share what they learn of the address. */
+  readonly origin?: object | undefined;
 }
 
 export interface RouteCallOptions<T> {
@@ -58,7 +63,7 @@ type PathCall<T> = RouteCallOptions<T> & {
 };
 
 /** FF14: a gateway of an earlier release passes `fast=1` on, and then cannot read the certificate. It is asked without from then on. */
-const olderGateways = new WeakSet<RpcOptions>();
+const olderGateways = new WeakSet<object>();
 /** Routes declare the parameter last. */
 const FAST = /[?&]fast=1$/;
 
@@ -72,13 +77,16 @@ export async function callPath<T>(node: RpcOptions, path: string, options: PathC
   const { read, body, waitMs = 0, signal, otherResponses, bytesMax } = options;
   const fetchLike: Fetch = node.fetch ?? ((url, init) => fetch(url, init));
   const withoutFast = options.isFastOwn === true ? path : path.replace(FAST, "");
-  const asked = olderGateways.has(node) ? withoutFast : path;
+  const { origin = node } = node;
+  const asked = olderGateways.has(origin) ? withoutFast : path;
   const url = `${node.baseUrl.replace(/\/+$/, "")}${asked}`;
+  const askedMs = performance.now();
   const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal, bytesMax });
   if (!answer.ok) return answer;
-  const { httpStatus, json } = answer.value;
+  const { httpStatus, json, progress } = answer.value;
+  node.onProgress?.(progress, askedMs);
   if (httpStatus === 502 && asked !== withoutFast && hasUnreadCertificate(json)) {
-    olderGateways.add(node);
+    olderGateways.add(origin);
     return callPath(node, path, options);
   }
   const isSuccess = httpStatus >= 200 && httpStatus < 300;

@@ -17,21 +17,12 @@ export interface LinkEventFilter {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A node reports its height every 5 s. One that repeats it more often may be cut off from its chain. */
-const REPEATS_MAX = 2;
-
 /** `url` is that of the link, without a query. */
 export function openEventLink(url: string, from: Height, filter: LinkEventFilter): EventConnection {
   const { account, types, market, wantsEachHeight, signal } = filter;
   const isWanted = (event: JsonObject): boolean =>
     event.type === "upTo" || (types.includes(event.type as string) && event.market === (market ?? event.market));
-  let [height, repeats]: [unknown, number] = [undefined, 0];
-  function read(data: unknown): readonly JsonObject[] | undefined {
-    const events = eventsIn(data);
-    const last = events?.at(-1);
-    if (last?.type === "upTo") [height, repeats] = [last.height, last.height === height ? repeats + 1 : 0];
-    return repeats > REPEATS_MAX ? undefined : events?.filter(isWanted);
-  }
+  const read = (data: unknown): readonly JsonObject[] | undefined => eventsIn(data)?.filter(isWanted);
   return openSocket(WebSocket, `${url}?account=${account}&from=${from}${wantsEachHeight ? "&heights=1" : ""}`, signal, read);
 }
 

@@ -3,6 +3,7 @@
 import { cancelAfter as cancelAfterOperation } from "../market_operations.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../modules/interface.ts";
+import { URGENT } from "./cancel.ts";
 import { type MarketsContext, type OfSubaccount, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { requireFeature } from "./features.ts";
 
@@ -33,7 +34,7 @@ export async function cancelAfter(context: MarketsContext, request: CancelAfterR
     await requireFeature(context, "timer", "A dead man's switch by time");
     checked.add(context);
   }
-  const { number: subaccount } = await context.tradedFor(request);
+  const { number: subaccount } = await context.tradedFor(request, URGENT);
   const timeMs = isOff ? undefined : (given ?? Date.now() + delayMs);
   return { timeMs, receipt: await context.send([cancelAfterOperation({ subaccount, timeMs })], how) };
 }

@@ -10,7 +10,7 @@ import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError, show } from "../modules/errors.ts";
-import type { OperationOptions, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
+import type { OperationOptions, ProvableReceipt, ReadOptions, TransactionOptions } from "../modules/interface.ts";
 import { InputError } from "../units.ts";
 import { withExpiredSeries } from "./expired_series.ts";
 
@@ -59,16 +59,16 @@ export class MarketsContext {
     throw inputError("This needs an account. Pass one to createClient, as in createClient({ url, account }).");
   }
 
-  async readCatalog(): Promise<Catalog> {
-    return this.#keep(await this.#fetchCatalog());
+  async readCatalog(how?: ReadOptions): Promise<Catalog> {
+    return this.#keep(await this.#fetchCatalog(how));
   }
 
-  async #fetchCatalog(): Promise<Catalog> {
+  async #fetchCatalog(how: ReadOptions | undefined): Promise<Catalog> {
     const { genesis } = await this.client.chain();
     return this.client.read(async (rpc) => {
       const answer = await rpc.catalog();
       return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
-    });
+    }, how);
   }
 
   #keep(catalog: Catalog): Catalog {
@@ -83,13 +83,13 @@ export class MarketsContext {
   }
 
   /** Looks in the cached catalog, since terms never change (X2), and in a new one if `find` throws InputError there. */
-  async lookUp<T>(find: (catalog: Catalog) => T): Promise<T> {
+  async lookUp<T>(find: (catalog: Catalog) => T, how?: ReadOptions): Promise<T> {
     try {
       if (this.#catalog !== undefined) return find(this.#catalog);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
     }
-    const catalog = await this.readCatalog();
+    const catalog = await this.readCatalog(how);
     return asInput(() => find(catalog));
   }
 
@@ -102,20 +102,20 @@ export class MarketsContext {
     return asInput(() => find(catalog));
   }
 
-  market(name: MarketName): Promise<MarketInfo> {
-    return this.lookUpMarket(name, (catalog) => findMarket(catalog, name));
+  market(name: MarketName, how?: ReadOptions): Promise<MarketInfo> {
+    return this.lookUpMarket(name, (catalog) => findMarket(catalog, name), how);
   }
 
   /** `lookUp` for a market's name. A new tick passes the symbol on to a new market, while a number keeps its meaning (X333). */
-  async lookUpMarket(name: MarketName, find: (catalog: Catalog) => MarketInfo): Promise<MarketInfo> {
-    const known = await this.lookUp(find);
+  async lookUpMarket(name: MarketName, find: (catalog: Catalog) => MarketInfo, how?: ReadOptions): Promise<MarketInfo> {
+    const known = await this.lookUp(find, how);
     const atMs = performance.now();
     if (typeof name === "number" || known.series !== undefined || atMs - this.#catalogMs < SYMBOL_TRUSTED_MS) return known;
     const last = this.#checks.get(known.market);
-    const check = last !== undefined && atMs - last.atMs < SYMBOL_TRUSTED_MS ? last : { atMs, done: this.#findSuccessor(known) };
+    const check = last !== undefined && atMs - last.atMs < SYMBOL_TRUSTED_MS ? last : { atMs, done: this.#findSuccessor(known, how) };
     this.#checks.set(known.market, check);
     await check.done;
-    return this.lookUp(find);
+    return this.lookUp(find, how);
   }
 
   /** Runs `read` while the symbol is checked, which saves an order a round trip. It runs again if the market was replaced. */
@@ -127,11 +127,11 @@ export class MarketsContext {
   }
 
   /** A replaced market has no orders, so one short read rules out most. A failure is left to the caller's own request. */
-  async #findSuccessor({ market, symbol }: MarketInfo): Promise<void> {
+  async #findSuccessor({ market, symbol }: MarketInfo, how: ReadOptions | undefined): Promise<void> {
     try {
-      const book = await this.client.read(async (rpc) => orUndefined(await rpc.book({ market, depth: 1 })));
+      const book = await this.client.read(async (rpc) => orUndefined(await rpc.book({ market, depth: 1 })), how);
       if (book !== undefined && book.bids.length + book.asks.length > 0) return;
-      const catalog = await this.#fetchCatalog();
+      const catalog = await this.#fetchCatalog(how);
       if (catalog.markets.some((each) => each.symbol === symbol && each.market > market)) this.#keep(catalog);
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
@@ -139,9 +139,9 @@ export class MarketsContext {
   }
 
   /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */
-  async tradedFor(given: OfSubaccount): Promise<SubaccountId> {
+  async tradedFor(given: OfSubaccount, how?: ReadOptions): Promise<SubaccountId> {
     const own = this.own(given);
-    const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)));
+    const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)), how);
     return agent?.serves ?? own;
   }
 
@@ -162,8 +162,8 @@ export class MarketsContext {
   }
 
   /** Undefined if it is not open. */
-  subaccount(id: SubaccountId): Promise<SubaccountAnswer | undefined> {
-    return this.client.read(async (rpc) => orUndefined(await rpc.subaccount(id)));
+  subaccount(id: SubaccountId, how?: ReadOptions): Promise<SubaccountAnswer | undefined> {
+    return this.client.read(async (rpc) => orUndefined(await rpc.subaccount(id)), how);
   }
 
   /** Sends the operations atomically. They are not sealed unless `options` has the key `sealed`. */

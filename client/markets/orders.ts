@@ -25,6 +25,7 @@ import { sharedRead } from "../modules/turns.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { gatheringOf, transferOf } from "../shards/holdings.ts";
 import { parsePercent } from "../units.ts";
+import { cancelById, URGENT } from "./cancel.ts";
 import {
   decimalOf,
   isZero,
@@ -193,12 +194,16 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   const number = context.cancelNumber();
   // An `id` that is undefined by mistake must not cancel everything.
   if ("id" in request) orderIdOf(id as number);
-  const naming = name === undefined ? undefined : context.market(name).then(({ market }) => market);
-  const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given }), naming]);
+  const naming = name === undefined ? undefined : context.market(name, URGENT).then(({ market }) => market);
+  const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given }, URGENT), naming]);
   if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
-  const market = named ?? (await context.subaccount(owner))?.orders.find((order) => order.id === id)?.market;
-  if (market === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
-  return context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
+  const send = (market: number) => context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
+  if (named !== undefined) return send(named);
+  return cancelById(context, {
+    send,
+    find: async (read) => (await context.subaccount(owner, read))?.orders.find((order) => order.id === id)?.market,
+    advice: `The subaccount has no open order ${id}. It may have been filled or cancelled.`,
+  });
 }
 
 /** X236: the id of an open order may also be that of a trigger that has fired. */

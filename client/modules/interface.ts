@@ -107,6 +107,8 @@ export type OperationResult<Error extends string = never> =
 export interface ReadOptions {
   /** Waits for a state that includes this block. Default: the block of this client's last transaction. */
   readonly minHeight?: number | undefined;
+  /** For `read`, tables and queries before a cancel: by default they then wait only for transactions whose results were proven. */
+  readonly urgent?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

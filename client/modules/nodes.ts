@@ -1,11 +1,13 @@
 /** CL13: the nodes of a client. It stays with one node while that one answers, and moves to the next when it fails. */
 
 import type { ChainId } from "../../types/ids.ts";
+import type { Progress } from "../../types/rpc/progress.ts";
 import { createChainKnowledge } from "../chain_knowledge.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Fetch } from "../http.ts";
 import { createNodeLightClient, type LightClientOptions, type NodeLightClient } from "../light_client.ts";
 import { withoutCredentials } from "../node_address.ts";
+import { NodeProgress } from "../node_progress.ts";
 import { type CallRoute, createRouteCaller } from "../route_caller.ts";
 import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
 import { type Failure, type FailureReason, fail, unanswered } from "./failures.ts";
@@ -30,6 +32,9 @@ export interface Node {
   readonly rpc: Rpc;
   readonly call: CallRoute;
   readonly light: NodeLightClient;
+  readonly progress: NodeProgress;
+  /** Whether its last response had a height. One of an earlier release has none. */
+  readonly hasHeaders: () => boolean;
 }
 
 export interface Endpoint {
@@ -94,13 +99,24 @@ export function createNodes(options: NodesOptions): Nodes {
         }
         const mayLag = passing === undefined && failures.some(({ reason }) => LAGGING.includes(reason));
         if (mayLag && performance.now() < endMs && laggingRounds++ < LAGGING_ROUNDS_MAX) continue;
-        if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures, options.urls);
+        if (passing === undefined) return mostInformative(failures, options.urls);
+        if (performance.now() >= endMs) {
+          // CL15: the height that nobody has reached may be a claim of the preferred node.
+          leave({ inOrder, prefer }, round[0]);
+          return passing;
+        }
         // The next round begins with a node that answered.
         prefer(round[failures.indexOf(passing)] as Endpoint);
         await new Promise((resolve) => setTimeout(resolve, pauseMs));
       }
     },
   };
+}
+
+/** Prefers the next node, unless the client has left this one already. */
+export function leave(nodes: Pick<Nodes, "inOrder" | "prefer">, endpoint: Endpoint | undefined): void {
+  const [first, next] = nodes.inOrder();
+  if (first === endpoint && next !== undefined) nodes.prefer(next);
 }
 
 const isBroken = (each: Failure): boolean => each.reason === "unanswered" && each.failure.type === "unreachable";
@@ -112,7 +128,13 @@ function createEndpoints(options: NodesOptions): readonly Endpoint[] {
   let { chainId } = options;
 
   async function connect(baseUrl: string): Promise<Node | Failure> {
-    const connection = { baseUrl, deadlineMs: options.requestDeadlineMs, fetch: options.fetch, orderLinks: options.orderLinks };
+    let progress: NodeProgress | undefined;
+    let last: Progress | undefined;
+    const onProgress: RpcOptions["onProgress"] = (reported, askedMs) => {
+      last = reported;
+      if (reported !== undefined) progress?.note(reported, askedMs);
+    };
+    const connection = { baseUrl, deadlineMs: options.requestDeadlineMs, fetch: options.fetch, orderLinks: options.orderLinks, onProgress };
     const plain = createRpc(connection);
     const answer = await plain.genesis();
     if (!answer.ok) return unanswered(answer.failure);
@@ -121,7 +143,9 @@ function createEndpoints(options: NodesOptions): readonly Endpoint[] {
     if (chain.chainId !== chainId) return fail("otherChain", `${withoutCredentials(baseUrl)} runs chain ${chain.chainId}, not ${chainId}.`);
     const rpc = { ...plain, genesis: () => Promise.resolve(answer) };
     const light = createNodeLightClient({ ...options, rpc, chainId, checkpoint }, knowledge);
-    return { ok: true, chain, connection, rpc, call: createRouteCaller(connection), light };
+    progress = new NodeProgress(chain.genesis.parameters.heartbeatMs);
+    onProgress(last, performance.now());
+    return { ok: true, chain, connection, rpc, call: createRouteCaller(connection), light, progress, hasHeaders: () => last !== undefined };
   }
 
   return options.urls.map((baseUrl) => {

@@ -6,6 +6,7 @@ import { findCold } from "../rent/cold.ts";
 import { type FaucetReceipt, type FaucetRequest, requestFunds } from "../testnet.ts";
 import { formatUnits, parseDecimal, parseUnits } from "../units.ts";
 import { type Asset, asInput, describeUnits, parseAssetName, type ResolveAsset } from "./assets.ts";
+import { readCurrent } from "./consistency.ts";
 import { ClientError, checkKeys, inputError, orThrow, receiptOrThrow, show } from "./errors.ts";
 import { fail, unanswered, withAdvice } from "./failures.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "./interface.ts";
@@ -143,19 +144,19 @@ export async function amountOf(
 }
 
 export async function balance({ session, resolveAsset }: PaymentContext, options: BalanceOptions = {}): Promise<Balance> {
-  checkKeys(options, ["account", "asset", "minHeight", "signal"], 'balance({ account, asset: "USD" })');
-  const { minHeight = session.writtenHeight, signal } = options;
+  checkKeys(options, ["account", "asset", "minHeight", "urgent", "signal"], 'balance({ account, asset: "USD" })');
+  const { signal } = options;
   const account = accountOf(session, options.account);
   const asset = await resolveAsset(options.asset);
   const query = { account, asset: asset.asset };
   /** The height that each node had executed when it first reported another balance than it could prove. */
   const awaited = new Map<Node, number>();
   let hasRent = false;
-  const read = await session.nodes.ask(async (node) => {
+  const read = await readCurrent(session, options, async (node, { minHeight, light }) => {
     const shown = await node.rpc.account(query, { nonces: 0, signal });
     if (!shown.ok) return unanswered(shown.failure);
     hasRent ||= shown.value.lease !== undefined;
-    const proven = await node.light.verifyBalance({ ...query, certified: shown.value.certified });
+    const proven = await light.verifyBalance({ ...query, certified: shown.value.certified });
     if (!proven.ok) return withAdvice(proven);
     // CL15: certified state is a few blocks old. If the node has seen the balance change since, wait until that is certified too.
     const isCurrent = proven.value === shown.value.available;
@@ -165,7 +166,7 @@ export async function balance({ session, resolveAsset }: PaymentContext, options
       awaited.set(node, status.value.executedHeight);
     }
     return proven.header.executedHeight >= Math.max(minHeight, isCurrent ? 0 : (awaited.get(node) ?? 0)) ? proven : fail("behind");
-  }, signal);
+  });
   const { value, header } = orThrow(read, { what: "The balance could not be proven" });
   const height = header.executedHeight;
   const describe = (units: bigint) => {
@@ -194,7 +195,7 @@ export async function faucet({ session }: PaymentContext, options: FaucetOptions
     return hasNone ? fail("noFaucet") : unanswered(answer.failure);
   }, signal);
   const { value } = orThrow(sent, { what: "The faucet did not pay" });
-  session.writtenHeight = Math.max(session.writtenHeight, value.height);
+  session.seen.noteWritten({ height: value.height, isProven: false });
   // The next transaction is drafted with a node that must know the new account.
   await readRpc(session, (rpc) => rpc.status({ signal }), { signal });
   return value;

@@ -8,12 +8,14 @@ import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
 import type { NodeLightClient } from "../light_client.ts";
 import type { CallRoute } from "../route_caller.ts";
-import type { Rpc } from "../rpc.ts";
+import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
 import type { Member } from "./activation.ts";
+import { readCurrent } from "./consistency.ts";
 import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { EventMethod, EventPage, ProofResult, QueryMethod, ReadOptions, ReadResult, TableClient } from "./interface.ts";
 import type { Node } from "./nodes.ts";
+import { renewProgress } from "./progress.ts";
 import type { Session } from "./session.ts";
 import { verifyEntry } from "./table_proof.ts";
 import { checkInput } from "./transactions.ts";
@@ -25,14 +27,12 @@ export type Read = <Success extends { readonly ok: true; readonly height: Height
 ) => Promise<Success | Failure>;
 
 export function createRead(session: Session, api: ModuleApi, member?: Member): Read {
-  return async ({ minHeight = session.writtenHeight, signal } = {}, question) => {
-    await session.checkProgress(signal);
-    return session.nodes.ask(async (node) => {
-      const result =
-        (await session.checkModules(node, [member === undefined ? api : { api, ...member }], signal)) ?? (await question(node, signal));
+  const uses = [member === undefined ? api : { api, ...member }];
+  return (options = {}, question) =>
+    readCurrent(session, options, async (node, { minHeight, light }) => {
+      const result = (await session.checkModules(node, uses, options.signal)) ?? (await question({ ...node, light }, options.signal));
       return "height" in result && result.height < minHeight ? fail("behind") : result;
-    }, signal);
-  };
+    });
 }
 
 /** Throws ClientError. */
@@ -45,19 +45,21 @@ export type NodeRequest<Value> = (rpc: Rpc, call: CallRoute, light: NodeLightCli
 
 /** CL15: makes a request at a node that has executed `minHeight`. Throws ClientError. */
 export async function readRpc<Value>(session: Session, request: NodeRequest<Value>, options: ReadOptions = {}): Promise<Value> {
-  const { nodes, executedHeights, writtenHeight } = session;
-  const { minHeight = writtenHeight, signal } = options;
-  await session.checkProgress(signal);
-  const result = await nodes.ask(async (node) => {
-    if ((executedHeights.get(node) ?? 0) < minHeight) {
-      const status = await node.rpc.status({ signal });
-      if (!status.ok) return unanswered(status.failure);
-      executedHeights.set(node, status.value.executedHeight);
-      if (status.value.executedHeight < minHeight) return fail("behind");
-    }
-    const answer = await request(node.rpc, node.call, node.light);
+  const result = await readCurrent(session, options, async (node, { minHeight, light }) => {
+    const failure = node.progress.height < minHeight ? await renewProgress(node, options.signal) : undefined;
+    if (failure !== undefined) return failure;
+    if (node.progress.height < minHeight) return fail("behind");
+    // CL35: each response may come from another node, so the request gets a client of its own that sees their heights.
+    let lowest = minHeight;
+    const onProgress: RpcOptions["onProgress"] = (progress, askedMs) => {
+      lowest = Math.min(lowest, progress?.height ?? lowest);
+      node.connection.onProgress?.(progress, askedMs);
+    };
+    const rpc = { ...createRpc({ ...node.connection, onProgress, origin: node.connection }), genesis: node.rpc.genesis };
+    const answer = await request(rpc, rpc.call, light);
+    if (lowest < minHeight) return fail("behind");
     return answer.ok || "reason" in answer ? answer : unanswered(answer.failure);
-  }, signal);
+  });
   return orThrow(result, { what: "The request failed" }).value;
 }
 

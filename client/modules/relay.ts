@@ -9,7 +9,7 @@ import type { LinkOutcome, LinkSending } from "../links/outcome.ts";
 import { sendOverLink } from "../links/send.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { CallOptions, Rpc } from "../rpc.ts";
-import type { Endpoint, Nodes } from "./nodes.ts";
+import { type Endpoint, leave, type Nodes } from "./nodes.ts";
 
 export interface Relayed extends PreparedTransaction {
   readonly expiryHeight: number;
@@ -27,6 +27,8 @@ export function createRelay(
   /** The node that was last given the transaction, or asked for it. */
   let holder: Endpoint | undefined;
   let sinceMs = performance.now();
+  /** CL43: whether the node that responded last is late. */
+  let isLate = false;
   const current = (): Endpoint => endpoints[turn % endpoints.length] as Endpoint;
 
   function moveOn(): void {
@@ -38,6 +40,7 @@ export function createRelay(
   async function ask<Value>(request: (rpc: Rpc) => Promise<Answer<Value>>): Promise<Answer<Value>> {
     const node = await current().connect();
     const answer: Answer<Value> = node.ok ? await request(node.rpc) : unreachable(node.advice);
+    isLate = node.ok && node.progress.isLate && endpoints.length > 1;
     if (answer.ok) return answer;
     moveOn();
     // An address that is no node must not end what the other nodes can finish.
@@ -59,7 +62,7 @@ export function createRelay(
       const asked = { signal: options?.signal, waitMs };
       const answer = await ask((rpc) => statusAt(rpc, transaction, asked));
       if (answer.ok && answer.value.type === "executed") nodes.prefer(current());
-      else if (answer.ok && performance.now() - sinceMs > patienceMs) moveOn();
+      else if (answer.ok && (isLate || performance.now() - sinceMs > patienceMs)) moveOn();
       return answer;
     },
   };
@@ -67,10 +70,10 @@ export function createRelay(
 
 /** OL9: uses the link of the preferred node. One that has held the transaction for too long is no longer preferred. */
 export async function relayOverLink(nodes: Nodes, bytes: Uint8Array, how: LinkSending): Promise<LinkOutcome | undefined> {
-  const [endpoint, next] = nodes.inOrder();
+  const [endpoint] = nodes.inOrder();
   const node = await endpoint?.connect();
   const outcome = node?.ok === true ? await sendOverLink(node.rpc, bytes, how) : undefined;
-  if (outcome?.type === "late" && next !== undefined && nodes.inOrder()[0] === endpoint) nodes.prefer(next);
+  if (outcome?.type === "late") leave(nodes, endpoint);
   return outcome;
 }
 

@@ -34,7 +34,7 @@ export interface Naming extends Pick<TransactionOptions, "codes"> {
 /** CL18: proves what a node has reported. CL31: the preferred node is first asked to hold the request until it has the proof. That takes no
  *  turn among the client's questions, which a priority call may need. Whatever fails there is left to the search among all nodes. */
 export async function proveReported(
-  { nodes, options, executedHeights }: Session,
+  { nodes, options }: Session,
   {
     transaction,
     status,
@@ -50,7 +50,7 @@ export async function proveReported(
     const proven = receipt.ok && receipt.value.ok ? receipt.value.value : undefined;
     if (proven?.height === status.height && proven.codes !== undefined && isAsReported(proven.codes, status)) {
       // CL15: the next read need not ask whether this node has that block.
-      executedHeights.set(node, Math.max(executedHeights.get(node) ?? 0, status.height));
+      if (node.progress.height < status.height) node.progress.note({ height: status.height }, performance.now());
       return { ok: true, status, proven: "result" };
     }
   }

@@ -18,7 +18,8 @@ import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions 
 import { withProve } from "./later_proof.ts";
 import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
-import type { Node } from "./nodes.ts";
+import { leave, type Node } from "./nodes.ts";
+import { askCurrent } from "./progress.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished } from "./results.ts";
 import type { Session } from "./session.ts";
@@ -174,7 +175,10 @@ interface Drafting {
 type Drafted = { readonly ok: true; readonly draft: Draft } | Failure;
 
 const draftWith = (drafting: Drafting): Promise<Drafted> =>
-  drafting.session.nodes.ask((node) => draftAt(node, drafting), drafting.options.signal);
+  askCurrent(drafting.session, (node) => draftAt(node, drafting), {
+    signal: drafting.options.signal,
+    discard: ({ draft }) => draft.release(),
+  });
 
 /** CS14: on a chain with rent, what the transaction pays from is revived first. */
 async function draftAwake(drafting: Drafting, wake: Wake, { isAgain } = { isAgain: false }): Promise<Drafted> {
@@ -261,6 +265,7 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
   const envelope = envelopeOf(first.bytes);
   assert(envelope !== undefined, "the transaction was built or decoded here");
   const { nonce, expiryHeight } = envelope;
+  const [preferred] = nodes.inOrder();
   const viaOf = (version: PreparedTransaction) =>
     createRelay(nodes, { transaction: { ...version, expiryHeight }, patienceMs: options.requestDeadlineMs });
   const overLink: Offers["overLink"] = (bytes, sending) => relayOverLink(nodes, bytes, { ...sending, isUrgent: how.isUrgent });
@@ -276,6 +281,8 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
   // The expiry comes from the signed bytes, since a node could report an earlier one.
   const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
   if (followed.type !== "executed") {
+    // CL43: this node may have given a false height or nonce for the draft.
+    if (!wasSent && followed.type !== "aborted") leave(nodes, preferred);
     // CL17: only a final rejection counts. A gateway also reports that it is busy if too few of its nodes accepted the transaction.
     const isRejected = followed.mayHappenUntil === "never" && (followed.type === "failed" || followed.type === "dropped");
     const { reason, advice } = whyUnfinished(followed);
@@ -291,7 +298,7 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };
   }
-  session.writtenHeight = Math.max(session.writtenHeight, outcome.status.height);
+  session.seen.noteWritten({ height: outcome.status.height, isProven: outcome.proven !== "none" });
   const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
   const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given, wasSent: true });
   return withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });

@@ -8,8 +8,9 @@ import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
 import { type Signer, signatureOf } from "../signer.ts";
 import { DEFAULT_URL } from "../testnet.ts";
 import { type CheckModules, createModuleCheck } from "./activation.ts";
+import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
-import { createNodes, type Node, type Nodes } from "./nodes.ts";
+import { createNodes, type Nodes } from "./nodes.ts";
 import { createProgressCheck } from "./progress.ts";
 
 export interface ClientOptions
@@ -41,10 +42,7 @@ export interface Session {
   readonly nodes: Nodes;
   readonly checkProgress: ReturnType<typeof createProgressCheck>;
   readonly checkModules: CheckModules;
-  /** CL15: the block of this client's last transaction. Reads wait for a state that includes it. */
-  writtenHeight: number;
-  /** The highest block that each node has reported as executed. */
-  readonly executedHeights: Map<Node, number>;
+  readonly seen: SeenHeights;
 }
 
 const OPTION_KEYS = [
@@ -91,8 +89,7 @@ export function createSession(given: ClientOptions): Session {
     nodes,
     checkProgress: createProgressCheck(nodes),
     checkModules: createModuleCheck(),
-    writtenHeight: 0,
-    executedHeights: new Map(),
+    seen: new SeenHeights(),
   };
 }
 

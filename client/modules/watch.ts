@@ -23,8 +23,11 @@ export interface WatchOptions extends Pick<FollowEventsOptions, "types" | "marke
 export async function* watch(session: Session, options: WatchOptions = {}): AsyncGenerator<WatchedEvent, void, undefined> {
   const account = options.account === undefined ? undefined : idOf(options.account, "account");
   const filter = { ...options, account, from: options.from as Height | undefined, fetch: session.options.fetch };
-  await chainOf(session);
-  const sources = session.nodes.inOrder().map((endpoint) => ({ ...sourceOf(endpoint), openLink: linkOpenerOf(endpoint, filter) }));
+  const { heartbeatMs } = (await chainOf(session)).genesis.parameters;
+  await session.checkProgress(options.signal);
+  const sources = session.nodes
+    .inOrder()
+    .map((endpoint) => ({ ...sourceOf(endpoint), heartbeatMs, openLink: linkOpenerOf(endpoint, filter) }));
   for await (const event of followEventsOf(sources, filter))
     yield event.type === "refused" ? orThrow<never>(unanswered(event.failure), { what: "The event stream ended" }) : event;
 }

@@ -42,6 +42,8 @@ export interface NodeApplication {
   readonly loadModules: ModuleLoader["load"];
   /** RV1: that of the last executed block. */
   readonly revision: () => number;
+  /** The time of the last block that this process has executed, or 0. Undefined where the application is no ledger. */
+  readonly blockTimeMs?: () => number;
   /** The state that proofs are made against. Undefined until a header names one. */
   readonly certified: ServiceContext["certified"];
   readonly noteProofAwaited?: ServiceContext["noteProofAwaited"];
@@ -175,13 +177,20 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
   );
   const { gated, gate } = gateLedger(ledger, loader);
   const watched = observed(gated);
-  watched.listen({ onExecuted: ({ height }) => certified.noteExecuted(height, performance.now()) });
+  let blockTimeMs = 0;
+  watched.listen({
+    onExecuted({ height, timeMs }) {
+      blockTimeMs = timeMs;
+      certified.noteExecuted(height, performance.now());
+    },
+  });
   return {
     ...watched,
     ledger,
     gate,
     loadModules: loader.load,
     revision: () => ledger.modules.revision,
+    blockTimeMs: () => blockTimeMs,
     certified: certified.encoded,
     noteProofAwaited: certified.noteAwaited,
     isCertifiedStale: certified.isStale,

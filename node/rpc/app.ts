@@ -1,6 +1,7 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
 import { Hono } from "hono";
+import { writeProgress } from "../../types/rpc/progress.ts";
 import { serveFeed } from "../feed/routes.ts";
 import { type HostedModule, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
@@ -38,7 +39,7 @@ export interface RpcAppOptions {
 export function createRpcApp(options: RpcAppOptions): Hono {
   const { core, modules, requestsMax } = options;
   const app = new Hono();
-  app.fetch = bounded(app.fetch, requestsMax);
+  app.fetch = withProgress(bounded(app.fetch, requestsMax), core);
   const routes = servedRoutes(options);
   const declarations = routes.map(({ route }) => route);
   mountRoutes(app, [serveOpenApi(declarations, core.identity.version), ...routes]);
@@ -78,6 +79,20 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     serveFeed(core),
     ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
+}
+
+/** CL43: the height is taken before the route runs, so that its response includes at least that block. */
+function withProgress(answer: Hono["fetch"], { progress }: NodeCore): Hono["fetch"] {
+  if (progress === undefined) return answer;
+  return (...request) => {
+    const before = progress();
+    function withHeaders(response: Response): Response {
+      writeProgress(response.headers, before);
+      return response;
+    }
+    const response = answer(...request);
+    return response instanceof Promise ? response.then(withHeaders) : withHeaders(response);
+  };
 }
 
 /** Limits concurrent requests. It is not a Hono middleware, because that would pass every response through a promise, and most are ready

@@ -13,6 +13,7 @@ import type { Sequence } from "../../types/collections/sequence.ts";
 import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
+import type { Progress } from "../../types/rpc/progress.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
 import type { PeerKey } from "../../types/sender.ts";
@@ -104,6 +105,8 @@ export interface NodeCore {
   readonly createPrefetcher?: (() => Prefetcher) | undefined;
   /** TH12: for how long the engine's event loop has not turned. Undefined where the engine is on this thread. */
   readonly engineSilentMs?: (() => number) | undefined;
+  /** CL43: for the headers of every response. It never calls the engine. Undefined where the application is no ledger. */
+  readonly progress?: (() => Progress) | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
   /** What is pushed to pages. Undefined where the application is no ledger. */

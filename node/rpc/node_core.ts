@@ -1,5 +1,6 @@
 /** Implements `NodeCore`, the RPC's view of the node: what the engine's half gives (engine_core.ts), and the reads of the ledger. */
 
+import { lateAfterMs } from "../../types/rpc/progress.ts";
 import type { BuilderCore } from "../builder/interface.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Proofs } from "../driver/unproven_blocks.ts";
@@ -28,9 +29,11 @@ interface LedgerParts {
 }
 
 export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore & { readonly orderLinks: OrderLinks | undefined } {
-  const { application, ledger, certified, revision, isFailedContent } = parts.application;
+  const { application, ledger, certified, revision, isFailedContent, blockTimeMs } = parts.application;
+  const ageMsMax = lateAfterMs(engine.genesis.parameters.heartbeatMs);
   const core = extend(engine, {
     revision,
+    progress: blockTimeMs && (() => ({ height: application.height, isLate: Date.now() - blockTimeMs() > ageMsMax })),
     get fastFromHeight() {
       return application.query("fastFromHeight");
     },

@@ -32,10 +32,13 @@ async function openNode(t: Test) {
   return { ...venue, fetch: venue.configOf(1).options.client.fetch };
 }
 
-t.test("CL13: reads leave a node that stands still, but only for one that is further", async (t) => {
+t.test("CL13: reads leave a node of an earlier release that stands still, but only for one that is further", async (t) => {
   const advance = mockClock(t);
   const [first, second] = [await openNode(t), await openNode(t)];
-  const fetch = (url, init) => (url.startsWith(URLS[0]) ? first : second).fetch(url, init);
+  async function fetch(url, init) {
+    const { body, status } = await (url.startsWith(URLS[0]) ? first : second).fetch(url, init);
+    return new Response(body, { status });
+  }
   const bot = createNativeClient({ url: URLS, account: testnetAccount(1), fetch });
   async function pollBid(node?): Promise<number> {
     for (let polls = 0; polls < 3; polls++) {
@@ -56,12 +59,19 @@ t.test("CL13: reads leave a node that stands still, but only for one that is fur
 });
 
 t.test("CL13: a stream leaves a node that repeats its height", async (t) => {
+  const advance = mockClock(t);
   const blockAt = (height: number) =>
     `event: block\ndata: ${JSON.stringify({ height, hash: "11".repeat(32), timeMs: 1, transactionCount: 0 })}\n\n`;
   /** The first node has block 5, and recovers with block 7 after a keep-alive. */
+  async function* stalling() {
+    yield Buffer.from(blockAt(5));
+    await pause(1);
+    advance(15_000);
+    yield Buffer.from(`id: 5\n\n${blockAt(7)}`);
+  }
   async function secondEventWith(respond: () => Response, types?) {
     const fetch = async (url: string) =>
-      url.startsWith(URLS[0]) ? new Response(url.includes("from=5") ? `${blockAt(5)}id: 5\n\n${blockAt(7)}` : blockAt(7)) : respond();
+      url.startsWith(URLS[0]) ? new Response(url.includes("from=5") ? ReadableStream.from(stalling()) : blockAt(7)) : respond();
     // A password rules out WebSockets.
     const sources = URLS.map((url) => ({ baseUrl: url.replace("//", "//user:password@") }));
     for await (const event of followEventsOf(sources, { from: 5, types, fetch }))
@@ -73,6 +83,21 @@ t.test("CL13: a stream leaves a node that repeats its height", async (t) => {
   t.equal(await secondEventWith(refusal("notFound", 404), ["depth", "block"]), "notFound");
   t.equal(await secondEventWith(refusal("notFound", 404)), 7, "the second node may only lack a history");
   t.equal(await secondEventWith(refusal("unauthorized", 401)), 7, "an unusable second node does not end it");
+});
+
+t.test("OL12: a link for events ends when its node's height stands still, also with one address", async (t) => {
+  const advance = mockClock(t);
+  const [taken, ended] = [[], new AbortController()];
+  async function* heights() {
+    for (const height of [5, 5, 6, 6, 6, 6, 7]) {
+      advance(5_000);
+      taken.push(height);
+      yield { type: "upTo", height };
+    }
+  }
+  const openLink = async () => (taken.length === 0 ? { events: heights() } : ended.abort());
+  await Array.fromAsync(followEventsOf([{ baseUrl: URLS[0], openLink }], { from: 5, signal: ended.signal }));
+  t.strictSame(taken, [5, 5, 6, 6, 6]);
 });
 
 const orderOf = (id: number) => placeOrder({ subaccount: 1, market: BTC, id, side: "buy", price: 9_900, size: 100, mode: "postOnly" });

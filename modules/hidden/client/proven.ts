@@ -47,7 +47,7 @@ export class ProvenReader {
   }
 
   get minHeight(): number {
-    return Math.max(this.#height, this.#session.writtenHeight);
+    return Math.max(this.#height, this.#session.seen.written);
   }
 
   async report(pool: number): Promise<Report> {

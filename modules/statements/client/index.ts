@@ -46,7 +46,7 @@ export const statements: ClientExtension<"statements", StatementsClient> = {
       unwatch: sending("unwatch"),
       async read(options = {}) {
         checkKeys(options, ["account", "asset", "fromMs", "after", "minHeight", "signal"], 'read({ account, asset: "USD" })');
-        const { fromMs, after, minHeight = session.writtenHeight, signal } = options;
+        const { fromMs, after, minHeight = 0, signal } = options;
         if (fromMs !== undefined && !Number.isFinite(fromMs)) throw inputError(`\`fromMs\` is a time in ms, not ${show(fromMs)}.`);
         const account = accountOf(session, options.account);
         return readStatement(session, { account, asset: await client.asset(options.asset), fromMs, after, minHeight, signal });

@@ -3,6 +3,7 @@
 
 import { postedTotalsIn } from "../../../client/account_proof.ts";
 import type { Asset } from "../../../client/modules/assets.ts";
+import { readCurrent } from "../../../client/modules/consistency.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { type Failure, fail, unanswered, withAdvice } from "../../../client/modules/failures.ts";
 import { createRead, readRpc } from "../../../client/modules/reads.ts";
@@ -79,7 +80,7 @@ const WHAT = { what: "The statement cannot be proven" };
 export async function readStatement(session: Session, request: StatementRequest): Promise<Statement> {
   const { signal } = request;
   const { executedHeight } = await readRpc(session, (rpc) => rpc.status({ signal }), { signal });
-  const newest = { ...request, minHeight: Math.max(request.minHeight, executedHeight, request.after?.height ?? 0) };
+  const newest = { ...request, minHeight: Math.max(request.minHeight, session.seen.written, executedHeight, request.after?.height ?? 0) };
   const first = request.after ?? (await readOnce(session, request));
   const isNew = request.after === undefined && first !== undefined && first.height >= newest.minHeight;
   const statement = isNew ? first : await readOnce(session, { ...newest, after: first });
@@ -156,7 +157,7 @@ interface ProvenTotals {
 
 async function proveTotals(session: Session, { account, asset, minHeight, signal }: StatementRequest): Promise<ProvenTotals> {
   const key = { account, asset: asset.asset };
-  const read = session.nodes.ask(async ({ rpc, light }) => {
+  const read = readCurrent(session, { minHeight, signal }, async ({ rpc }, { light }) => {
     const answer = await rpc.account(key, { nonces: 0, signal });
     if (!answer.ok) return unanswered(answer.failure);
     const shown = answer.value.certified;
@@ -166,7 +167,7 @@ async function proveTotals(session: Session, { account, asset, minHeight, signal
     if (shown === undefined || height < minHeight) return fail("behind");
     const totals = proven.value === undefined ? undefined : postedTotalsIn(shown);
     return { ok: true as const, debits: 0n, credits: 0n, ...totals, height, shown };
-  }, signal);
+  });
   return orThrow(await read, WHAT);
 }
 

@@ -9,6 +9,7 @@ import { WebSocketServer } from "ws";
 import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_socket.ts";
 import { FEED_PATH } from "../../../types/feed/messages.ts";
 import { LINK_MESSAGE_BYTES_MAX, orderLinkRoute } from "../../../types/rpc/order_link.ts";
+import { PROGRESS_HEADERS } from "../../../types/rpc/progress.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
@@ -130,7 +131,7 @@ function admitOrigins(app: Hono, origins: readonly string[]): Hono {
         origin,
         allowMethods: ["GET", "POST"],
         allowHeaders: ["Content-Type", "Last-Event-ID"],
-        exposeHeaders: ["Retry-After"],
+        exposeHeaders: ["Retry-After", ...PROGRESS_HEADERS],
         maxAge: PREFLIGHT_SECONDS,
       }),
     );

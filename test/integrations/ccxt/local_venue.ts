@@ -68,8 +68,8 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {} } = 
   t.teardown(() => [...Object.values(services).map((service) => service.stop()), rmSync(folder, { recursive: true })]);
 
   /** `held`: while it is a list, submitted transactions wait in it. `answer` may respond in the node's place, and `rewrite` changes
-   *  the text of a subaccount. */
-  const faults = { held: undefined, answer: undefined, rewrite: undefined };
+   *  the text of a subaccount. `progress` replaces what the headers say. */
+  const faults = { held: undefined, answer: undefined, rewrite: undefined, progress: undefined };
   const statuses = new Map();
   const executePlainly = ledger.execute.bind(ledger);
   ledger.execute = (block) => {
@@ -109,6 +109,7 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {} } = 
     genesis,
     declared: ledger.modules,
     revision: () => revision,
+    progress: () => ({ height: ledger.height, isLate: false, ...faults.progress }),
     submit: async (transactions) => transactions.map(submit),
     transaction: (hash) => statuses.get(hash) ?? plain.transaction(hash),
     blockAt: () => undefined,
