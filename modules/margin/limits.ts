@@ -142,6 +142,8 @@ export const POSITION_WORK = 24;
 export const TOP_UP_WORK = 16;
 export const LIQUIDATION_WORK = 32;
 export const CALL_WORK = 8;
+/** X341: of the event that reports a change of a trigger. */
+export const TRIGGER_EVENT_WORK = 8;
 /** X143: what the block is charged beyond the slot: for an order that begins or ends, for a new position, and for a taker's first
  *  trade beyond that of a spot market (X140). */
 export const OPEN_LOTS_WORK = 5;

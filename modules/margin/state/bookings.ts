@@ -1,7 +1,9 @@
 /** The only changes of positions and money: a trade's side with its funding (X30, X32), and money that enters or leaves. */
 
+import type { TriggerEnd } from "../../../types/markets/trigger_change.ts";
 import { refillAllowance } from "../earlier/allowance.ts";
 import { COST_MAX } from "../limits.ts";
+import { emitTriggerUpdated } from "./events.ts";
 import { mulDivFloor, WORD } from "./numbers.ts";
 import type { Pool } from "./pool.ts";
 import type { Account, Contract, Position, Trigger } from "./records.ts";
@@ -58,8 +60,6 @@ export function addCash(store: Store, account: Account, grains: number): void {
   account.cash += grains;
 }
 
-type TriggerEnd = "fired" | "cancelled" | "positionClosed" | "settled" | "displaced";
-
 /** Gives a trigger these sizes, or ends it if no lots are left. */
 export function shrinkTrigger(
   store: Store,
@@ -67,8 +67,9 @@ export function shrinkTrigger(
   sizes: { readonly size: number; readonly pendingSize?: number },
   why: TriggerEnd,
 ): void {
-  if (sizes.size === 0) endTrigger(store, trigger, why);
-  else store.changeTrigger(trigger, sizes);
+  if (sizes.size === 0) return endTrigger(store, trigger, why);
+  const shrunk = store.changeTrigger(trigger, sizes);
+  if (shrunk.size !== trigger.size || shrunk.pendingSize !== trigger.pendingSize) emitTriggerUpdated(store, shrunk, "resized");
 }
 
 export function endTrigger(store: Store, trigger: Trigger, why: TriggerEnd): void {
@@ -76,6 +77,7 @@ export function endTrigger(store: Store, trigger: Trigger, why: TriggerEnd): voi
   const { id, market, sequence } = trigger;
   store.removeTrigger(account, trigger);
   store.context.emit.triggerEnded({ ...store.keyOf(account), why, id, market, sequence });
+  emitTriggerUpdated(store, trigger, "ended", why);
 }
 
 /** Books money that enters the module's account, or leaves it if `grains` is negative. */

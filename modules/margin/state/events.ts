@@ -1,15 +1,21 @@
 /** The events that one block can have by the thousand, in word form. */
 
 import { writeInteger } from "../../../ledger/bank/amounts.ts";
+import { TRIGGER_CHANGES, TRIGGER_ENDS, type TriggerChange, type TriggerEnd } from "../../../types/markets/trigger_change.ts";
 import { CLOSE_REASONS, margin } from "../api.ts";
-import type { Account } from "./records.ts";
+import { TRIGGER_EVENT_WORK } from "../limits.ts";
+import type { Account, Trigger } from "./records.ts";
 import { wordsOf } from "./row.ts";
 import type { Store } from "./store.ts";
 
 const CALLED = wordsOf(margin.events.called);
 const LIQUIDATING = wordsOf(margin.events.liquidating);
 const CLOSED = wordsOf(margin.events.positionClosed);
+const UPDATED = wordsOf(margin.events.triggerUpdated);
+const UPDATED_BYTE = margin.events.triggerUpdated.offsets;
 const words = new Uint32Array(16);
+const updated = new Uint32Array(32);
+const updatedBytes = new Uint8Array(updated.buffer);
 
 export interface Closing {
   readonly why: (typeof CLOSE_REASONS)[number];
@@ -53,6 +59,32 @@ export function emitClosed({ context, journal }: Store, account: Account, { why,
   writeInteger(words, CLOSED.grains, grains);
   context.emitWords.positionClosed(words, 0);
 }
+
+/** X341: reports the trigger as it is after a change, or as it was before its end. */
+export function emitTriggerUpdated(
+  { context, accounts }: Store,
+  trigger: Trigger,
+  change: TriggerChange["change"],
+  why?: TriggerEnd,
+): void {
+  if (context.api.version < 3) return;
+  context.work.block.count(TRIGGER_EVENT_WORK);
+  context.tables.accounts.readKey((accounts[trigger.slot] as Account).entry, updated, 0);
+  updatedBytes[UPDATED_BYTE.change] = TRIGGER_CHANGES.indexOf(change);
+  updatedBytes[UPDATED_BYTE.why] = why === undefined ? 0 : 1 + TRIGGER_ENDS.indexOf(why);
+  updatedBytes[UPDATED_BYTE.side] = Number(trigger.side === "sell");
+  updatedBytes[UPDATED_BYTE.kind] = Number(trigger.kind === "takeProfit");
+  updatedBytes[UPDATED_BYTE.hasFired] = Number(trigger.firedSecond > 0);
+  for (const name of TRIGGER_FLAGS) updatedBytes[UPDATED_BYTE[name]] = Number(trigger[name]);
+  for (const name of TRIGGER_WORDS) updated[UPDATED[name]] = trigger[name];
+  writeInteger(updated, UPDATED.entryId, trigger.entryId);
+  writeInteger(updated, UPDATED.sequence, trigger.sequence);
+  updated[UPDATED.marketIndex] = context.markets.eventCount;
+  context.emitWords.triggerUpdated(updated, 0);
+}
+
+const TRIGGER_FLAGS = ["isReduceOnly", "rests", "persists", "followsPosition", "isExit"] as const;
+const TRIGGER_WORDS = ["id", "market", "triggerPrice", "limit", "size", "pendingSize"] as const;
 
 /** `side` is the byte behind the number of the subaccount. */
 const sideBitsOf = (lots: number): number => (lots < 0 ? 1 << 16 : 0);

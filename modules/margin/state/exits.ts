@@ -5,6 +5,7 @@ import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { POSITION_WORK } from "../limits.ts";
 import { shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
+import { emitTriggerUpdated } from "./events.ts";
 import type { Account, Contract, Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { reducibleOf } from "./valuation.ts";
@@ -30,6 +31,10 @@ export const orderIdOf = ({ sequence }: Trigger): number => TRIGGERED_ORDER_ID_F
 /** The lots of the account's position that the trigger's side can reduce. */
 export const reducibleBy = ({ positions }: Account, { market, side }: Trigger): number =>
   reducibleOf(positions.find(({ contract }) => contract.market === market)?.size ?? 0, side === "sell");
+
+/** The size that queries show, and that an amendment names (X263, X340). */
+export const shownSizeOf = (account: Account, trigger: Trigger): number =>
+  (trigger.followsPosition && reducibleBy(account, trigger)) || trigger.size;
 
 export const exitsOf = ({ triggers }: Account, { market, entryId }: Bracket): Trigger[] =>
   triggers.filter((each) => each.isExit && each.entryId === entryId && each.market === market);
@@ -80,6 +85,6 @@ export function moveExits(
   if (newEntryId >= ORDER_ID_MAX) return "badTrigger";
   const exits = exitsOf(account, { market, entryId });
   if (exits.length > 0 && newEntryId !== entryId && exitsOf(account, { market, entryId: newEntryId }).length > 0) return "triggerExists";
-  for (const exit of exits) store.changeTrigger(exit, { entryId: newEntryId });
+  for (const exit of exits) emitTriggerUpdated(store, store.changeTrigger(exit, { entryId: newEntryId }), "relinked");
   return "ok";
 }

@@ -21,7 +21,7 @@ import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import { repayFromFund } from "./repayments.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
-import { cancelTrigger, placeTrigger } from "./triggers.ts";
+import { amendTrigger, cancelTrigger, placeTrigger } from "./triggers.ts";
 
 type Name = keyof typeof margin.operations;
 type Input<K extends Name> = ValuesOf<(typeof margin.operations)[K]>;
@@ -64,7 +64,12 @@ function traderRules(store: Store) {
     setTopUp: (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input)),
     placeTrigger: (input) => placeTriggerOrder({ ...input, ...NO_TRIGGER_OPTIONS }),
     placeTriggerOrder,
-    cancelTrigger: (input) => onto(triggerOf(store, input), (trigger) => cancelTrigger(store, trigger)),
+    cancelTrigger: (input) => onto(triggerOf(store, input, AGENT_RIGHTS.cancel), (trigger) => cancelTrigger(store, trigger)),
+    cancelTriggers: (input) =>
+      onto(triggersOf(store, input), (triggers) => {
+        for (const trigger of triggers) cancelTrigger(store, trigger);
+      }),
+    amendTrigger: (input) => onto(triggerOf(store, input, AGENT_RIGHTS.trade), (trigger) => amendTrigger(store, trigger, input)),
     moveExits: (input) => onto(authorized(store, input, AGENT_RIGHTS.trade), (account) => moveExits(store, account, input)),
     takeOver(input) {
       const taker = settled(store, takerOf(store, input));
@@ -114,8 +119,12 @@ export function createPriorityReader(store: Store): NonNullable<MarginHandlers["
       return typeof takeover === "string" ? undefined : { key: `${takeover.account.slot}`, rank: input.sharePpm };
     },
     cancelTrigger(words, at) {
-      const trigger = triggerOf(store, inputOf("cancelTrigger", words, at));
+      const trigger = triggerOf(store, inputOf("cancelTrigger", words, at), AGENT_RIGHTS.cancel);
       return typeof trigger === "string" ? undefined : { key: `trigger ${trigger.sequence}` };
+    },
+    cancelTriggers(words, at) {
+      const triggers = triggersOf(store, inputOf("cancelTriggers", words, at));
+      return typeof triggers === "string" ? undefined : { key: `trigger ${triggers[0]?.sequence}`, rank: triggers.length - 1 };
     },
   };
 }
@@ -158,10 +167,20 @@ function withContract(
   return account.pool === contract.pool ? { account, contract } : "wrongAsset";
 }
 
-function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigger">): Trigger | MarginError {
-  const account = authorized(store, { subaccount, market }, AGENT_RIGHTS.cancel);
+function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigger">, right: number): Trigger | MarginError {
+  const account = authorized(store, { subaccount, market }, right);
   if (typeof account === "string") return account;
   return account.triggers.find((trigger) => trigger.id === id && trigger.market === market) ?? "triggerNotFound";
+}
+
+/** X342: at least one, by id. */
+function triggersOf(store: Store, { subaccount, market, fromId, toId }: Input<"cancelTriggers">): readonly Trigger[] | MarginError {
+  const account = authorized(store, { subaccount, market }, AGENT_RIGHTS.cancel);
+  if (typeof account === "string") return account;
+  const named = account.triggers.filter(
+    (each) => each.id >= fromId && each.id <= toId && (market === ALL_MARKETS || market === each.market),
+  );
+  return named.length === 0 ? "triggerNotFound" : named;
 }
 
 function fundSaleOf(store: Store, input: Input<"takeFromFund">): FundSale | MarginError {

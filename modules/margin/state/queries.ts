@@ -11,7 +11,7 @@ import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { collateralValueOf, debtMaintenanceMargin } from "./collateral.ts";
-import { orderIdOf, reducibleBy } from "./exits.ts";
+import { orderIdOf, shownSizeOf } from "./exits.ts";
 import { fundingSumOf } from "./funding.ts";
 import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
@@ -149,7 +149,7 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
 
 function triggerView(account: Account, trigger: Trigger): Output<"health">["triggers"][number] {
   const { id, market, side, kind, isReduceOnly, triggerPrice, limit, pendingSize } = trigger;
-  const size = (trigger.followsPosition && reducibleBy(account, trigger)) || trigger.size;
+  const size = shownSizeOf(account, trigger);
   const progress = {
     ...(pendingSize > 0 && { pendingSize }),
     ...(trigger.persists && { orderId: orderIdOf(trigger), hasFired: trigger.firedSecond > 0 }),

@@ -230,12 +230,12 @@ export class Store extends Cache implements Undoable {
     return this.sideTables.putTrigger(account, trigger);
   }
 
-  /** Replaces the trigger's object. */
-  changeTrigger(trigger: Trigger, changed: Partial<Trigger>): void {
+  /** Replaces the trigger's object, and returns the new one. */
+  changeTrigger(trigger: Trigger, changed: Partial<Trigger>): Trigger {
     const account = this.accounts[trigger.slot] as Account;
     account.triggers = account.triggers.filter((other) => other !== trigger);
     this.detach(trigger);
-    this.addTrigger(account, { ...trigger, ...changed });
+    return this.addTrigger(account, { ...trigger, ...changed });
   }
 
   removeTrigger(account: Account, trigger: Trigger): void {

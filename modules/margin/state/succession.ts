@@ -5,7 +5,7 @@ import { PRICE_MAX } from "../limits.ts";
 import { lotFactorOf } from "../wire/tick_change.ts";
 import { hasOptions } from "../wire/trigger_options.ts";
 import { changePosition, endTrigger } from "./bookings.ts";
-import { emitClosed } from "./events.ts";
+import { emitClosed, emitTriggerUpdated } from "./events.ts";
 import type { Account, Contract, Position, Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { emitTaken } from "./takeovers.ts";
@@ -80,6 +80,7 @@ function moveTrigger(store: Store, trigger: Trigger, succession: Succession): vo
   const event = { ...store.keyOf(account), ...moved };
   store.context.emit.triggerPlaced(event);
   if (hasOptions(event)) store.context.emit.triggerOptionsSet(event);
+  emitTriggerUpdated(store, moved, "moved");
 }
 
 function convert(price: number, { from, to, factor }: Succession, rounding: "down" | "up"): number {

@@ -5,10 +5,11 @@ import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type BestPrice, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX, RETRIES_PER_UNIT } from "../limits.ts";
-import { hasOptions } from "../wire/trigger_options.ts";
+import { amendedPendingOf, hasOptions } from "../wire/trigger_options.ts";
 import { addCash, endTrigger, shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
-import { entryLotsOf, exitsOf, orderIdOf, reducibleBy } from "./exits.ts";
+import { emitTriggerUpdated } from "./events.ts";
+import { entryLotsOf, exitsOf, orderIdOf, reducibleBy, shownSizeOf } from "./exits.ts";
 import { acceptedLots } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -23,18 +24,13 @@ const RESTING_WORK = 10;
 const TRIGGERS_RANKED_PER_WORK = 2;
 
 type Placement = ValuesOf<typeof margin.operations.placeTriggerOrder>;
+type Amendment = ValuesOf<typeof margin.operations.amendTrigger>;
 
 export function placeTrigger(store: Store, account: Account, contract: Contract, { subaccount: _, ...placed }: Placement): Outcome {
   const { context, limits } = store;
   const { price, pool } = contract;
-  if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
-  if (placed.rests && !context.changes.restingTriggers) return "badTrigger";
-  if (!areOptionsValid(placed)) return "badTrigger";
-  if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
-  if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
-  // The limit on one order (X54) spares reduce-only triggers, since a position may be larger than the orders that built it.
-  const valueMax = context.markets.orderUnitsMaxOf(account.slot) * pool.unit || Number.POSITIVE_INFINITY;
-  if (!placed.isReduceOnly && placed.size * placed.triggerPrice * contract.listing.tickValue > valueMax) return "badTrigger";
+  const validity = validateTerms(store, account, contract, placed);
+  if (validity !== "ok") return validity;
   if (isReached(placed, price.mark)) return "triggerReached";
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
   const exits = placed.isExit ? exitsOf(account, placed) : [];
@@ -56,6 +52,42 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   const event = { ...store.keyOf(account), ...store.addTrigger(account, trigger) };
   context.emit.triggerPlaced(event);
   if (hasOptions(event)) context.emit.triggerOptionsSet(event);
+  emitTriggerUpdated(store, trigger, "placed");
+  return "ok";
+}
+
+/** X340: the trigger keeps its id, its sequence number, its bracket and the lots that it covers. */
+export function amendTrigger(store: Store, old: Trigger, amendment: Amendment): Outcome {
+  const { openSize, coveredMin, triggerPrice, limit, rests, persists, followsPosition } = amendment;
+  const account = store.accounts[old.slot] as Account;
+  const contract = store.contract(old.market) as Contract;
+  if (openSize !== 0 && openSize !== shownSizeOf(account, old)) return "openSizeDiffers";
+  const size = amendment.size || shownSizeOf(account, old);
+  const pendingSize = old.isExit ? amendedPendingOf(old, { size, coveredMin }, entryLotsOf(store, old)) : 0;
+  const amended = { ...old, triggerPrice, limit, size, pendingSize, rests, persists, followsPosition };
+  const validity = validateTerms(store, account, contract, amended);
+  if (validity !== "ok") return validity;
+  if (old.firedSecond > 0 && !persists) return "badTrigger";
+  const keepsPrice = triggerPrice === old.triggerPrice;
+  if (isReached(amended, contract.price.mark) && !(keepsPrice && old.isReduceOnly)) return "triggerReached";
+  // Removing it first also deletes a row of options that it no longer needs.
+  store.removeTrigger(account, old);
+  emitTriggerUpdated(store, store.addTrigger(account, amended), "amended");
+  const isOrderValid = keepsPrice && limit === old.limit && firedLotsOf(account, amended) >= firedLotsOf(account, old);
+  if (old.firedSecond > 0 && !isOrderValid) store.context.markets.cancelOrder(old.slot, old.market, orderIdOf(old));
+  return "ok";
+}
+
+function validateTerms({ context }: Store, account: Account, contract: Contract, placed: Omit<Placement, "subaccount">): Outcome {
+  const { price, pool } = contract;
+  if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
+  if (placed.rests && !context.changes.restingTriggers) return "badTrigger";
+  if (!areOptionsValid(placed)) return "badTrigger";
+  if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
+  if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
+  // The limit on one order (X54) spares reduce-only triggers, since a position may be larger than the orders that built it.
+  const valueMax = context.markets.orderUnitsMaxOf(account.slot) * pool.unit || Number.POSITIVE_INFINITY;
+  if (!placed.isReduceOnly && placed.size * placed.triggerPrice * contract.listing.tickValue > valueMax) return "badTrigger";
   return "ok";
 }
 
@@ -136,6 +168,7 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger.firedSecond > 0) chargeRetry(store, trigger);
   if (trigger.persists) store.changeTrigger(trigger, { firedSecond: secondOf(store) });
   else endTrigger(store, trigger, "fired");
+  if (trigger.persists && trigger.firedSecond === 0) emitTriggerUpdated(store, { ...trigger, firedSecond: secondOf(store) }, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
   const { limit, rests, siblingSequence } = trigger;
   const lots = rests ? restingLotsOf(store, { ...trigger, size }, flags) : 0;

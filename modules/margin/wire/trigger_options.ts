@@ -17,3 +17,13 @@ export const hasOptions = (trigger: SomeTriggerOptions): boolean => NAMES.some((
 /** Only the options that are on, as queries and histories show them. */
 export const chosenOptionsOf = (trigger: SomeTriggerOptions): Partial<TriggerOptions> =>
   Object.fromEntries(NAMES.filter((name) => trigger[name]).map((name) => [name, trigger[name]]));
+
+/** X340: the lots of an amended exit that wait for its entry, of which `entryLots` are open. Covered lots are the last to go. */
+export function amendedPendingOf(
+  old: { readonly size: number; readonly pendingSize: number },
+  { size, coveredMin }: { readonly size: number; readonly coveredMin: number },
+  entryLots: number,
+): number {
+  const covered = Math.max(old.size - old.pendingSize, coveredMin);
+  return Math.min(Math.max(0, size - covered), Math.max(old.pendingSize, entryLots));
+}

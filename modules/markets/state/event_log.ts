@@ -23,6 +23,7 @@ export class EventLog {
   readonly #orders: RecordTable;
   #words = new Uint32Array(1_024 * EVENT.words);
   #count = 0;
+  #isFilling = false;
 
   constructor(orders: RecordTable) {
     this.#orders = orders;
@@ -39,14 +40,25 @@ export class EventLog {
     return this.#count;
   }
 
+  /** X341: with the fill that a clearing is booking, so that what it causes comes after it. */
+  get begunCount(): number {
+    return this.#count + Number(this.#isFilling);
+  }
+
+  beginFill(): void {
+    this.#isFilling = true;
+  }
+
   /** Takes back all but the first `count` events. */
   truncate(count: number): void {
     this.#words.fill(0, count * EVENT.words, this.#count * EVENT.words);
     this.#count = count;
+    this.#isFilling = false;
   }
 
   /** Call after the orders' sizes were reduced. */
   fill(fill: Fill): void {
+    this.#isFilling = false;
     const at = this.#open(MARKET_EVENT_TYPES.fill | (EVENT_TAKERS[fill.taker] << 8), fill.market);
     const words = this.#words;
     words[at + EVENT.price] = fill.price;

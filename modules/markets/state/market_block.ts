@@ -14,7 +14,7 @@ import { ORDER_END_WORK } from "../limits.ts";
 import { auctionWorkOf, isOverdue, matchingOrderOf } from "./auction_work.ts";
 import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";
-import { EventLog } from "./event_log.ts";
+import type { EventLog } from "./event_log.ts";
 import { affordableEnds, drainMarkets, evictAcrossMarkets } from "./evictions.ts";
 import { hasNewSale } from "./forced_sale.ts";
 import { startGrace } from "./grace.ts";
@@ -64,7 +64,7 @@ export class MarketBlock {
   constructor(state: MarketsState) {
     this.book = state.book;
     this.#state = state;
-    this.#log = new EventLog(state.orders.records.table);
+    this.#log = state.log;
     this.#runner = new MarketRunner(state, this.#log);
     this.#rebuild();
   }

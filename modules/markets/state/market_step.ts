@@ -315,6 +315,7 @@ export class MarketStep {
     trade.buyerId = this.state.orders.records.getInteger(buyer, ORDER.id);
     trade.sellerId = this.state.orders.records.getInteger(seller, ORDER.id);
     trade.hasBuyerClosed = trade.hasSellerClosed = false;
+    this.log.beginFill();
     clearing.fill(trade);
     this.#reduce(buyer, size);
     this.#reduce(seller, size);

@@ -18,6 +18,7 @@ import { Arrivals } from "./arrivals.ts";
 import { bestPricesOf } from "./best_prices.ts";
 import { Clearings } from "./clearings.ts";
 import { deadlineOf, heightIn } from "./dead_mans_switch.ts";
+import { EventLog } from "./event_log.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
@@ -76,6 +77,8 @@ export class MarketsState {
   /** X47: the markets that the last block halted. It is for the node's log, and no part of the state. */
   readonly halts: MarketHalt[] = [];
   readonly clearings: Clearings;
+  /** The events of the running block. */
+  readonly log: EventLog;
   /** X6: while transactions run, the book stays as it was before the block. */
   readonly book = new OrderBook();
   /** X72: the version of the rules. The plan that the state holds decides it. */
@@ -123,6 +126,7 @@ export class MarketsState {
       clearings: this.clearings,
       fees: this.fees,
     });
+    this.log = new EventLog(this.orders.records.table);
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.agentIndex = new AgentIndex(this.agents);
     this.arrivals = new Arrivals(undo);

@@ -190,6 +190,10 @@ export class ModuleService implements MarketsService {
     return this.#state.isMatching;
   }
 
+  get eventCount(): number {
+    return this.#state.log.begunCount;
+  }
+
   openOrderCount(subaccount: number): number {
     this.#frame.spend(1);
     return this.#state.orders.lists.countOf(subaccount);

@@ -284,6 +284,8 @@ export interface MarketsService {
   readonly venueSubaccount: number;
   /** Whether the markets of this block have begun to trade. */
   readonly isMatching: boolean;
+  /** The events of this block so far, with the fill that is being booked. */
+  readonly eventCount: number;
   asset(asset: number): MarketAsset | undefined;
   market(market: number): Market | undefined;
 

@@ -5,10 +5,10 @@ import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { canFundTrade, equityOf, lotValueOf, MILLION, maintenanceOf, max } from "./amounts.ts";
-import { endTrigger } from "./changes.ts";
+import { endTrigger, reportTrigger } from "./changes.ts";
 import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
-import { entryLotsOf, isReached, orderIdOf } from "./triggers.ts";
+import { coveredOf, entryLotsOf, isReached, orderIdOf, positionLotsOf } from "./triggers.ts";
 import { packedTriggerOf } from "./version_1.ts";
 
 type Refusal = Exclude<Result, "ok">;
@@ -38,19 +38,9 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
   const { subaccount: _subaccount, ...terms } = input;
   return inContract(model, { ...input, contract: store.contractOf(input.market) }, (account, contract) => {
     const { triggers, pool } = account;
-    if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
-    if (terms.rests && !context.changes.restingTriggers) return "badTrigger";
-    const { persists, followsPosition, isExit, entryId } = terms;
-    if ((persists || followsPosition || isExit) && !terms.isReduceOnly) return "badTrigger";
-    if ((persists && terms.rests) || (isExit && followsPosition) || entryId >= (isExit ? ORDER_ID_MAX : 1)) return "badTrigger";
-    const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
-    const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
-    if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
-    const most = terms.isReduceOnly ? 0n : BigInt(context.markets.orderUnitsMaxOf(account.slot)) * pool.unit;
-    if (most > 0n && BigInt(terms.size) * BigInt(terms.triggerPrice) * contract.tickValue > most) {
-      model.reach("X70 above the owner's limit");
-      return "badTrigger";
-    }
+    const { isExit, entryId } = terms;
+    const refusal = refusalOfTerms(model, account, contract, terms);
+    if (refusal !== undefined) return refusal;
     if (isReached(terms, contract)) return "triggerReached";
     if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
     const [sibling, third] = isExit ? exitsOf(account, terms.market, entryId) : [];
@@ -70,8 +60,62 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
     store.set(account, { triggers: [...triggers, placed].sort((left, right) => left.id - right.id) });
     context.emit.triggerPlaced({ ...account.id, ...terms, sequence, ...(store.version === 1 && packedTriggerOf(terms)) });
     if (hasOptions(terms)) context.emit.triggerOptionsSet({ ...account.id, ...terms, sequence });
+    reportTrigger(model, account, placed, "placed");
     return "ok";
   });
+}
+
+function refusalOfTerms(
+  model: Model,
+  account: Account,
+  contract: Contract,
+  terms: Omit<Input<"placeTriggerOrder">, "subaccount">,
+): Refusal | undefined {
+  const { context } = model;
+  const { pool } = account;
+  if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
+  if (terms.rests && !context.changes.restingTriggers) return "badTrigger";
+  const { persists, followsPosition, isExit, entryId } = terms;
+  if ((persists || followsPosition || isExit) && !terms.isReduceOnly) return "badTrigger";
+  if ((persists && terms.rests) || (isExit && followsPosition) || entryId >= (isExit ? ORDER_ID_MAX : 1)) return "badTrigger";
+  const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
+  const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
+  if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
+  const most = terms.isReduceOnly ? 0n : BigInt(context.markets.orderUnitsMaxOf(account.slot)) * pool.unit;
+  if (most > 0n && BigInt(terms.size) * BigInt(terms.triggerPrice) * contract.tickValue > most) {
+    model.reach("X70 above the owner's limit");
+    return "badTrigger";
+  }
+  return undefined;
+}
+
+export function amendTrigger(model: Model, input: Input<"amendTrigger">): Result {
+  const account = servedBy(model, input, "trade");
+  if (typeof account === "string") return account;
+  const trigger = account.triggers.find(({ id, market }) => id === input.id && market === input.market);
+  if (trigger === undefined) return "triggerNotFound";
+  const contract = model.store.contractOf(trigger.market) as Contract;
+  const held = positionLotsOf({ account, contract, trigger });
+  const open = trigger.followsPosition && held > 0 ? held : trigger.size;
+  if (![0, open].includes(input.openSize)) return "openSizeDiffers";
+  const { triggerPrice, limit, rests, persists, followsPosition } = input;
+  const size = input.size === 0 ? open : input.size;
+  const awaited = trigger.isExit ? Math.max(trigger.pendingSize, entryLotsOf(model, account, trigger)) : 0;
+  const covered = Math.min(size, Math.max(coveredOf(trigger), input.coveredMin, size - awaited));
+  const terms = { triggerPrice, limit, rests, persists, followsPosition, size, pendingSize: size - covered };
+  const refusal = refusalOfTerms(model, account, contract, { ...trigger, ...terms });
+  if (refusal !== undefined) return refusal;
+  if (trigger.firedSecond > 0 && !persists) return "badTrigger";
+  const isMoved = triggerPrice !== trigger.triggerPrice;
+  if ((isMoved || !trigger.isReduceOnly) && isReached({ ...trigger, triggerPrice }, contract)) return "triggerReached";
+  if (trigger.pendingSize > 0) model.reach("X340 waiting exit is amended");
+  if (trigger.firedSecond > 0) model.reach("X340 fired trigger is amended");
+  const closesLess = !followsPosition && covered < held && (trigger.followsPosition || covered < coveredOf(trigger));
+  if (isMoved || limit !== trigger.limit || closesLess)
+    model.context.markets.cancelOrder(account.slot, trigger.market, orderIdOf(trigger.sequence));
+  model.store.set(trigger, { ...terms, isUnmigrated: false });
+  reportTrigger(model, account, trigger, "amended");
+  return "ok";
 }
 
 const exitsOf = ({ triggers }: Account, market: number, entryId: number): readonly Trigger[] =>
@@ -83,7 +127,10 @@ export function moveExits(model: Model, input: Input<"moveExits">): Result {
   if (input.newEntryId >= ORDER_ID_MAX) return "badTrigger";
   const moved = exitsOf(account, input.market, input.entryId);
   if (moved.length > 0 && exitsOf(account, input.market, input.newEntryId).some((each) => !moved.includes(each))) return "triggerExists";
-  for (const exit of moved) model.store.set(exit, { entryId: input.newEntryId });
+  for (const exit of moved) {
+    model.store.set(exit, { entryId: input.newEntryId });
+    reportTrigger(model, account, exit, "relinked");
+  }
   return "ok";
 }
 
@@ -107,6 +154,16 @@ export function cancelTrigger(model: Model, input: Input<"cancelTrigger">): Resu
   endTrigger(model, account, trigger, "cancelled");
   model.context.markets.cancelOrder(account.slot, trigger.market, orderIdOf(trigger.sequence));
   return "ok";
+}
+
+export function cancelTriggers(model: Model, input: Input<"cancelTriggers">): Result {
+  const account = servedBy(model, input, "cancel");
+  if (typeof account === "string") return account;
+  const named = account.triggers.filter(
+    ({ id, market }) => input.fromId <= id && id <= input.toId && [ALL_MARKETS, market].includes(input.market),
+  );
+  for (const { id, market } of named) cancelTrigger(model, { subaccount: input.subaccount, market, id });
+  return named.length > 0 ? "ok" : "triggerNotFound";
 }
 
 const resultOf = (taken: takeovers.Taken): Result => (typeof taken === "string" ? taken : "ok");

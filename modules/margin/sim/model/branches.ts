@@ -122,6 +122,8 @@ export const BRANCHES_OF_EXITS = [
   "X264 entry ends",
   "X264 entry trades",
   "X264 sibling trades",
+  "X340 waiting exit is amended",
+  "X340 fired trigger is amended",
 ] as const;
 
 /** Those of a change of tick and of a named settlement price. */

@@ -94,16 +94,40 @@ export function passToFund(model: Model, account: Account, contract: Contract, c
   reportClosed(model, account, contract, { ...closing, lots: -lots });
 }
 
-export function endTrigger({ store, context }: Model, account: Account, trigger: Trigger, why: Why<"triggerEnded">): void {
+type Update = Pick<ValuesOf<typeof margin.events.triggerUpdated>, "change" | "why">;
+
+/** X341: the kernel drops the event on earlier versions. */
+export function reportTrigger(
+  { context }: Model,
+  { id }: Account,
+  trigger: Trigger,
+  change: Update["change"],
+  why: Update["why"] = "none",
+): void {
+  context.emit.triggerUpdated({
+    ...id,
+    ...trigger,
+    change,
+    why,
+    hasFired: trigger.firedSecond > 0,
+    marketIndex: context.markets.eventCount,
+  });
+}
+
+export function endTrigger(model: Model, account: Account, trigger: Trigger, why: Why<"triggerEnded">): void {
+  const { store, context } = model;
   store.set(account, { triggers: account.triggers.filter((each) => each !== trigger) });
   context.emit.triggerEnded({ ...account.id, why, id: trigger.id, market: trigger.market, sequence: trigger.sequence });
+  reportTrigger(model, account, trigger, "ended", why);
 }
 
 /** X264: a trigger's size is the lots that it covers and those that wait for its entry. */
 export function resizeTrigger(model: Model, account: Account, trigger: Trigger, resized: Resized): void {
   const { covered, pending = trigger.pendingSize, why } = resized;
-  if (covered + pending > 0) model.store.set(trigger, { size: covered + pending, pendingSize: pending });
-  else endTrigger(model, account, trigger, why);
+  if (covered + pending === 0) return endTrigger(model, account, trigger, why);
+  if (covered + pending === trigger.size && pending === trigger.pendingSize) return;
+  model.store.set(trigger, { size: covered + pending, pendingSize: pending });
+  reportTrigger(model, account, trigger, "resized");
 }
 
 interface Resized {

@@ -5,7 +5,7 @@ import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { abs, divideUp, lotValueOf, MILLION, maintenanceRateOf, max, min, owedOf, positionOf, sum } from "./amounts.ts";
-import { change, endTrigger, passToFund, putPosition, reportClosed, setState, sideOf } from "./changes.ts";
+import { change, endTrigger, passToFund, putPosition, reportClosed, reportTrigger, setState, sideOf } from "./changes.ts";
 import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import { addContract, scale } from "./venue_operations.ts";
 
@@ -166,4 +166,5 @@ function moveTrigger(model: Model, account: Account, trigger: Trigger, { old, ne
   model.store.set(trigger, { market: next.market, size, pendingSize: 0, triggerPrice, limit, isUnmigrated: false });
   model.context.emit.triggerPlaced({ ...account.id, ...trigger });
   if (hasOptions(trigger)) model.context.emit.triggerOptionsSet({ ...account.id, ...trigger });
+  reportTrigger(model, account, trigger, "moved");
 }

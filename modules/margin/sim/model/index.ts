@@ -53,6 +53,8 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   removeFeeTier: venue.removeFeeTier,
   placeTriggerOrder: agent.placeTrigger,
   moveExits: agent.moveExits,
+  amendTrigger: agent.amendTrigger,
+  cancelTriggers: agent.cancelTriggers,
 };
 
 const UNBOUNDED = 2 ** 30;

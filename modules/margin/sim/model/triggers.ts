@@ -3,7 +3,7 @@
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { type BestPrice, type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
 import { divideUp, equityOf, isActive, lotValueOf, min, positionOf, reducibleOf } from "./amounts.ts";
-import { endTrigger, moveCash, resizeTrigger } from "./changes.ts";
+import { endTrigger, moveCash, reportTrigger, resizeTrigger } from "./changes.ts";
 import type { Account, Contract, Model, Trigger } from "./store.ts";
 
 export interface Held {
@@ -24,8 +24,8 @@ const heldBy = ({ store }: Model, accounts: readonly Account[]): Held[] =>
   );
 const byAge = (left: Held, right: Held): number => left.trigger.sequence - right.trigger.sequence;
 const secondOf = ({ context }: Model): number => Math.floor(context.block.timeMs / 1_000) || 1;
-const coveredOf = ({ size, pendingSize }: Trigger): number => size - pendingSize;
-const positionLotsOf = ({ account, contract, trigger }: Held): number =>
+export const coveredOf = ({ size, pendingSize }: Trigger): number => size - pendingSize;
+export const positionLotsOf = ({ account, contract, trigger }: Held): number =>
   Number(reducibleOf(positionOf(account, contract), trigger.side === "buy" ? 1n : -1n));
 
 export function entryLotsOf({ context }: Model, { slot }: Account, exit: Pick<Trigger, "market" | "side" | "entryId">): number {
@@ -69,7 +69,8 @@ export function fire(model: Model, held: Held, { accept, send }: Pick<Clearing, 
   const wanted = trigger.followsPosition ? positionLotsOf(held) : coveredOf(trigger);
   const size = persists ? Math.min(wanted, positionLotsOf(held)) : wanted;
   if (size === 0) return resizeTrigger(model, account, trigger, { covered: 0, why: "positionClosed" });
-  if (trigger.firedSecond > 0) {
+  const isRetry = trigger.firedSecond > 0;
+  if (isRetry) {
     model.reach("X262 fires again");
     const grains = min(divideUp(account.pool.unit, 10_000n), equityOf(account));
     moveCash(model, { from: account, to: held.contract.fund }, grains);
@@ -77,6 +78,7 @@ export function fire(model: Model, held: Held, { accept, send }: Pick<Clearing, 
   }
   if (persists) model.store.set(trigger, { firedSecond: secondOf(model) });
   else endTrigger(model, account, trigger, "fired");
+  if (persists && !isRetry) reportTrigger(model, account, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
   const lots = isStopLimit ? accept(account.slot, market, flags, limit, size, 0) : 0;
   const rests = lots === size || (trigger.isReduceOnly && lots > 0);

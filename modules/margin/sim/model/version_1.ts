@@ -39,7 +39,9 @@ export function setField<Name extends "selectedSecond" | "pendingProfit" | "aged
 }
 
 export function beginMigration({ store, context }: Model): void {
+  const fromVersion = store.version;
   store.set(store, { version: context.api.version });
+  if (fromVersion > 1) return;
   for (const account of store.accounts) {
     store.set(account, { isUnmigrated: account.pendingProfit + account.agedNotional > 0n });
     for (const trigger of account.triggers) store.set(trigger, { isUnmigrated: trigger.rests });
