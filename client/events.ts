@@ -3,6 +3,7 @@
  *  rest is taken on trust. */
 
 import type { AccountId, Height } from "../types/ids.ts";
+import { rankOfTrigger, type TriggerChange, triggerChange } from "../types/markets/trigger_change.ts";
 import { chainEvent } from "../types/rpc/events.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
@@ -23,6 +24,8 @@ export type ChainEvent =
   | (Streamed<"receipt"> & { readonly codeName: string })
   /** `verifyFill` and `verifyMarketEvent` prove it without trust in the node. */
   | MarketChange
+  /** From version 3 of margin on, in order with the market events. */
+  | TriggerChange
   /** Continues a book of known height. A node keeps these for its latest blocks only. */
   | DepthChange
   /** An encoded header and its commit or fast certificate, for `verify` of a light client. */
@@ -250,11 +253,14 @@ const AFTER_MARKETS = 2 ** 40;
 /** Within its height. */
 function orderOf(event: ChainEvent): number {
   if (event.type === "receipt") return event.index;
+  if (event.type === "trigger") return AFTER_RECEIPTS + rankOfTrigger(event);
   if ("index" in event) return AFTER_RECEIPTS + event.index;
   return event.type === "finality" ? AFTER_MARKETS : AFTER_MARKETS + 1;
 }
 
 function eventOf(json: JsonObject): ChainEvent | undefined {
+  const trigger = json.type === "trigger" ? triggerChange.read(json) : undefined;
+  if (trigger !== undefined) return { type: "trigger", ...trigger };
   const event = streamed.read(json);
   if (event?.type === "receipt") return { ...event, codeName: event.codeName ?? `code ${event.code}` };
   return event ?? marketChangeOf(json.type, json) ?? depthChangeOf(json);

@@ -183,6 +183,7 @@ export { costAt, type FeeDimension, type PerDimension } from "../types/fees/pric
 export type { FeeQuote } from "../types/fees/routes.ts";
 export { gasSlot } from "../types/fees/work.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
+export type { TriggerChange } from "../types/markets/trigger_change.ts";
 export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
 export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";

@@ -4,10 +4,11 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../types/ids.ts";
 import { decodeMarketEvents, type FillParty } from "../../types/markets/market_event.ts";
 import { quoteOfOrderId } from "../../types/markets/markets.ts";
+import { triggerChange } from "../../types/markets/trigger_change.ts";
 import { getLong, HEIGHT_BYTES, type LinkRecord, ORDER_EVENT, PARTY, RECORD_TYPES, recordsIn } from "../../types/rpc/order_link.ts";
 import { type EventConnection, openSocket } from "../event_connections.ts";
 import type { JsonObject } from "../json.ts";
-import { bytesIn } from "./records.ts";
+import { bytesIn, jsonIn } from "./records.ts";
 
 export interface LinkEventFilter {
   readonly account: AccountId;
@@ -23,7 +24,8 @@ export function openEventLink(url: string, from: Height, filter: LinkEventFilter
   const isWanted = (event: JsonObject): boolean =>
     event.type === "upTo" || (types.includes(event.type as string) && event.market === (market ?? event.market));
   const read = (data: unknown): readonly JsonObject[] | undefined => eventsIn(data)?.filter(isWanted);
-  return openSocket(WebSocket, `${url}?account=${account}&from=${from}${wantsEachHeight ? "&heights=1" : ""}`, signal, read);
+  const extras = `${wantsEachHeight ? "&heights=1" : ""}${types.includes("trigger") ? "&triggers=1" : ""}`;
+  return openSocket(WebSocket, `${url}?account=${account}&from=${from}${extras}`, signal, read);
 }
 
 /** Undefined if the message is malformed. The connection then ends, since skipping a part could lose a fill. */
@@ -33,10 +35,16 @@ function eventsIn(data: unknown): readonly JsonObject[] | undefined {
   if (view === undefined || records === undefined) return undefined;
   const events = records.flatMap((record) => {
     if (record.type === RECORD_TYPES.event) return [eventOf(view, record)];
+    if (record.type === RECORD_TYPES.trigger) return [triggerOf(view, record)];
     if (record.type !== RECORD_TYPES.height) return [];
     return [record.end - record.start < HEIGHT_BYTES ? undefined : { type: "upTo", height: getLong(view, record.start) }];
   });
   return events.every((event) => event !== undefined) ? events : undefined;
+}
+
+function triggerOf(view: DataView, { start, end }: LinkRecord): JsonObject | undefined {
+  const fields = triggerChange.read(jsonIn(view, start, end));
+  return fields && { type: "trigger", ...fields };
 }
 
 function eventOf(view: DataView, { start, end }: LinkRecord): JsonObject | undefined {

@@ -73,7 +73,7 @@ export function pricesOf(view: DataView, { start, end }: LinkRecord, before: Pus
 
 const NO_DETAILS: JsonObject = {};
 
-function jsonIn(view: DataView, start: number, end: number): JsonObject | undefined {
+export function jsonIn(view: DataView, start: number, end: number): JsonObject | undefined {
   try {
     return objectOf(JSON.parse(decoder.decode(bytesIn(view, start, end))));
   } catch {

@@ -32,7 +32,7 @@ export async function* watch(session: Session, options: WatchOptions = {}): Asyn
     yield event.type === "refused" ? orThrow<never>(unanswered(event.failure), { what: "The event stream ended" }) : event;
 }
 
-const ORDER_EVENT_TYPES = ["fill", "rested", "gone"];
+const ORDER_EVENT_TYPES = ["fill", "rested", "gone", "trigger"];
 
 /** OL12: an order link has the events of one account's orders, and no others. */
 function linkOpenerOf({ connect }: Endpoint, filter: Omit<FollowEventsOptions, "baseUrl">): EventSource["openLink"] {

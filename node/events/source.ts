@@ -6,11 +6,12 @@ import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
+import { rankOfTrigger, type TriggerFields } from "../../types/markets/trigger_change.ts";
 import type { EventPosition, FastChoice } from "../../types/rpc/values.ts";
 import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
 import { declarationsOf } from "../modules/declarations.ts";
-import type { HostedModule, TopicEvent } from "../modules/interface.ts";
+import { type HostedModule, type TopicEvent, triggersOf } from "../modules/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 import { createReadAhead } from "./read_ahead.ts";
@@ -61,6 +62,7 @@ const NONE: readonly ChainEvent[] = [];
 /** `onArrival`: a height that was being fetched has its events now. */
 export function createEventSource(core: NodeCore, modules: readonly HostedModule[], onArrival: () => void): EventSource {
   const moduleTypes = modules.flatMap(({ node }) => node.topics?.types ?? []);
+  const triggersAt = triggersOf(modules);
   const heights = createBoundedMap<Height, HeightEvents>(HEIGHTS_MAX);
   const blockAt = createReadAhead(core, { isKnown: (height) => heights.get(height) !== undefined, onArrival });
 
@@ -80,13 +82,15 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
       if (events === undefined) return undefined;
       const { types, account } = filter;
       const finality = types.includes("finality") ? events.finality(filter) : NONE;
-      if (finality === undefined) return undefined;
+      const triggers = types.includes("trigger") ? triggersAt(height, account) : [];
+      if (finality === undefined || triggers === undefined) return undefined;
       const isAfter = filter.after?.height === height;
       const receipts =
         isAfter || !types.includes("receipt") ? NONE : account === undefined ? events.receipts : (events.byAccount().get(account) ?? NONE);
       const ofModules = moduleTypes
         .filter((type) => types.includes(type))
-        .flatMap((type) => events.ofModule(type).filter((event) => isWanted(event, filter)));
+        .flatMap((type) => events.ofModule(type).filter((event) => isWanted(event, filter)))
+        .concat(triggers.map(triggerEventOf).filter((event) => isWanted(event, filter)));
       return [
         ...receipts,
         ...ofModules.sort((left, right) => left.index - right.index),
@@ -96,6 +100,16 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
     },
   };
 }
+
+/** OL15: like a receipt it has no id, so a follower that reconnects gets those after its last market event again. */
+const triggerEventOf = (fields: TriggerFields): ModuleEvent => ({
+  type: "trigger",
+  height: fields.height,
+  json: JSON.stringify(fields),
+  index: rankOfTrigger(fields),
+  fields,
+  accounts: [fields.owner],
+});
 
 function isWanted({ height, index, fields, accounts }: ModuleEvent, { account, filters, after }: EventFilter): boolean {
   if (after?.height === height && index <= after.index) return false;

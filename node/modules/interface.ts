@@ -8,7 +8,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
-import type { OrderEvents } from "../orders/interface.ts";
+import type { OrderEvents, TriggersAt } from "../orders/interface.ts";
 import type { NodeCore } from "../rpc/core.ts";
 import type { ServedRoute } from "../rpc/http/serve.ts";
 import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
@@ -43,6 +43,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly topics?: EventTopics<Service>;
   /** OL3: the events that order links send. Only the markets have them. Undefined while the chain has none. */
   orderEvents?(service: Service | undefined): OrderEventSource | undefined;
+  /** OL15: only margin has them. */
+  triggerEvents?(service: Service): TriggersAt;
   /** OL4: the prices that order links send. Only the fees have them. */
   feeQuote?(view: ModuleView<Service>): FeeQuote;
   /** A question to every validator. Its response appears in that peer's status, under the module's name. */
@@ -103,6 +105,12 @@ export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
     return hosted.service;
   },
 });
+
+/** A chain has no triggers until their module is started. */
+export function triggersOf(modules: readonly HostedModule[]): TriggersAt {
+  const hosted = modules.find(({ node }) => node.triggerEvents !== undefined);
+  return (height, account) => (hosted?.service === undefined ? [] : hosted.node.triggerEvents?.(hosted.service)(height, account));
+}
 
 /** A request is refused until the module is started. */
 export function exchangesOf(hosted: HostedModule): readonly Exchange[] {

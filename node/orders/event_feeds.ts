@@ -2,10 +2,11 @@
  *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the thread. */
 
 import { Height } from "../../types/ids.ts";
+import { rankOfTrigger, type TriggerFields } from "../../types/markets/trigger_change.ts";
 import { startStep } from "../threads/blocked_time.ts";
 import type { EventFeed } from "./interface.ts";
 import type { Link } from "./link.ts";
-import { writeEvent, writeHeight } from "./records.ts";
+import { writeEvent, writeHeight, writeTrigger } from "./records.ts";
 
 export interface EventFeeds {
   add(link: Link, feed: EventFeed): void;
@@ -22,6 +23,10 @@ interface Position extends EventFeed {
   sentCount: number;
 }
 
+/** The index of a market event, or the change of a trigger. */
+type OwnEvent = number | TriggerFields;
+
+const NO_TRIGGERS: readonly TriggerFields[] = [];
 const PACE = { workMs: 4, restFactor: 3 };
 /** Caps the rest, so that a step that the operating system interrupted does not delay all fills. */
 const REST_MS_MAX = 50;
@@ -36,13 +41,16 @@ export function createEventFeeds(executedHeight: () => Height): EventFeeds {
   /** Serves one height, or as much of it as the link takes. */
   function serveHeight(link: Link, position: Position): void {
     const block = position.eventsAt(position.next);
-    if (block === undefined) return link.end("behind");
-    const indices = block.indicesOf(position.account);
-    for (; position.sentCount < indices.length; position.sentCount++) {
+    const triggers = position.triggersAt === undefined ? NO_TRIGGERS : position.triggersAt(position.next, position.account);
+    if (block === undefined || triggers === undefined) return link.end("behind");
+    const events = merged(block.indicesOf(position.account), triggers);
+    for (; position.sentCount < events.length; position.sentCount++) {
       if (!isDue(link, position)) return;
-      writeEvent(link, block, indices[position.sentCount] as number);
+      const event = events[position.sentCount] as OwnEvent;
+      if (typeof event === "number") writeEvent(link, block, event);
+      else writeTrigger(link, event);
     }
-    if (indices.length > 0 || position.wantsEachHeight) writeHeight(link, position.next);
+    if (events.length > 0 || position.wantsEachHeight) writeHeight(link, position.next);
     position.next = Height.next(position.next);
     position.sentCount = 0;
   }
@@ -77,4 +85,9 @@ export function createEventFeeds(executedHeight: () => Height): EventFeeds {
     },
     serve,
   };
+}
+
+function merged(indices: readonly number[], triggers: readonly TriggerFields[]): readonly OwnEvent[] {
+  const rankOf = (event: OwnEvent): number => (typeof event === "number" ? event : rankOfTrigger(event));
+  return triggers.length === 0 ? indices : [...indices, ...triggers].sort((left, right) => rankOf(left) - rankOf(right));
 }

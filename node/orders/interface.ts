@@ -3,6 +3,7 @@
 import type { WebSocket } from "ws";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
+import type { TriggerFields } from "../../types/markets/trigger_change.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 
 export interface OrderLinkHost {
@@ -36,7 +37,12 @@ export interface EventFeed {
   readonly wantsEachHeight?: boolean;
   /** Undefined: the node no longer has the events of that height. */
   readonly eventsAt: (height: Height) => OrderEvents | undefined;
+  /** Left out if the link wants no triggers. */
+  readonly triggersAt?: TriggersAt | undefined;
 }
+
+/** OL15: the changes of triggers in a block, in order: those of one account, or else all. Undefined: the node does not have them. */
+export type TriggersAt = (height: Height, account: AccountId | undefined) => readonly TriggerFields[] | undefined;
 
 /** The market events of one block. */
 export interface OrderEvents {

@@ -4,6 +4,7 @@ import type { Refusal, TransactionReceipt } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
 import { MARKET_EVENT_BYTES } from "../../types/markets/market_event.ts";
+import type { TriggerFields } from "../../types/markets/trigger_change.ts";
 import { ERROR_CODE_FIRST } from "../../types/modules/limits.ts";
 import { HEIGHT_BYTES, HELLO, LANES, NUMBER_BYTES, ORDER_EVENT, PARTY, RECORD_TYPES, RESULT, setLong } from "../../types/rpc/order_link.ts";
 import type { LanePosition, NodeCore } from "../rpc/core.ts";
@@ -75,6 +76,12 @@ export function writeEvent(link: Link, block: OrderEvents, index: number): void 
   view.setUint32(at + ORDER_EVENT.index, index, true);
   bytes.set(block.bytes.subarray(MARKET_EVENT_BYTES * index, MARKET_EVENT_BYTES * (index + 1)), at + ORDER_EVENT.event);
   for (const [position, party] of parties.entries()) bytes.set(party, at + ORDER_EVENT.parties + PARTY.bytes * position);
+}
+
+export function writeTrigger(link: Link, change: TriggerFields): void {
+  const json = encoder.encode(JSON.stringify(change));
+  const at = link.begin(RECORD_TYPES.trigger, json.length);
+  link.bytes.set(json, at);
 }
 
 /** `quote`: JSON, or nothing if the link has it already. */

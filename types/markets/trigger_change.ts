@@ -36,4 +36,11 @@ export const triggerChange = t.object({
 });
 
 /** It has the terms after the change, in ticks and lots. An end has the last ones before it. */
-export type TriggerChange = { readonly type: "trigger" } & Infer<typeof triggerChange>;
+export type TriggerChange = { readonly type: "trigger" } & TriggerFields;
+export type TriggerFields = Infer<typeof triggerChange>;
+
+/** No block has as many events of triggers. */
+const INDEX_LIMIT = 2 ** 24;
+
+/** OL15: a number that sorts the change among the indices of its block's market events. */
+export const rankOfTrigger = ({ marketIndex, index }: TriggerFields): number => marketIndex - 1 + (index + 1) / INDEX_LIMIT;

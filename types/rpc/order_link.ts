@@ -21,6 +21,7 @@ export const orderLinkRoute = defineRoute({
     acks: parameter(t.integer(0, 1).describe("1: reports each transaction that is accepted"), { default: 0 }),
     prices: parameter(t.integer(0, 1).describe("1: sends the height twice a second, and the fees when they change"), { default: 0 }),
     heights: parameter(t.integer(0, 1).describe("1: with an account, reports the height of every block"), { default: 0 }),
+    triggers: parameter(t.integer(0, 1).describe("1: with an account, also sends the changes of its triggers"), { default: 0 }),
   },
   advice: "for example ?account=ID&from=7; leave out both for results alone",
   contentType: "application/octet-stream",
@@ -42,6 +43,7 @@ export const RECORD_TYPES = {
   event: 7,
   height: 8,
   prices: 9,
+  trigger: 10,
 } as const;
 
 /** Offsets in the bodies. `accepted`, `refused`, `dropped` and `result` begin with the transaction's number, in 4 bytes. */

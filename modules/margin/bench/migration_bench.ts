@@ -6,7 +6,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
-import { BTC, latestMarginOf, MarginFixture, START_PRICE } from "../sim/fixture.ts";
+import { BTC, MarginFixture, nextMarginOf, START_PRICE } from "../sim/fixture.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { cpuMsOf, namesOf, openPositions } from "./margin_bench.ts";
 
@@ -32,7 +32,7 @@ export async function benchMigration({ positions }: { readonly positions: number
   // What the set-up has left behind would otherwise be collected in one of the measured blocks.
   setFlagsFromString("--expose-gc");
   (runInNewContext("gc") as () => void)();
-  const planMs = cpuMsOf(() => fixture.upgrade(latestMarginOf(fixture.ledger)));
+  const planMs = cpuMsOf(() => fixture.upgrade(nextMarginOf(fixture.ledger)));
   const steps: number[] = [];
   while (fixture.tables.pendingProfits?.count !== positions / 2) {
     if (steps.push(cpuMsOf(() => fixture.run())) > positions / 1_000) throw new Error("the benchmark's migration does not end");

@@ -49,8 +49,8 @@ export interface BlockNotes {
   end(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events" | "moduleEvents">): MarginBlock | undefined;
 }
 
-const { triggerPlaced, triggerOptionsSet, triggerEnded } = margin.events;
-const TRIGGER_EVENTS = [triggerPlaced.number, triggerOptionsSet.number, triggerEnded.number];
+const { triggerPlaced, triggerOptionsSet, triggerEnded, triggerUpdated } = margin.events;
+const TRIGGER_EVENTS = [triggerPlaced.number, triggerOptionsSet.number, triggerEnded.number, triggerUpdated.number];
 
 export const activeMarginOf = ({ modules }: Pick<LedgerReader, "modules">): ActiveModule | undefined =>
   modules.active.find(({ api }) => api.id === margin.id && api.name === margin.name);
@@ -137,8 +137,14 @@ export function* fillsOf({ bookings, accounts, marketEvents }: MarginBlock) {
   }
 }
 
-/** A placement has `terms`, and an end has none. */
-export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock) {
+type Terms = ReturnType<typeof placedTermsOf>;
+type TriggerNote =
+  | { readonly sequence: number; readonly terms: Terms & { readonly placedMs: number } }
+  | { readonly sequence: number; readonly amended: Terms }
+  | NonNullable<ReturnType<typeof triggerEnded.decode>>;
+
+/** A placement has `terms`, an amendment has `amended`, and an end has neither. */
+export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock): Generator<TriggerNote> {
   for (const [index, { event, payload }] of triggerEvents.entries()) {
     const placed = event === triggerPlaced.number ? triggerPlaced.decode(payload, 0) : undefined;
     if (placed !== undefined) {
@@ -146,6 +152,8 @@ export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock) {
       const options = next?.event === triggerOptionsSet.number ? triggerOptionsSet.decode(next.payload, 0) : undefined;
       yield { sequence: placed.sequence, terms: { placedMs: timeMs, ...placedTermsOf(placed, options) } };
     }
+    const updated = event === triggerUpdated.number ? triggerUpdated.decode(payload, 0) : undefined;
+    if (updated?.change === "amended") yield { sequence: updated.sequence, amended: placedTermsOf(updated, updated) };
     const ended = event === triggerEnded.number ? triggerEnded.decode(payload, 0) : undefined;
     if (ended !== undefined) yield ended;
   }

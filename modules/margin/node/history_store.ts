@@ -12,6 +12,7 @@ import { cursorOf, type HistoryFilter, rangeOf, SCANNED_MAX } from "../../market
 import { type EndedTrigger, FILL_KINDS, type MarginFill } from "../wire/history_routes.ts";
 import { fillsOf, type MarginBlock, triggerEventsOf } from "./block_notes.ts";
 import { FUNDING_SCHEMA, FundingStore, firstHourOf } from "./funding_store.ts";
+import { type TriggerUpdates, updatePayloadsOf } from "./trigger_log.ts";
 
 export const MARGIN_FILE = "margin.sqlite";
 
@@ -35,6 +36,8 @@ const SCHEMA = `${SETTINGS};
     PRIMARY KEY (height, position)) WITHOUT ROWID;
   CREATE INDEX triggers_by_account ON triggers (owner, subaccount, height, position);
   ${FUNDING_SCHEMA}`;
+/** Releases up to 0.5.0 have no such table. */
+const UPDATES_SCHEMA = "CREATE TABLE IF NOT EXISTS trigger_updates (height INTEGER PRIMARY KEY, payloads BLOB NOT NULL)";
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -46,6 +49,7 @@ export class MarginHistory extends ChainDatabase {
   private constructor(database: DatabaseSync) {
     super(database);
     this.#database = database;
+    database.exec(UPDATES_SCHEMA);
     this.#statements = prepareStatements(database);
     this.funding = new FundingStore(database);
   }
@@ -101,6 +105,13 @@ export class MarginHistory extends ChainDatabase {
     return this.#statements.findBlockFills.all(height).map(fillOf);
   }
 
+  /** Undefined for a height that is forgotten, or lies before a gap. */
+  triggerUpdatesAt(height: Height): TriggerUpdates | undefined {
+    if (height < this.first && this.knownFromMs > 0) return undefined;
+    const payloads = this.#statements.findUpdates.get(height)?.payloads as Uint8Array | undefined;
+    return { timeMs: this.timeAt(height) ?? 0, payloads: payloads ?? new Uint8Array(0) };
+  }
+
   /** Deletes a few heights below `below`. Returns false when none is left. The hours of contracts stay, as candles do. */
   forgetSome(below: Height, heightsMax: number = HEIGHTS_FORGOTTEN_AT_ONCE): boolean {
     const { setKnown, findOldest, forget } = this.#statements;
@@ -140,11 +151,18 @@ export class MarginHistory extends ChainDatabase {
   }
 
   #insertTriggers(block: MarginBlock): void {
-    const { insertOpenTrigger, takeOpenTrigger, insertTrigger } = this.#statements;
+    const { insertOpenTrigger, takeOpenTrigger, insertTrigger, insertUpdates } = this.#statements;
+    const payloads = updatePayloadsOf(block.triggerEvents);
+    if (payloads.length > 0) insertUpdates.run(block.height, payloads);
     let index = 0;
     for (const event of triggerEventsOf(block)) {
       if ("terms" in event) {
         insertOpenTrigger.run(event.sequence, JSON.stringify(event.terms));
+        continue;
+      }
+      if ("amended" in event) {
+        const old = JSON.parse(String(takeOpenTrigger.all(event.sequence)[0]?.terms ?? null)) as EndedTrigger["terms"];
+        insertOpenTrigger.run(event.sequence, JSON.stringify({ placedMs: old?.placedMs ?? block.timeMs, ...event.amended }));
         continue;
       }
       const { owner, subaccount, market, id, why, sequence } = event;
@@ -227,6 +245,8 @@ function prepareStatements(database: DatabaseSync) {
     forgetOpenTriggers: prepare("DELETE FROM open_triggers"),
     insertTrigger: prepare("INSERT INTO triggers VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"),
     findTriggers: pageOf("triggers"),
-    forget: ["fills", "triggers", "blocks"].map((table) => prepare(`DELETE FROM ${table} WHERE height < ?`)),
+    insertUpdates: prepare("INSERT INTO trigger_updates VALUES (?, ?)"),
+    findUpdates: prepare("SELECT payloads FROM trigger_updates WHERE height = ?"),
+    forget: ["fills", "triggers", "trigger_updates", "blocks"].map((table) => prepare(`DELETE FROM ${table} WHERE height < ?`)),
   };
 }

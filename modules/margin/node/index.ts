@@ -49,6 +49,7 @@ export const node: NodeModule<MarginNodeService> = {
   recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin") },
   routes: marginRoutes,
   topics: marginTopics,
+  triggerEvents: ({ triggers }) => triggers.at,
   addMetrics({ gauge, counter }, { core }) {
     for (const [name, help, read] of GAUGES) {
       const samples = () =>

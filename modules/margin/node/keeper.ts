@@ -108,6 +108,7 @@ function readsOf(file: MarginHistory, flush: () => void) {
     triggers: upTo(file.triggers.bind(file)),
     hours: upTo(file.funding.hours.bind(file.funding)),
     fillsAt: (height: Height) => upTo(() => file.fillsAt(height))(height),
+    triggerUpdatesAt: (height: Height) => upTo(() => file.triggerUpdatesAt(height))(height),
     payments: upTo((account: SubaccountId, filter: PaymentsFilter, now: { readonly open: readonly Accrual[]; readonly timeMs: number }) => {
       const { knownFromMs, height: toHeight } = file;
       const page = file.funding.payments(account, filter, { ...now, knownFromMs });

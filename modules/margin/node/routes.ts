@@ -14,7 +14,7 @@ import type { Accrual } from "./funding_store.ts";
 import type { MarginNodeService } from "./service.ts";
 
 interface Served {
-  readonly history: MarginNodeService["history"]["ask"];
+  readonly history: NonNullable<MarginNodeService["history"]>["ask"];
   readonly ledger: MarginNodeService["ledger"];
   readonly module: ActiveModule;
 }
@@ -28,7 +28,7 @@ const NO_CONTRACT = notFound("there is no such perpetual", "see /v1/markets");
 
 function servedBy(service: MarginNodeService | undefined): Served | undefined {
   const module = service && activeMarginOf(service.ledger);
-  return service && module && { history: service.history.ask, ledger: service.ledger, module };
+  return service?.history && module && { history: service.history.ask, ledger: service.ledger, module };
 }
 
 /** Undefined if the history is behind. After a start from a snapshot, it knows only with the next block from when on it is complete. */
@@ -70,12 +70,12 @@ export function marginRoutes(view: { readonly service: MarginNodeService | undef
 export const marginTopics: EventTopics<MarginNodeService> = {
   types: ["marginFill"],
   firstHeight(service) {
-    if (service === undefined || servedBy(service) === undefined) return failureResponse(NO_HISTORY);
+    if (service?.history === undefined || servedBy(service) === undefined) return failureResponse(NO_HISTORY);
     const { first, height } = service.history.call.heights;
     return height < service.ledger.height ? failureResponse(BEHIND) : first;
   },
   eventsAt: (service, height) =>
-    (service?.history.call.fillsAt(height) ?? []).map((fields) => ({ index: fields.index, fields, accounts: [fields.owner] })),
+    (service?.history?.call.fillsAt(height) ?? []).map((fields) => ({ index: fields.index, fields, accounts: [fields.owner] })),
 };
 
 /** Undefined if the query fails. */

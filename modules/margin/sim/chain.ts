@@ -36,7 +36,7 @@ import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../wire/contracts.ts";
-import { latestMarginOf, signedPlanOf, VALIDATOR_KEY } from "./fixture.ts";
+import { nextMarginOf, signedPlanOf, VALIDATOR_KEY } from "./fixture.ts";
 
 export const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 /** The venue's only key. It needs no announcements. */
@@ -133,14 +133,14 @@ export class Chain {
     return REPORTERS.slice(1).map((sender) => ({ sender, operations }));
   }
 
-  /** For the next block: a plan that raises margin to its latest version in the block after it. */
+  /** For the next block: a plan that raises margin to its next version in the block after it. */
   raising(): Sending {
     const { ledger } = this;
     const plan = {
       name: "raise",
       sequence: ledger.modules.upgrades.nextSequence,
       height: ledger.height + 2,
-      modules: [latestMarginOf(ledger)],
+      modules: [nextMarginOf(ledger)],
     };
     return { sender: VENUE, operations: signedPlanOf(ledger, plan) };
   }

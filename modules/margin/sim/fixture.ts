@@ -296,8 +296,11 @@ export function signedPlanOf({ chainId }: Ledger, plan: UpgradePlan): readonly O
   return planOperations({ plan, signatures: [{ publicKey: VALIDATOR_KEY, signature }] });
 }
 
-/** The entry of a plan that raises margin to its latest version, with the parameters that it has. */
-export const latestMarginOf = (ledger: Ledger): PlannedModule => plannedModuleOf(margin, activeOf(ledger, margin).parameters as never);
+/** The entry of a plan that raises margin to its next version, with the parameters that it has. */
+export function nextMarginOf(ledger: Ledger): PlannedModule {
+  const { api, parameters } = activeOf(ledger, margin);
+  return plannedModuleOf(atVersion(margin, api.version + 1), parameters as never);
+}
 
 export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =>
   modules.active.find(({ api }) => api.id === id) as ActiveModule;

@@ -3,12 +3,13 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { rowsIn } from "../../../simulator/modules/reading.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
 import { callForVersion } from "../earlier/wire.ts";
 import { GRACE_MS, MARGIN_LIMITS } from "../limits.ts";
-import { BTC, DOLLAR, ETH, idOf, latestMarginOf, MarginFixture, op, order, signedPlanOf, TRADERS } from "../sim/fixture.ts";
+import { BTC, DOLLAR, ETH, idOf, MarginFixture, nextMarginOf, op, order, signedPlanOf, TRADERS } from "../sim/fixture.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 
@@ -53,7 +54,7 @@ const CALLS = [
 const tablesOf = ({ tables }) => Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, rowsIn(table)]));
 const keyOf = (name) => ({ owner: idOf(name), subaccount: 0 });
 const viewOf = (fixture) => TRADERS.map((name) => ["health", "withdrawals", "feeTiers"].map((query) => fixture.query(query, keyOf(name))));
-const raise = (fixture) => fixture.upgrade(latestMarginOf(fixture.ledger));
+const raise = (fixture) => fixture.upgrade(nextMarginOf(fixture.ledger));
 
 /** Alice, Carol and Dave have each paid in 100 and have 400 of pending profit. Alice is long 4,000 dollars. */
 function withProfits(version, options = {}) {
@@ -77,7 +78,7 @@ t.test("X240: an old encoding has the effect, the event and the description of i
   for (const [sender, [name, input], event, old] of CALLS) {
     t.same(callForVersion({ name, input }, 1), { name: old[0], input: old[1] });
     const { events } = plain.must([sender, op(name, input)]);
-    t.equal(events.at(-1).name, event);
+    t.equal(events.findLast((each) => each.name !== "triggerUpdated").name, event);
     t.same(encoded.must([sender, op(...old)]).events, events);
     t.same(tablesOf(encoded), tablesOf(plain), name);
     t.equal(describeAnnouncement(announcementOf(margin, ...old), names).operation, `margin.${name}`);
@@ -159,7 +160,7 @@ t.test("X241, X242: a dropped raise leaves version 1 as it was, and a further pl
   const fixture = withProfits(1, { state: marginWithLimits({ ...MARGIN_LIMITS, migratedMax: 1 }) });
   for (const [sender, , , old] of CALLS.slice(0, 4)) fixture.must([sender, op(...old)]);
   const before = viewOf(fixture);
-  fixture.upgrade(plannedModuleOf(margin, { contracts: "NO/FEED:1:1:1", takerPpm: 0, makerPpm: 0, rebatePpm: 0 }));
+  fixture.upgrade(plannedModuleOf(atVersion(margin, 2), { contracts: "NO/FEED:1:1:1", takerPpm: 0, makerPpm: 0, rebatePpm: 0 }));
   t.equal(fixture.tables.settings, undefined, "the plan is dropped after its migration has begun");
   t.same(viewOf(fixture), before);
   for (const count of [1, 3]) {
@@ -178,7 +179,7 @@ t.test("X233, X242: the history has the fills of a plan's block", async (t) => {
     name: "raise",
     sequence: ledger.modules.upgrades.nextSequence,
     height: ledger.height + 2,
-    modules: [latestMarginOf(ledger)],
+    modules: [nextMarginOf(ledger)],
   };
   fixture.must(["venue", signedPlanOf(ledger, plan)]);
   ledger.service("margin").begin();

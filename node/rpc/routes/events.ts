@@ -11,7 +11,7 @@ import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
 import { CHAIN_EVENT_TYPES, createEventSource } from "../../events/source.ts";
 import { openStream, STREAM_FORMAT } from "../../events/stream.ts";
 import { addressOf } from "../../ingress/client_addresses.ts";
-import type { HostedModule } from "../../modules/interface.ts";
+import { type HostedModule, triggersOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -27,10 +27,14 @@ const NO_UPGRADE = badRequest(
 );
 const TWO_MODULES = badRequest("types names events of two modules, whose ids would be ambiguous", "open one stream for each module");
 
+export const noTriggers = (from: Height) =>
+  notFound(`this node does not have the events of triggers at height ${from}`, "begin later, or ask another node");
+
 /** The route's event types and filters depend on the node's modules. */
 function routeFor(modules: readonly HostedModule[]) {
   const topics = modules.flatMap(({ node }) => node.topics ?? []);
-  return eventsRouteOf([...CHAIN_EVENT_TYPES, ...topics.flatMap(({ types }) => types)], {
+  const ofTriggers = modules.some(({ node }) => node.triggerEvents !== undefined) ? ["trigger"] : [];
+  return eventsRouteOf([...CHAIN_EVENT_TYPES, ...topics.flatMap(({ types }) => types), ...ofTriggers], {
     after: parameter(eventPositionParameter, { isOptional: true }),
     ...Object.fromEntries(topics.flatMap(({ filters = {} }) => Object.entries(filters))),
   });
@@ -86,16 +90,21 @@ function beginningOf(
   const from = after?.height ?? Height.of(lastId === undefined ? (wanted ?? core.replica.executedHeight + 1) : Number(lastId) + 1);
   const types = typesText.split(",");
   const [owner, second] = modules.filter(({ node }) => node.topics?.types.some((type) => types.includes(type)));
-  if (second !== undefined) return failureResponse(TWO_MODULES);
+  const wantsTriggers = types.includes("trigger");
+  // OL15: triggers have their positions among the events of orders.
+  const isMixed = wantsTriggers && owner !== undefined && owner.node.orderEvents === undefined;
+  if (second !== undefined || isMixed) return failureResponse(TWO_MODULES);
   const firstHeight = () => owner?.node.topics?.firstHeight(owner.service, types) ?? from;
   const first = firstHeight();
   if (first instanceof Response) return first;
   if (from < core.oldestHeight && core.oldestHeight > 1) return failureResponse(pruned(from, core));
   if (from < first)
     return failureResponse(notFound(`this node knows ${owner?.name} from height ${first} on`, "begin there, or ask another node"));
+  const hasTriggers = (height: Height): boolean => !wantsTriggers || triggersOf(modules)(height, account) !== undefined;
+  if (!hasTriggers(from)) return failureResponse(noTriggers(from));
   const isHeld = (height: Height): boolean => {
     const held = firstHeight();
-    return !(held instanceof Response) && height >= held;
+    return !(held instanceof Response) && height >= held && hasTriggers(height);
   };
   return { from, isHeld, filter: { types, account, filters: Object.entries(ofModules), after, fast } };
 }

@@ -4,11 +4,12 @@ import { type HttpBindings, upgradeWebSocket } from "@hono/node-server";
 import type { WebSocket } from "ws";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { orderLinkRoute } from "../../../types/rpc/order_link.ts";
-import { type HostedModule, viewOf } from "../../modules/interface.ts";
+import { type HostedModule, triggersOf, viewOf } from "../../modules/interface.ts";
 import type { LinkRequest } from "../../orders/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { noTriggers } from "./events.ts";
 import { connectionOf } from "./transactions.ts";
 
 const NO_UPGRADE = badRequest(
@@ -22,12 +23,14 @@ const NO_ACCOUNT = badRequest("from needs an account", "name the account whose e
 export function serveOrders(core: NodeCore, modules: readonly HostedModule[], connectionsMax: number): ServedRoute {
   const fees = modules.find(({ node }) => node.feeQuote !== undefined);
   const feeQuote = () => fees?.node.feeQuote?.(viewOf(fees, core));
-  return serve(orderLinkRoute, async ({ account, from, acks, prices, heights }, context, next) => {
+  return serve(orderLinkRoute, async ({ account, from, acks, prices, heights, triggers }, context, next) => {
     const links = core.orderLinks;
     if (links === undefined) return failureResponse(NO_LEDGER);
     if (account === undefined && from !== undefined) return failureResponse(NO_ACCOUNT);
     const feed = account && feedOf(modules, { account, from });
     if (feed instanceof Response) return feed;
+    const triggersAt = triggers === 1 ? triggersOf(modules) : undefined;
+    if (from !== undefined && triggersAt !== undefined && triggersAt(from, account) === undefined) return failureResponse(noTriggers(from));
     const linksMax = Math.min(links.limits.linksMax, Math.floor(connectionsMax / 4));
     const connection = connectionOf(context);
     if (!links.hasRoomFor(connection, linksMax)) return failureResponse(busy(`${linksMax} order links are open already`));
@@ -37,7 +40,7 @@ export function serveOrders(core: NodeCore, modules: readonly HostedModule[], co
     const request = {
       connection,
       wantsAcks: acks === 1,
-      feed: feed && { ...feed, wantsEachHeight: heights === 1 },
+      feed: feed && { ...feed, wantsEachHeight: heights === 1, triggersAt },
       feeQuote: prices === 1 ? feeQuote : undefined,
     };
     return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request, linksMax) }))(

@@ -9,7 +9,7 @@ import {
   DOLLAR,
   ETH,
   idOf,
-  latestMarginOf,
+  nextMarginOf,
   op,
   order,
   SPOT,
@@ -53,7 +53,7 @@ test("IX4: a trade in the block that upgrades margin has its profit", async (t, 
   const { fixture, index, check } = servedChain({ version: 1 });
   const { ledger } = fixture;
   fixture.open("alice", 1_000).open("bob", 1_000).trade("alice", "bob", 100);
-  const plan = { name: "raise", sequence: 1, height: ledger.height + 2, modules: [latestMarginOf(ledger)] };
+  const plan = { name: "raise", sequence: 1, height: ledger.height + 2, modules: [nextMarginOf(ledger)] };
   fixture.must(["venue", signedPlanOf(ledger, plan)], ["bob", order("buy", 100, 10_100, { market: BTC })]);
   fixture.must(["alice", order("sell", 100, 10_100)]);
   fixture.run();
