@@ -61,8 +61,13 @@ export interface ExecutedStatus
 
 export type TransactionStatus =
   /** The node has never seen it, or no longer remembers. `dropped` says why it left the pool. A node that has pruned blocks reports
-   *  `oldestHeight`, below which the transaction may be final. */
-  | { readonly type: "unknown"; readonly dropped: Refusal | undefined; readonly oldestHeight?: number | undefined }
+   *  `oldestHeight`, below which the transaction may be final. `executedHeight` is how far the node was, if it says so. */
+  | {
+      readonly type: "unknown";
+      readonly executedHeight?: number | undefined;
+      readonly dropped: Refusal | undefined;
+      readonly oldestHeight?: number | undefined;
+    }
   /** `expiryHeight` is the last height at which it may be ordered, if the node reports that. */
   | { readonly type: "pending"; readonly expiryHeight?: Height | undefined }
   /** Its position is final. A sealed transaction may still be encrypted. */

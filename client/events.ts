@@ -7,7 +7,18 @@ import { rankOfTrigger, type TriggerChange, triggerChange } from "../types/marke
 import { chainEvent } from "../types/rpc/events.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
-import { type Answer, BAD_ADDRESS, canRetry, type Fetch, malformed, type RpcFailure, refusalOf, request, retryAfterMsOf } from "./http.ts";
+import {
+  type Answer,
+  BAD_ADDRESS,
+  canRetry,
+  type Fetch,
+  isOfNode,
+  malformed,
+  type RpcFailure,
+  refusalOf,
+  request,
+  retryAfterMsOf,
+} from "./http.ts";
 import { integerOf, type JsonObject, objectOf } from "./json.ts";
 import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
@@ -190,9 +201,6 @@ function createSource(
       (cursor.hasWorked ? isOfNode(failure) : cursor.next !== undefined || ++statusRetries > STATUS_RETRIES_MAX),
   };
 }
-
-/** A proxy's response has no code of its own. */
-const isOfNode = (failure: RpcFailure): boolean => failure.type === "refused" && failure.code !== `http${failure.httpStatus}`;
 
 /** A relative address resolves against the page, and a caller's own `fetch` may accept any address. */
 function isReachable({ url }: Target, options: Pick<FollowEventsOptions, "fetch">): boolean {

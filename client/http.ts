@@ -108,6 +108,9 @@ export function canRetry(failure: RpcFailure): boolean {
   }
 }
 
+/** A proxy's response has no code of its own, and says nothing about the chain. */
+export const isOfNode = (failure: RpcFailure): boolean => failure.type === "refused" && failure.code !== `http${failure.httpStatus}`;
+
 export const isNotFound = (answer: Answer<unknown>): boolean =>
   !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404;
 

@@ -49,10 +49,17 @@ export function handOutNonces(account: AccountId, { base, used }: NonceWindow, c
   for (const nonce of expired) taken.delete(nonce);
   // A program that polls balances reserves nonces without using them, so only signed ones count here.
   if (next + count > first + AHEAD_MAX) next = nextAfterSigned;
-  if (next + count > first + AHEAD_MAX) next = first;
+  if (next + count > first + AHEAD_MAX) next = leastRecent(taken, { first, last: first + AHEAD_MAX - count });
   for (let nonce = next; nonce < next + count; nonce++) taken.set(nonce, { untilMs: nowMs + HANDED_MS, isSigned: false });
   takenBy.set(account, taken);
   return { base, used: [...used, ...Array.from({ length: next - first }, (_, index) => first + index)] };
+}
+
+/** CL46: a nonce without a reservation, or else the one that was reserved longest ago. */
+function leastRecent(taken: TakenNonces, { first, last }: { readonly first: number; readonly last: number }): number {
+  for (let nonce = first; nonce <= last; nonce++) if (!taken.has(nonce)) return nonce;
+  const oldest = [...taken.rkeys()].find((nonce) => nonce >= first && nonce <= last);
+  return oldest ?? first;
 }
 
 export function noteSigned(account: AccountId, nonce: number): void {
@@ -83,7 +90,7 @@ export function takeNonceAfter(account: AccountId, { last, used }: { readonly la
 }
 
 /** Below `AHEAD_MAX`, with room for a few reservations of the caller's own. */
-const SPAN_MAX = 112;
+export const SPAN_MAX = 112;
 
 /** CL25: runs sends in the order of their calls, and none that is `SPAN_MAX` after one that has not ended. Its nonce would move the
  *  chain's window (L3) towards a point where the earlier transaction can no longer run. */

@@ -4,12 +4,10 @@
 import "./codecs.ts";
 
 import { refusalOf } from "../types/transactions/result_codes.ts";
-import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow } from "./follow.ts";
+import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow, withVerdict } from "./follow.ts";
 import type { LinkOutcome, LinkSending } from "./links/outcome.ts";
 import type { PreparedTransaction } from "./open.ts";
-import type { Rpc } from "./rpc.ts";
-
-type Via = Pick<Rpc, "submit" | "transaction">;
+import type { Via } from "./transaction_status.ts";
 
 export interface Offers {
   readonly transaction: PreparedTransaction;
@@ -48,12 +46,13 @@ export async function followOffers(offers: Offers, options: FollowOptions): Prom
 async function followOverHttp(offers: Offers, options: FollowOptions): Promise<FollowedOffers> {
   const endMs = performance.now() + options.deadlineMs;
   const earlier = [...(offers.earlier ?? [])];
+  const viaOf = (version: PreparedTransaction): Via => withVerdict(offers.viaOf(version), version);
   let { transaction } = offers;
   let isInDoubt = options.wasSent === true || earlier.length > 0;
   for (let raises = 0; ; raises++) {
     const watched = watch(
-      offers.viaOf(transaction),
-      earlier.map((each) => ({ transaction: each, via: offers.viaOf(each) })),
+      viaOf(transaction),
+      earlier.map((each) => ({ transaction: each, via: viaOf(each) })),
     );
     const deadlineMs = raises === 0 ? options.deadlineMs : endMs - performance.now();
     const result = await submitAndFollow(watched.via, transaction, { ...options, deadlineMs, wasSent: isInDoubt });
@@ -86,6 +85,7 @@ function watch(via: Via, earlier: readonly { readonly transaction: PreparedTrans
   let isTooLow = false;
   let executed: PreparedTransaction | undefined;
   const watched: Via = {
+    givesVerdict: true,
     async submit(bytes, options) {
       const answer = await via.submit(bytes, options);
       isTooLow = !answer.ok && answer.failure.type === "refused" && answer.failure.code === TOO_LOW;

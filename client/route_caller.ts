@@ -24,6 +24,8 @@ export interface RpcOptions {
 export interface RouteCallOptions<T> {
   /** Reads the JSON of the response. Defaults to the route's response schema. */
   readonly read?: (json: unknown) => T | undefined;
+  /** Adds to the value what the response says of its node's height. */
+  readonly withProgress?: (value: T, progress: Progress) => T;
   readonly body?: RequestBody;
   /** For a route that responds with bytes: the most that are accepted. `read` then gets a Uint8Array. */
   readonly bytesMax?: number;
@@ -91,7 +93,7 @@ export async function callPath<T>(node: RpcOptions, path: string, options: PathC
   }
   const isSuccess = httpStatus >= 200 && httpStatus < 300;
   const value = isSuccess || otherResponses?.[httpStatus] !== undefined ? read(json) : undefined;
-  if (value !== undefined) return { ok: true, value };
+  if (value !== undefined) return { ok: true, value: (progress && options.withProgress?.(value, progress)) ?? value };
   return isSuccess
     ? malformed(`the answer to ${path.replace(/^\/v1/, "")} is of another shape`)
     : { ok: false, failure: refusalOf(answer.value) };

@@ -9,6 +9,7 @@ import { transactionBatchCodec } from "../types/message.ts";
 import { beatenRoute } from "../types/rpc/beaten.ts";
 import { builderRoute, bundleRoute, submitBundleRoute } from "../types/rpc/bundles.ts";
 import { accountRoute, blockRoute, certificateRoute, genesisRoute } from "../types/rpc/chain.ts";
+import type { Progress } from "../types/rpc/progress.ts";
 import type { ArgumentsOf, ResponseOf } from "../types/rpc/route.ts";
 import { sealingRoute } from "../types/rpc/sealing.ts";
 import { statusRoute } from "../types/rpc/status.ts";
@@ -123,7 +124,11 @@ export function createRpc(options: RpcOptions): Rpc {
     submit: gatherSubmissions({ one, many }),
     submitMany: many,
     transaction: (hash, { waitMs = 0, signal } = {}) =>
-      call(transactionRoute, { hash, waitMs: waitMs > 0 ? Math.floor(waitMs) : undefined }, { read: transactionStatusOf, waitMs, signal }),
+      call(
+        transactionRoute,
+        { hash, waitMs: waitMs > 0 ? Math.floor(waitMs) : undefined },
+        { read: transactionStatusOf, withProgress, waitMs, signal },
+      ),
     sealing: ({ signal } = {}) => call(sealingRoute, {}, { read: sealingOf, signal }),
     account: ({ account, asset }, { signal, nonces = 1 } = {}) => {
       const read = (json: unknown): AccountStatus | undefined => {
@@ -160,6 +165,10 @@ export function createRpc(options: RpcOptions): Rpc {
   linkOffers.set(rpc.submit, offer);
   return rpc;
 }
+
+/** CL17: that a node does not know a transaction holds only up to its height. */
+const withProgress = (status: TransactionStatus, { height }: Progress): TransactionStatus =>
+  status.type === "unknown" ? { ...status, executedHeight: height } : status;
 
 const boundaries = select(boundariesRoute.response, ["boundaries"]);
 const encoded = select(detailsRoute.response, ["encoded"]);

@@ -9,8 +9,8 @@ import { createLightClient } from "./light_client.ts";
 import { canJoin, createJoiner, statusOfPart } from "./links/joining.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
-import { createNonceSpan } from "./nonces.ts";
-import { createOrderAges } from "./order_age.ts";
+import { SPAN_MAX } from "./nonces.ts";
+import { createSendQueue } from "./send_queue.ts";
 import { createSender, SEND_DEADLINE_MS, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
 import { isCancelling } from "./sender_state.ts";
 import type { TradeProof } from "./trader_proof.ts";
@@ -37,7 +37,7 @@ export interface TraderOptions extends SenderOptions {
 /** The result of a whole transaction. */
 type Sent =
   | Exclude<SendResult, Executed>
-  | { readonly type: "reported"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
+  | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
 
 export interface SendOptions {
   /** By default a transaction is sealed if one of its operations may take liquidity. */
@@ -57,11 +57,10 @@ export interface Trader {
 
 /** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
-  const { rpc } = options;
+  const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
   const light = createLightClient(options);
   const sender = createSender(options, light);
-  const inSpan = createNonceSpan();
-  const ages = createOrderAges(options.deadlineMs ?? SEND_DEADLINE_MS);
+  const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
   const join = options.joinOrders === true ? createJoiner((operations) => sendInTurn(operations, { isSealed: false })) : undefined;
 
   async function sendNow(operations: readonly Operation[], how: { readonly isSealed: boolean }): Promise<Sent> {
@@ -72,24 +71,17 @@ export function createTrader(options: TraderOptions): Trader {
     const { status, transaction = first } = result;
     const prove: ReportedTrade["prove"] = async ({ signal } = {}) =>
       (await import("./trader_proof.ts")).proveTrade({ ...options, light }, { transaction, status, signal });
-    return { type: "reported", result, prove };
+    return { type: "executed", result, prove };
   }
 
-  const sendInTurn: typeof sendNow = (operations, how) => {
-    // CL25: a cancel never waits behind an order that is stuck.
-    if (isCancelling(operations)) return sendNow(operations, how);
-    const isTooOld = ages.enter(operations);
-    return inSpan(async () => {
-      const sent: Sent = isTooOld() ? unsent("waitedTooLong") : await sendNow(operations, how);
-      if (sent.type === "reported") ages.noteExecuted();
-      return sent;
-    });
-  };
+  // CL25: a cancel never waits behind an order that is stuck.
+  const sendInTurn: typeof sendNow = (operations, how) =>
+    isCancelling(operations) ? sendNow(operations, how) : inTurn(operations, () => sendNow(operations, how));
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
     const joined = join !== undefined && !isSealed && canJoin(operations) ? await join(operations) : undefined;
     const sent = joined?.result ?? (await sendInTurn(operations, { isSealed }));
-    if (sent.type !== "reported") return sent;
+    if (sent.type !== "executed") return sent;
     const { result, prove } = sent;
     const status = joined === undefined ? result.status : statusOfPart(result.status, joined.part);
     // The method is not enumerable, so that a result can still be cloned and compared.

@@ -32,6 +32,7 @@ export class ClientError extends Error {
     | "deadline"
     | "aborted"
     | "unproven"
+    | "resultLost"
     | (string & {});
   readonly advice: string;
   /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect. */
@@ -113,8 +114,10 @@ export function receiptOrThrow(
   const message =
     mayHappenUntil === "never"
       ? `${subject} was rejected (${reason}). ${advice}`
-      : `${subject} has no result yet (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
-        "Do not send a new one: call retry() on this error, which can never execute it twice.";
+      : reason === "resultLost"
+        ? `${subject} has no known result (${reason}). ${advice}`
+        : `${subject} has no result yet (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
+          "Do not send a new one: call retry() on this error, which can never execute it twice.";
   const retry: Retry = async (options) => receiptOrThrow(await resume(transaction, options), context);
   throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, retry });
 }

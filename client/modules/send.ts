@@ -5,14 +5,12 @@ import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { envelopeOf, type FollowResult } from "../follow.ts";
-import { createNonceSpan } from "../nonces.ts";
-import { followOffers, type Offers } from "../offers.ts";
+import { envelopeOf } from "../follow.ts";
+import type { Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { createOrderAges } from "../order_age.ts";
 import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
-import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
-import { isTrading } from "../sender_state.ts";
+import { createSendQueue } from "../send_queue.ts";
+import { createSender, type Draft, EXPIRES_AFTER, type Followed, type Following, followSigned, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
 import { withProve } from "./later_proof.ts";
@@ -38,13 +36,6 @@ const IN_FLIGHT_MAX = 64;
 const PRIORITY_IN_FLIGHT_MAX = 32;
 
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
-interface Following extends Sent, Pick<Offers, "raise"> {
-  readonly wasSent: boolean;
-  readonly isUrgent?: boolean | undefined;
-  /** Gets the result before its proof. True ends the call without one. */
-  readonly isReplaced?: ((result: FollowResult) => Promise<boolean>) | undefined;
-  readonly onFollowed?: ((followed: Pick<Offers, "transaction" | "earlier">) => void) | undefined;
-}
 
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
@@ -52,7 +43,11 @@ export function createTransactions(session: Session): Transactions {
   const senders = new Map<Node, Sender>();
   /** So that a transaction that is resumed is explained and proven as it was asked for. */
   const sentWith = new WeakMap<object, Sent>();
-  const inTurn = createQueue(session.options.deadlineMs);
+  const inTurn = createSendQueue<OperationResult>({
+    deadlineMs: session.options.deadlineMs,
+    inFlightMax: IN_FLIGHT_MAX,
+    tooOld: () => notSent(fail("waitedTooLong")),
+  });
   const inPriorityTurn = createLimiter(PRIORITY_IN_FLIGHT_MAX);
 
   const sendAsIs: SendAsIs = async (operations, options) => {
@@ -64,40 +59,34 @@ export function createTransactions(session: Session): Transactions {
   async function submit(drafted: Drafted, encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
     const { prove, codes, signal } = options;
     if (!drafted.ok) return notSent(drafted);
-    const signed = await sign(drafted.draft, options);
+    const { draft } = drafted;
+    const signed = await sign(draft, options);
     if (!signed.ok) return notSent(signed);
     const how = { parts: encoded.parts, codes, prove };
     sentWith.set(signed.transaction, how);
-    let [isAboveCap, isNonceTaken] = [false, false];
-    const raise: Offers["raise"] = async ({ isInDoubt }) => {
-      // FE17: whoever stores the bytes resumes only the last version, and must not have an earlier one run instead.
-      if (isInDoubt && options.onSigned !== undefined) return undefined;
-      const verdict = await drafted.draft.raise();
-      isAboveCap = verdict === "feeAboveCap";
-      const next = verdict === "raised" ? await sign(drafted.draft, options) : undefined;
-      if (next?.ok !== true) return undefined;
-      sentWith.set(next.transaction, how);
-      return next.transaction;
-    };
-    const result = await awaitResult(session, signed.transaction, {
-      ...how,
-      signal,
-      wasSent: false,
-      isUrgent: options.urgent,
-      raise,
-      onFollowed: noteFollowed(how, options),
-      async isReplaced(followed) {
-        isNonceTaken = await drafted.draft.settle(followed, signal);
-        return isNonceTaken;
+    const [preferred] = session.nodes.inOrder();
+    const followed = await followSigned(signed.transaction, {
+      ...overNodes(session, options),
+      draft,
+      isStored: options.onSigned !== undefined,
+      async sign() {
+        const next = await sign(draft, options);
+        if (next.ok) sentWith.set(next.transaction, how);
+        return next.ok ? next.transaction : undefined;
+      },
+      forgetKey() {
+        for (const sender of senders.values()) sender.forgetKey();
       },
     });
+    sentWith.set(followed.transaction, { ...how, earlier: followed.earlier });
+    options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
-    if (isNonceTaken) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
-    if (result.type !== "unfinished") return withRevivalAdvice(result, drafted.draft);
-    // A replaced sealing key may be the reason.
-    for (const sender of senders.values()) sender.forgetKey();
-    if (result.mayHappenUntil === "never") drafted.draft.release();
-    return isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
+    if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
+    const result = await resultOf(session, followed, { ...how, signal });
+    if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
+    // CL43: this node may have given a false height or nonce for the draft.
+    if (result.reason !== "aborted") leave(session.nodes, preferred);
+    return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 
   function sendEncoded({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
@@ -111,16 +100,9 @@ export function createTransactions(session: Session): Transactions {
       const encoded = { ...rest, slots: own };
       return submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
     }
-    const how = { parts: rest.parts, codes: given.codes, signal: given.signal, wasSent: true };
+    const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
     const wasSealed = (): boolean => last?.bytes[0] !== TRANSACTION_KINDS.open;
     return sendWithGas({ session, slots, options, send, wasSealed, prove: () => awaitResult(session, last as PreparedTransaction, how) });
-  }
-
-  function noteFollowed(how: Sent, { onFollowed }: Pick<TransactionOptions, "onFollowed">): Following["onFollowed"] {
-    return ({ transaction, earlier }) => {
-      sentWith.set(transaction, { ...how, earlier });
-      onFollowed?.(transaction);
-    };
   }
 
   return {
@@ -144,24 +126,8 @@ export function createTransactions(session: Session): Transactions {
       const transaction = { hash: hashTransaction(bytes), bytes };
       const how = sentWith.get(given) ?? {};
       sentWith.set(transaction, how);
-      return awaitResult(session, transaction, { ...how, ...options, wasSent: true });
+      return awaitResult(session, transaction, { ...how, ...options });
     },
-  };
-}
-
-/** CL25: the queue of all transactions without priority. */
-function createQueue(deadlineMs: number) {
-  const inTurn = createLimiter(IN_FLIGHT_MAX);
-  const inSpan = createNonceSpan();
-  const ages = createOrderAges(deadlineMs);
-  return (slots: readonly Operation[], send: () => Promise<OperationResult>): Promise<OperationResult> => {
-    const isTooOld = ages.enter(slots);
-    async function sendIfRecent(): Promise<OperationResult> {
-      const result = isTooOld() ? notSent(fail("waitedTooLong")) : await send();
-      if (result.type === "executed") ages.noteExecuted();
-      return result;
-    }
-    return isTrading(slots) ? inSpan(() => inTurn(sendIfRecent)) : inTurn(sendIfRecent);
   };
 }
 
@@ -259,47 +225,49 @@ async function sign(
   return { ok: true, transaction };
 }
 
-async function awaitResult(session: Session, first: PreparedTransaction, how: Following): Promise<OperationResult> {
-  const { nodes, options } = session;
-  const { prove = true, signal, wasSent } = how;
-  const envelope = envelopeOf(first.bytes);
+function termsOf({ bytes }: PreparedTransaction): NonNullable<ReturnType<typeof envelopeOf>> {
+  const envelope = envelopeOf(bytes);
   assert(envelope !== undefined, "the transaction was built or decoded here");
-  const { nonce, expiryHeight } = envelope;
-  const [preferred] = nodes.inOrder();
-  const viaOf = (version: PreparedTransaction) =>
-    createRelay(nodes, { transaction: { ...version, expiryHeight }, patienceMs: options.requestDeadlineMs });
-  const overLink: Offers["overLink"] = (bytes, sending) => relayOverLink(nodes, bytes, { ...sending, isUrgent: how.isUrgent });
-  const offers = { transaction: first, earlier: how.earlier, raise: how.raise, overLink, viaOf };
-  const {
-    result: followed,
-    transaction,
-    earlier,
-  } = await followOffers(offers, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
-  how.onFollowed?.({ transaction, earlier });
-  const isReplaced = (await how.isReplaced?.(followed)) === true;
+  return envelope;
+}
+
+/** CL13: the way over all nodes of the client. */
+const overNodes = ({ nodes, options }: Session, { urgent, signal }: Pick<TransactionOptions, "urgent" | "signal">): Following => ({
+  viaOf: (version) =>
+    createRelay(nodes, { transaction: { ...version, expiryHeight: termsOf(version).expiryHeight }, patienceMs: options.requestDeadlineMs }),
+  overLink: (bytes, sending) => relayOverLink(nodes, bytes, { ...sending, isUrgent: urgent }),
+  deadlineMs: options.deadlineMs,
+  signal,
+});
+
+/** For bytes that may have been submitted before. */
+async function awaitResult(session: Session, transaction: PreparedTransaction, how: Sent): Promise<OperationResult> {
+  return resultOf(session, await followSigned(transaction, { ...overNodes(session, how), earlier: how.earlier, wasSent: true }), how);
+}
+
+/** CL18: proves what a node has reported, and explains it. */
+async function resultOf(session: Session, { result: followed, transaction, earlier }: Followed, how: Sent): Promise<OperationResult> {
+  const { prove = true, signal } = how;
+  const { nonce, expiryHeight } = termsOf(transaction);
   const relayed = { ...transaction, expiryHeight };
   // The expiry comes from the signed bytes, since a node could report an earlier one.
   const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
   if (followed.type !== "executed") {
-    // CL43: this node may have given a false height or nonce for the draft.
-    if (!wasSent && followed.type !== "aborted") leave(nodes, preferred);
-    // CL17: only a final rejection counts. A gateway also reports that it is busy if too few of its nodes accepted the transaction.
-    const isRejected = followed.mayHappenUntil === "never" && (followed.type === "failed" || followed.type === "dropped");
+    const isRejected = followed.mayHappenUntil === "never";
     const { reason, advice } = whyUnfinished(followed);
     if (isRejected || earlier.length === 0) return { ...unfinished, reason, advice, mayHappenUntil: isRejected ? "never" : expiryHeight };
     const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
     return { ...unfinished, reason, advice: `${advice} ${others}` };
   }
-  const outcome: Outcome | Failure =
-    prove && !isReplaced
-      ? await proveReported(session, { transaction: relayed, status: followed.status, signal })
-      : { ok: true, status: followed.status, proven: "none" };
+  const outcome: Outcome | Failure = prove
+    ? await proveReported(session, { transaction: relayed, status: followed.status, signal })
+    : { ok: true, status: followed.status, proven: "none" };
   if (!outcome.ok) {
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };
   }
   session.seen.noteWritten({ height: outcome.status.height, isProven: outcome.proven !== "none" });
   const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
-  const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given, wasSent: true });
+  const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given });
   return withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
 }

@@ -34,6 +34,7 @@ import { runtimeName, softwareVersion } from "./software.ts";
 /** What node_core.ts adds beside the ledger. */
 type OfLedger =
   | "revision"
+  | "progress"
   | "fastFromHeight"
   | "account"
   | "assets"

@@ -22,6 +22,7 @@ const executed: TransactionStatus = { type: "executed", height: Height.of(4), ..
 const unknown: TransactionStatus = { type: "unknown", dropped: undefined };
 const busy: RpcFailure = { type: "refused", httpStatus: 503, code: "busy", message: "busy", canRetry: true, advice: "wait" };
 const replayed: RpcFailure = { ...busy, httpStatus: 422, code: "nonceReplayed", canRetry: false };
+const expired: RpcFailure = { ...replayed, code: "expired" };
 const lost: RpcFailure = { type: "unreachable", message: "reset" };
 
 /** A clock that pauses move, and a node that answers from a list, its last response again and again. */
@@ -118,7 +119,7 @@ t.test("W2: submitAndFollow: waits as long as the node asks for, and never beyon
   t.match(await submitAndFollow(patient.rpc, PREPARED, patient.options), { type: "executed" });
   t.strictSame(patient.pauses, [230, 20, 40], "shorter than our own pause: our own");
   const late = script({ statuses: [executed], submissions: [full(60_000)] });
-  t.match(await submitAndFollow(late.rpc, PREPARED, late.options), { type: "deadline", mayHappenUntil: "never" });
+  t.match(await submitAndFollow(late.rpc, PREPARED, late.options), { type: "deadline", failure: { code: "busy" } });
   t.strictSame(late.pauses, [1_000]);
 });
 
@@ -145,12 +146,14 @@ t.test("submitAndFollow: sends again while the node is busy, then follows to the
 });
 
 t.test("submitAndFollow: a refusal for good ends it, but decides nothing after a try whose fate is unknown", async (t) => {
-  const refused = script({ submissions: [busy, replayed], statuses: [executed] });
+  const refused = script({ submissions: [busy, replayed], statuses: [unknown] });
   t.strictSame(await submitAndFollow(refused.rpc, PREPARED, refused.options), {
     type: "failed",
     failure: replayed,
     mayHappenUntil: "never",
   });
+  const passedOn = script({ submissions: [busy, replayed], statuses: [executed] });
+  t.match(await submitAndFollow(passedOn.rpc, PREPARED, passedOn.options), { type: "executed" }, "CL17: a busy gateway had passed it on");
   const doubtful = script({ submissions: [lost, replayed], statuses: [executed] });
   t.match(await submitAndFollow(doubtful.rpc, PREPARED, doubtful.options), { type: "executed" });
 });
@@ -161,7 +164,7 @@ t.test("CL5: submitAndFollow: one deadline for both parts, and the signal ends t
     type: "deadline",
     last: undefined,
     failure: busy,
-    mayHappenUntil: "never",
+    mayHappenUntil: undefined,
   });
   const late = script({ submissions: [busy, busy, busy, "accepted"], statuses: [pending] });
   t.match(await submitAndFollow(late.rpc, PREPARED, late.options), { type: "deadline", last: pending });
@@ -173,7 +176,7 @@ t.test("CL5: submitAndFollow: one deadline for both parts, and the signal ends t
   const ended = script({ submissions: [busy], statuses: [executed], onPause: () => controller.abort() });
   t.strictSame(await submitAndFollow(ended.rpc, PREPARED, { ...ended.options, signal: controller.signal }), {
     type: "aborted",
-    mayHappenUntil: "never",
+    mayHappenUntil: undefined,
   });
 });
 
@@ -254,7 +257,8 @@ t.test("submitAndFollow: whoever stops following hears until which height the pa
   const letGo = (code: string): TransactionStatus => ({ type: "unknown", dropped: { code, canRetry: true, advice: "." } });
   const ofProxy = (httpStatus: number, code = `http${httpStatus}`): RpcFailure => ({ ...busy, httpStatus, code });
   const rows: readonly (readonly [string, Parameters<typeof script>[0], string, number | string])[] = [
-    ["nobody took it", { statuses: [pending], submissions: [busy] }, "deadline", "never"],
+    ["CL17: a busy gateway may have passed it on", { statuses: [pending], submissions: [busy] }, "deadline", 77],
+    ["nobody took it", { statuses: [pending], submissions: [replayed] }, "failed", "never"],
     ["it may have arrived", { statuses: [pending], submissions: [lost, busy] }, "deadline", 77],
     ["a proxy gave up waiting", { statuses: [pending], submissions: [ofProxy(504)] }, "deadline", 77],
     ["a proxy lost its node", { statuses: [pending], submissions: [ofProxy(503), replayed] }, "deadline", 77],
@@ -262,9 +266,18 @@ t.test("submitAndFollow: whoever stops following hears until which height the pa
     ["taken, and then silence", { statuses: [lost] }, "deadline", 77],
     ["it waits", { statuses: [pending] }, "deadline", 77],
     ["its place is final", { statuses: [ordered] }, "deadline", 4],
-    ["one pool let it go", { statuses: [letGo("evicted")] }, "dropped", 77],
+    ["one pool let it go", { statuses: [letGo("evicted")], submissions: ["accepted", busy] }, "dropped", 77],
+    ["a pool took it again", { statuses: [letGo("evicted")] }, "deadline", 77],
+    ["it has expired", { statuses: [{ ...unknown, executedHeight: 77 }], submissions: ["accepted", expired] }, "dropped", "never"],
+    [
+      "CL35: a lagging node lacks it",
+      { statuses: [{ ...unknown, executedHeight: 76 }], submissions: ["accepted", expired] },
+      "deadline",
+      77,
+    ],
+    ["the node lacks blocks", { statuses: [{ ...letGo("expired"), oldestHeight: 70, executedHeight: 78 }] }, "dropped", 77],
     ["the chain went past it", { statuses: [letGo("expired")] }, "dropped", "never"],
-    ["another one took its nonce", { statuses: [letGo("nonceReplayed")] }, "dropped", "never"],
+    ["another one took its nonce", { statuses: [letGo("nonceReplayed")], submissions: ["accepted", replayed] }, "dropped", "never"],
   ];
   for (const [name, given, type, mayHappenUntil] of rows) {
     const { rpc, options } = script(given);

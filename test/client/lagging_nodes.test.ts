@@ -89,3 +89,28 @@ t.test("CL35: a sender does not go back behind the nonce and the height of its l
   t.match(await trader.send([transfer({ to: alice.id, asset: 1, amount: 1n })]), RAN);
   t.ok(expiryHeight >= results[150].status.height + 300);
 });
+
+t.test("CL15: a proven balance does not go back after a failover", async (t) => {
+  const { asset } = await createClient(PATIENT).balance({ account: bob.id });
+  const old = await jsonOf(node, `accounts/${bob.id}?asset=${asset}`);
+  const { height } = await createClient(PATIENT).pay(PAYMENT);
+  const SECOND = "http://second.invalid";
+  const second = balancer([/\/accounts\//, 2, () => Response.json(old)]);
+  let isDown = false;
+  const either: Fetch = (url, init) => {
+    if (url.startsWith(SECOND)) return second.fetch(url.replace(SECOND, node.rpcUrl), init);
+    return isDown ? Promise.reject(new Error("down")) : fetch(url, init);
+  };
+  const reader = createClient({ ...PATIENT, url: [node.rpcUrl, SECOND], fetch: either, ageMsMax: 600_000 });
+  const before = await reader.balance({ account: bob.id, minHeight: height });
+  isDown = true;
+  t.strictSame([(await reader.balance({ account: bob.id })).units, second.left()], [before.units, 0]);
+});
+
+t.test("CL43: every response of a node has its height, and a working node is not late", async (t) => {
+  const { height } = await createClient(PATIENT).pay({ ...PAYMENT, prove: false });
+  const headerOf = async (path: string, name: string) => (await fetch(`${node.rpcUrl}${path}`, { method: "HEAD" })).headers.get(name);
+  for (const path of ["/v1/status", "/v1/nothing", "/v1/accounts/x"])
+    t.ok(Number(await headerOf(path, "sealstone-height")) >= height, path);
+  await until("the node is current", async () => (await headerOf("/health", "sealstone-late")) === null);
+});

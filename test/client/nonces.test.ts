@@ -96,3 +96,12 @@ t.test("CL25: createNonceSpan: one send that hangs stops the 112th after it, and
   await Promise.allSettled(sends);
   t.strictSame(started, [...sends.keys()]);
 });
+
+t.test("CL46: takeNonce: after any number of sends without a result, those in flight have different nonces", async (t) => {
+  const account = idOf("no results");
+  const taken = Array.from({ length: 700 }, () => takeNonce(account, { base: 5, used: [] }));
+  t.strictSame(
+    taken,
+    taken.map((_, at) => 5 + (at % 128)),
+  );
+});

@@ -2,9 +2,10 @@
  *  then signs, submits and follows it, so that what is bound to fail costs no fee. Every refusal says what to do. */
 
 import type { AccountStatus, ExecutedStatus, NodeStatus } from "../../../client/answers.ts";
-import type { FollowOptions, FollowResult } from "../../../client/follow.ts";
+import type { FollowOptions, FollowResult, Outlook } from "../../../client/follow.ts";
 import type { RpcFailure } from "../../../client/http.ts";
 import type { Account } from "../../../client/keys.ts";
+import { type NonceWindow, takeNonce } from "../../../client/nonces.ts";
 import { followOffers } from "../../../client/offers.ts";
 import { type PreparedTransaction, signOpen } from "../../../client/open.ts";
 import { builderRegister, builderUnbond, builderWithdraw } from "../../../client/operations.ts";
@@ -65,7 +66,8 @@ export async function runBuilderOperation(
   const feeMax = await advisedOffer(rpc, request);
   requireFeasible(given, { ...at, feeMax });
   if (name === "register") await requireRecipient(given, at);
-  const terms = { account, chainId: chainIdOf(genesis), nonce: at.nonce, expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS), operations };
+  const nonce = takeNonce(account.id, at.nonces);
+  const terms = { account, chainId: chainIdOf(genesis), nonce, expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS), operations };
   function sign(offer: bigint): PreparedTransaction {
     const signed = signOpen({ ...terms, feeMax: offer });
     if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);
@@ -73,7 +75,7 @@ export async function runBuilderOperation(
   }
   const { result, transaction } = await followOffers(risingOffers(rpc, { request, first: feeMax, sign }), given.follow);
   const { hash } = transaction;
-  if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${messageFor(result)}`);
+  if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${messageFor(result)}${outlookOf(result)}`);
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   const failure = failureOf(result.status);
   const output = { command: name, builder: account.id, hash, height, code, codeName, operationCodes, operationCodeNames };
@@ -86,8 +88,7 @@ export function openingAdvice(feeAsset: number): string {
 }
 
 interface SenderState {
-  /** The account's first unused nonce. */
-  readonly nonce: number;
+  readonly nonces: NonceWindow;
   /** Last executed height of the node that answered. */
   readonly height: Height;
   readonly available: bigint;
@@ -96,7 +97,7 @@ interface SenderState {
 
 async function readSender({ rpc, genesis, account, baseUrl }: BuilderOperation): Promise<SenderState> {
   const { feeAsset } = genesis.parameters;
-  const [status, record] = [await rpc.status(), await rpc.account({ account: account.id, asset: feeAsset })];
+  const [status, record] = [await rpc.status(), await rpc.account({ account: account.id, asset: feeAsset }, { nonces: 0 })];
   if (!status.ok) throw failed(baseUrl, status.failure);
   if (!record.ok) throw failed(baseUrl, record.failure);
   const chainId = chainIdOf(genesis);
@@ -110,9 +111,7 @@ async function readSender({ rpc, genesis, account, baseUrl }: BuilderOperation):
     const where = `at height ${height}, says ${baseUrl}, account ${account.id} is not open in the chain's fee asset ${feeAsset}`;
     throw usageFailure(`${where}; ${openingAdvice(feeAsset)}`);
   }
-  let nonce = nonces.base;
-  while (nonces.used.includes(nonce)) nonce++;
-  return { nonce, height, available, builder };
+  return { nonces, height, available, builder };
 }
 
 /** A node that is behind has outdated balances and nonces. */
@@ -193,6 +192,9 @@ function failureOf({ code, operationCodes }: Pick<ExecutedStatus, "code" | "oper
 function failed(baseUrl: string, failure: RpcFailure): CommandFailure {
   return new CommandFailure("environment", `${baseUrl} does not respond like a node (${failure.type}); check --rpc, or try another node`);
 }
+
+const outlookOf = ({ mayHappenUntil }: Outlook): string =>
+  typeof mayHappenUntil === "number" ? `; it may still happen until height ${mayHappenUntil}` : "";
 
 function messageFor(result: Exclude<FollowResult, { readonly type: "executed" }>): string {
   switch (result.type) {

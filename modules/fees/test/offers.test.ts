@@ -63,9 +63,10 @@ t.test("FE17: a transaction is signed again after feeTooLow, and an earlier vers
   const versions = [fixture.open(13), fixture.open(26)];
   const tooLow = { code: "feeTooLow", canRetry: false, advice: "" };
   const executed = { type: "executed", height: 5, code: 0, operationCodes: [0] };
-  let raises = 0;
+  let [raises, submissions] = [0, 0];
   const via = {
-    submit: async () => ({ ok: true, value: {} }),
+    submit: async () =>
+      submissions++ === 0 ? { ok: true, value: {} } : { ok: false, failure: { type: "refused", httpStatus: 422, ...tooLow } },
     transaction: async (hash) => ({
       ok: true,
       value: raises > 0 && hash === versions[0].hash ? executed : { type: "unknown", executedHeight: 4, dropped: tooLow },

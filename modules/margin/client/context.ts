@@ -6,7 +6,7 @@ import { notPerpetual } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
-import type { ModuleClient, ModuleOperation, ProvableReceipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import type { ModuleClient, ModuleOperation, ProvableReceipt, ReadOptions, TransactionOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { moduleVersion } from "../../../client/modules/versions.ts";
 import { InputError } from "../../../client/units.ts";
@@ -58,18 +58,22 @@ export class MarginContext extends MarketsContext {
     return super.send(operations, { ...options, codes: { ...CODES, ...options.codes } });
   }
 
-  override async market(name: MarketName): Promise<MarketInfo> {
+  override async market(name: MarketName, how?: ReadOptions): Promise<MarketInfo> {
     try {
-      return await this.lookUpMarket(name, ({ markets }) => {
-        const contracts = markets.filter(({ isContract, series }) => isContract && series === undefined);
-        const other = markets.find(
-          ({ series, symbol, market }) => series && [symbol, `${market}`].includes(`${name}`.trim().toUpperCase()),
-        );
-        if (other !== undefined) throw new InputError(notPerpetual(other));
-        if (contracts.length === 0)
-          throw new InputError("the chain has no perpetuals; the venue lists one with `sealstone perp contract open`");
-        return findMarket({ markets: contracts }, name, "perpetual");
-      });
+      return await this.lookUpMarket(
+        name,
+        ({ markets }) => {
+          const contracts = markets.filter(({ isContract, series }) => isContract && series === undefined);
+          const other = markets.find(
+            ({ series, symbol, market }) => series && [symbol, `${market}`].includes(`${name}`.trim().toUpperCase()),
+          );
+          if (other !== undefined) throw new InputError(notPerpetual(other));
+          if (contracts.length === 0)
+            throw new InputError("the chain has no perpetuals; the venue lists one with `sealstone perp contract open`");
+          return findMarket({ markets: contracts }, name, "perpetual");
+        },
+        how,
+      );
     } catch (error) {
       // If the module is not active, this says so.
       await this.contracts();

@@ -31,13 +31,15 @@ const WHY_UNSENT: Readonly<Record<string, string>> = {
 
 /** The failure for a transaction without a result. */
 export function failureOfTrade(result: Exclude<TradeResult, { type: "executed" }>, node: string): CommandFailure {
+  const last = "mayHappenUntil" in result ? result.mayHappenUntil : undefined;
+  const doubt = typeof last === "number" ? ` (it may still be executed, up to height ${last})` : "";
   if (result.type === "failed" || (result.type === "notSent" && result.reason === "unanswered")) {
     const { failure } = result;
     const code = failure.type === "refused" && !failure.canRetry ? "usage" : "liveness";
-    return new CommandFailure(code, `${result.type === "notSent" ? "not sent: " : ""}${describeFailure(failure, node)}`);
+    return new CommandFailure(code, `${result.type === "notSent" ? "not sent: " : ""}${describeFailure(failure, node)}${doubt}`);
   }
   if (result.type === "notSent") return new CommandFailure("liveness", `not sent: ${WHY_UNSENT[result.reason] ?? result.reason}`);
-  if (result.type === "dropped") return new CommandFailure("liveness", `${result.refusal.code}: ${result.refusal.advice}`);
+  if (result.type === "dropped") return new CommandFailure("liveness", `${result.refusal.code}: ${result.refusal.advice}${doubt}`);
   const until = typeof result.mayHappenUntil === "number" ? `, up to height ${result.mayHappenUntil}` : "";
   return new CommandFailure(
     "liveness",

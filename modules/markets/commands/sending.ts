@@ -10,8 +10,9 @@ import {
   type TradeResult,
   type Trader,
 } from "../../../client/index.ts";
+import { orUndefined } from "../../../client/markets/context.ts";
 import { orderViewOf } from "../../../client/markets/views.ts";
-import { clientOf, sent } from "../../../node/cli/client.ts";
+import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
@@ -73,6 +74,18 @@ export async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = 
 export async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
   const answer = await rpcOf(options).agent(account);
   return answer.ok ? answer.value.serves : undefined;
+}
+
+/** The market of an open order of `own`, or of the subaccount that its owner serves, in a state that includes `minHeight`. */
+export async function marketOfOrder(
+  own: SubaccountId,
+  { id, minHeight }: { readonly id: number; readonly minHeight: number },
+  options: Trading,
+): Promise<number | undefined> {
+  const client = clientOf(options);
+  const agent = await orFail(client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)), { minHeight }));
+  const held = await orFail(client.read(async (rpc) => orUndefined(await rpc.subaccount(agent?.serves ?? own)), { minHeight }));
+  return held?.orders.find((order) => order.id === id)?.market;
 }
 
 /** Undefined if it is not open. */

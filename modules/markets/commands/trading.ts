@@ -39,7 +39,7 @@ import {
   sizeFirst,
   type Trading,
 } from "./options.ts";
-import { findSubaccount, sendRaw, servedBy } from "./sending.ts";
+import { findSubaccount, marketOfOrder, sendRaw } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
 import { followTwap, TWAP } from "./twap.ts";
 
@@ -194,10 +194,16 @@ async function cancel(options: Trading & { readonly id?: number; readonly market
   await sendRaw(options, ending, {
     async by(trader, account) {
       if (id === undefined) return trader.send([cancelAllOrders({ subaccount, market: named ?? ALL_MARKETS })]);
-      const owner = named === undefined ? ((await servedBy(account, options)) ?? { owner: account, number: subaccount }) : undefined;
-      const market = named ?? (owner && (await findSubaccount(owner, options)))?.orders.find((order) => order.id === id)?.market;
+      const send = (market: number) => trader.send([cancelOrder({ subaccount, market, id })]);
+      if (named !== undefined) return send(named);
+      const find = (minHeight: number) => marketOfOrder({ owner: account, number: subaccount }, { id, minHeight }, options);
+      const listed = await find(0);
+      const result = await send(listed ?? 1);
+      if (listed !== undefined || result.type !== "executed" || result.status.code === 0) return result;
+      // CL44: the node may have lagged, so only a state that includes the failed cancel counts.
+      const market = await find(result.status.height);
       if (market === undefined) throw usageFailure(`you have no open order ${id}; it may have been filled or cancelled`);
-      return trader.send([cancelOrder({ subaccount, market, id })]);
+      return send(market);
     },
   });
 }

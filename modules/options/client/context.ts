@@ -4,7 +4,7 @@ import { findMarket, findTradedAsset, type MarketInfo } from "../../../client/ca
 import type { MarketName } from "../../../client/markets/context.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
-import type { ModuleClient, ProvableReceipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import type { ModuleClient, ProvableReceipt, ReadOptions, TransactionOptions } from "../../../client/modules/interface.ts";
 import { InputError } from "../../../client/units.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { EXPIRY_RULE, parseExpiry } from "../../../types/markets/series_symbols.ts";
@@ -45,14 +45,14 @@ export class OptionsContext extends MarginContext {
     return super.send(operations, { ...options, codes: { ...CODES, ...options.codes } });
   }
 
-  override async market(name: MarketName): Promise<MarketInfo> {
+  override async market(name: MarketName, how?: ReadOptions): Promise<MarketInfo> {
     try {
       return await this.lookUp(({ markets }) => {
         const listed = markets.filter(({ series }) => series !== undefined);
         if (listed.length === 0)
           throw new InputError("the chain has no futures or options; the venue lists them with `sealstone options list`");
         return findMarket({ markets: listed }, name, "series");
-      });
+      }, how);
     } catch (error) {
       // If the module is not active, this says so.
       await this.expiries();

@@ -37,7 +37,7 @@ t.test("startRpcServer: pages of the configured origins may read every response,
   const post = { method: "POST", headers: { origin: WALLET, "content-type": "application/octet-stream" }, body: new Uint8Array(0) };
   const refused = await fetch(`${url}/v1/transactions`, post);
   t.equal(refused.headers.get("access-control-allow-origin"), WALLET);
-  t.match(refused.headers.get("access-control-expose-headers"), /retry-after/i);
+  t.match(refused.headers.get("access-control-expose-headers"), /retry-after.*sealstone-height.*sealstone-late/i);
   t.match(await refused.json(), { error: { code: "busy" } });
 });
 
