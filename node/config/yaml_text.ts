@@ -30,11 +30,14 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   const indentation = indentationMistakeOf(text, document);
   if (indentation !== undefined) return { ok: false, mistakes: [indentation] };
   if (problems.length > 0) {
+    // The parser's errors follow from these, and one character can cause hundreds.
+    const leftovers = leftoversOf(text);
+    if (leftovers.length > 0) return { ok: false, mistakes: leftovers };
     const mistakes = problems.map(({ pos, message }) => {
       const { line, col } = lines.linePos(pos[0]);
       return { line, column: col, message: `not YAML: ${message}` };
     });
-    return { ok: false, mistakes: [...leftoversOf(text), ...mistakes] };
+    return { ok: false, mistakes };
   }
   const ofNumbers = splitNumbersOf(text, document, lines);
   const mistakes = ofNumbers.length > 0 ? ofNumbers : keyAndAliasMistakesOf(document, lines);

@@ -1,4 +1,4 @@
-/** Refuses a default step that is too coarse for its price, and warns of doubtful values that the file names itself (VF20). */
+/** Refuses a default step that endangers a perpetual's margin, and warns of other doubtful values (VF20). */
 
 import { coarsenessOf } from "../../types/markets/price_steps.ts";
 import { refuse } from "./mistakes.ts";
@@ -11,6 +11,10 @@ export interface PriceStep {
   readonly step: string;
   readonly isDefault: boolean;
   readonly mockPrice: string | undefined;
+  /** For a contract's tick: its initial margin. */
+  readonly initialPpm?: number | undefined;
+  /** A feed's step, at which the contract on its pair is marked. */
+  readonly isOfIndex?: true;
   /** What to write for this price, such as "decimals: 5" in quotes. */
   adviceFor(price: string): string;
 }
@@ -34,6 +38,9 @@ export interface Listings {
   priceOf(pair: string): string | undefined;
 }
 
+/** A position is liquidated after half of its initial margin, so after five steps of this size. */
+const STEPS_IN_MARGIN_MIN = 10;
+
 /** For a reader that lists nothing. */
 export const ALL_LISTED: Listings = { isListed: () => true, priceOf: () => undefined };
 
@@ -44,7 +51,7 @@ export function review(sections: readonly Section[], listings: Listings | undefi
 }
 
 function reviewSection({ key = "", priceSteps = [], warnings = [] }: Section, all: readonly PriceStep[], listings: Listings | undefined) {
-  const ofSteps = priceSteps.flatMap(({ path, pair, step, isDefault, mockPrice, adviceFor }): Warning[] => {
+  const ofSteps = priceSteps.flatMap(({ path, pair, step, isDefault, mockPrice, adviceFor, initialPpm, isOfIndex }): Warning[] => {
     const price =
       listings?.priceOf(pair) ?? mockPrice ?? all.find((other) => other.pair === pair && other.mockPrice !== undefined)?.mockPrice;
     const isNewDefault = isDefault && listings?.isListed(key, pair) !== true;
@@ -54,7 +61,9 @@ function reviewSection({ key = "", priceSteps = [], warnings = [] }: Section, al
         : [];
     const coarseness = coarsenessOf({ step, price });
     if (coarseness === undefined) return [];
-    if (isNewDefault) refuse([key, ...path], `the default step of ${coarseness}; write ${adviceFor(price)}`);
+    const marginPpm = isOfIndex ? all.find((other) => other.pair === pair && other.initialPpm !== undefined)?.initialPpm : initialPpm;
+    const endangersMargin = marginPpm !== undefined && Math.round((1e6 * STEPS_IN_MARGIN_MIN * Number(step)) / Number(price)) > marginPpm;
+    if (isNewDefault && endangersMargin) refuse([key, ...path], `the default step of ${coarseness}; write ${adviceFor(price)}`);
     return [{ path, message: `a step of ${coarseness}; consider ${adviceFor(price)}` }];
   });
   return [...ofSteps, ...warnings].map(({ path, message }) => ({ path: [key, ...path], message }));

@@ -130,7 +130,10 @@ perpetuals:
     );
     at(["contracts"], () => bounds.parseContractList(whole));
     const details: PerpetualsDetails = { contracts, settlements, fees, tiers };
-    const priceSteps = kept.map(([feed, { tick }]) => priceStepOf(feed, tick, scope));
+    const priceSteps = kept.map(([feed, { tick }], index) => ({
+      ...priceStepOf(feed, tick, scope),
+      initialPpm: contracts[index]?.initialPpm,
+    }));
     return { details, priceSteps, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
   },
 });

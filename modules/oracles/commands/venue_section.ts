@@ -121,7 +121,7 @@ feeds:
     const { parameters } = plannedModuleOf(oracles, { feeds: list, reporters: limits.encodeReporters(reporters.map(({ id }) => id)) });
     const priceSteps = given.prices.map(([pair, { decimals, mockPrice }]): PriceStep => {
       const step = formatUnits(1, decimals ?? DECIMALS_DEFAULT);
-      return { path: ["prices", pair, "decimals"], pair, step, isDefault: decimals === undefined, mockPrice, adviceFor };
+      return { path: ["prices", pair, "decimals"], pair, step, isDefault: decimals === undefined, isOfIndex: true, mockPrice, adviceFor };
     });
     return { details, parameters, programs, priceSteps };
   },

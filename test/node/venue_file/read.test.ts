@@ -244,3 +244,8 @@ t.test("venue.schema.json is what the reader declares, takes the example, and re
   for (const wrong of ["perpetuals: { takerFe: 1% }", "keys: { delay: 48 }", "perpetuals: { takerFee: 0.05 }", "modules: { margin: {} }"])
     t.notOk(isValid(parse(wrong)), wrong);
 });
+
+t.test("VF2: what was pasted from a web page is named, without the parser's errors that follow from it", async (t) => {
+  await t.rejects(venueOf(EXAMPLE.replace("name: ", "name:\u00a0")), /mistakes:\n {2}line \d+: a no-break space follows the colon.*$/);
+  await t.rejects(venueOf(`\`\`\`yaml\n${EXAMPLE}\`\`\`\n`), /mistakes:(\n {2}line \d+: ``` belongs to the page.*){2}$/);
+});

@@ -17,18 +17,36 @@ async function warningsOf(text, more = {}) {
   return warnings.join("\n");
 }
 
-t.test("VF20: a coarse default is refused, and the value that the message names passes without a warning", async (t) => {
-  for (const fileOf of [contract, spot]) {
-    for (const price of ["9.99", "0.12", "0.000012"]) {
-      const { message } = await venueOf(fileOf(`mockPrice: ${price}`)).catch((error) => error);
-      const [, advice] = /line 2, .*write "(.*)"/.exec(message);
+t.test("VF20: a coarse default that endangers no margin gets a warning, whose value passes without one", async (t) => {
+  const low = ["9.99", "8", "1"];
+  for (const [fileOf, prices] of [
+    [contract, low],
+    [feed, [...low, "0.12"]],
+    [spot, [...low, "0.12"]],
+  ]) {
+    for (const price of prices) {
+      const [, advice] = /consider "(.*?)"/.exec(await warningsOf(fileOf(`mockPrice: ${price}`)));
       t.equal(await warningsOf(fileOf(`mockPrice: ${price}, ${advice}`)), "", advice);
     }
     t.equal(await warningsOf(fileOf("mockPrice: 10")), "");
   }
+  t.match(await warningsOf(`${contract("mockPrice: 0.12, decimals: 5")}\nspot: { markets: { DOGE/USD: {} } }`), /spot.markets.*a step of/);
+});
+
+t.test("VF20: a default that endangers a margin or exceeds the price is refused, and the message's value passes", async (t) => {
+  for (const [fileOf, price] of [
+    [contract, "0.99"],
+    [contract, "0.12"],
+    [contract, "0.000012"],
+    [spot, "0.000012"],
+  ]) {
+    const { message } = await venueOf(fileOf(`mockPrice: ${price}`)).catch((error) => error);
+    const [, advice] = /line 2, .*write "(.*)"/.exec(message);
+    t.equal(await warningsOf(fileOf(`mockPrice: ${price}, ${advice}`)), "", advice);
+  }
+  await t.rejects(venueOf(contract("mockPrice: 1", "initialMargin: 5%")), /default step/);
   await t.rejects(venueOf(contract("mockPrice: 0.12, decimals: 2")), /8.3% .* write "tick: 0.00001", and "decimals: 5" for its feed/);
-  await t.rejects(venueOf(`${feed("mockPrice: 0.12, decimals: 5")}spot: { markets: { DOGE/USD: {} } }`), /spot.markets.*default step/);
-  await t.rejects(venueOf(feed(""), { listings: { isListed: () => false, priceOf: () => "0.12" } }), /"decimals: 5"/);
+  await t.rejects(venueOf(contract(""), { listings: { isListed: () => false, priceOf: () => "0.12" } }), /"decimals: 5"/);
 });
 
 t.test("VF20: what the file names itself, what is listed already, and a default without a price get a warning", async (t) => {
