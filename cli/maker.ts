@@ -10,7 +10,8 @@ export const MAKER_COMMANDS: CommandTable = {
   maker: command({
     about: "quote perpetuals and back their liquidations with your own capital, until SIGINT or SIGTERM",
     input: {
-      "<file>": 'the settings as YAML, such as "capital: 100000 USD"',
+      "[file]": 'the settings as YAML, such as "capital: 100000 USD"; they override those of a venue file',
+      "--venue <file>": 'take the settings from the section "maker" of this venue file',
       ...KEY,
       "--other-node <urls...>": { about: "further nodes to fail over to", parse: (url: string) => baseUrlOf(url, "--other-node") },
       "--duration <time>": {
@@ -19,7 +20,11 @@ export const MAKER_COMMANDS: CommandTable = {
       },
       ...METRICS,
     },
-    examples: ["maker maker.yaml --from 5", "maker market-maker/maker.yaml --seed-file market-maker/account.seed --metrics 9460"],
+    examples: [
+      "maker maker.yaml --from 5",
+      "maker --venue venue.yaml --seed-file maker.seed",
+      "maker market-maker/maker.yaml --seed-file market-maker/account.seed --metrics 9460",
+    ],
     run: async (input) => (await import("../modules/margin/commands/maker/run.ts")).runMaker(input),
   }),
 };

@@ -10,6 +10,7 @@ import { usageFailure } from "../node/command/failure.ts";
 import { readTextFile } from "../node/config/text_file.ts";
 import { withApplication } from "../node/modules/application_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
+import { VENUE_FILE } from "../node/venue_file/program_settings.ts";
 import { readVenue } from "../node/venue_file/read.ts";
 import type { Venue, VenueModuleEntry, VenueProgram } from "../node/venue_file/venue.ts";
 import type { NewNetwork } from "../testnet/export/deployment.ts";
@@ -47,7 +48,7 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
   });
   const programs = venue.modules.flatMap((module) => module.programs ?? []);
   for (const program of programs)
-    for (const [name, text] of Object.entries(await programFilesOf(program, file)))
+    for (const [name, text] of Object.entries(await newFolderOf(program, { file, text: venue.text })))
       files.push({ path: `${program.account}/${name}`, text });
   // A program whose account has an id in the file is run by the owner of that key.
   const supervised = programs.filter(({ account, isKeyless }) => isKeyless === true || seeds.has(account));
@@ -76,6 +77,16 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
 export async function foundingModulesOf(revision: number | undefined, applicationFile: string | undefined) {
   const later: readonly unknown[] = REVISION_MODULES.slice(revision || LATEST_REVISION);
   return (await withApplication(MODULES, applicationFile)).filter(({ api }) => !later.includes(api));
+}
+
+/** VF31: the texts in a new folder of a program, by their names. `file` and `text` are the venue file's. Throws CommandFailure. */
+export function newFolderOf(
+  program: VenueProgram,
+  { file, text }: Readonly<Record<"file" | "text", string>>,
+): Promise<Record<string, string>> {
+  const { reader } = program;
+  if (reader === undefined) return programFilesOf(program, file);
+  return programFilesOf({ ...program, files: { [reader.local.name]: reader.local, [VENUE_FILE]: { text }, ...reader.priceFiles } }, file);
 }
 
 /** The texts of a program's files by their names. Its secrets are empty. Throws CommandFailure. */

@@ -11,7 +11,7 @@ export function addRoles(parent: Command): void {
     .option("--top-up", "pay each role what it lacks, from your account")
     .option("--to <amount>", "what each role should have, in the fee asset", "100")
     .option("--only <names>", 'only these, separated by commas; "reporter" stands for all reporters')
-    .option("--venue <file>", "the venue file, so that a maker that has never started also gets its capital")
+    .option("--venue <file>", "the venue file, for its ids, and so that a maker that has never started also gets its capital")
     .option("--evm-url-file <file>", "a file with the address of an EVM node, to include the ether of relayers and watchers")
     .option("--evm-key-file <file>", "the key from which --top-up pays that ether")
     .option("--ether <amount>", "what each relayer and watcher should have", "0.1")

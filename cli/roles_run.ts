@@ -1,23 +1,26 @@
-/** Runs `sealstone account roles`. Balances are proven, and payees come from the network's directory and the genesis alone. */
+/** Runs `sealstone account roles`. Balances are proven, and payees come from the network's directory, the venue file and the genesis alone. */
 
 import { type AccountId, type Balance, type Client, openAccount, transfer } from "../client/index.ts";
 import { MarketsContext } from "../client/markets/context.ts";
 import { describeUnits } from "../client/modules/assets.ts";
 import { failing } from "../modules/custody/commands/evm_options.ts";
 import { MODULES } from "../modules/index.ts";
-import { makerOf } from "../modules/margin/commands/maker/venue_section.ts";
+import { type MakerDetails, makerOf } from "../modules/margin/commands/maker/venue_section.ts";
 import { clientOf, printable, sent } from "../node/cli/client.ts";
+import { warn } from "../node/cli/outcome.ts";
 import type { SendOptions } from "../node/cli/sending.ts";
 import { readSigner } from "../node/cli/testnet_account.ts";
 import { asUsage } from "../node/cli/trading.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import { formatTable, printResult } from "../node/command/result.ts";
-import { ACCOUNT_NAMES_FILE, readAccountNames, readGasPayers } from "../node/venue_file/account_names.ts";
+import { ACCOUNT_NAMES_FILE, readGasPayers } from "../node/venue_file/account_names.ts";
 import { readVenue } from "../node/venue_file/read.ts";
 import { ALL_LISTED } from "../node/venue_file/review.ts";
 import { formatUnits, InputError, parseUnits } from "../types/assets/units.ts";
 import { meantHint } from "../types/near.ts";
+import { type RoleHolders, readRoleHolders } from "./role_holders.ts";
 import { type EtherChoice, etherRowsOf, type RoleRow } from "./roles_ether.ts";
+import { type NetworkFolder, presentIdOf, readFolder } from "./venue_plan/network_folder.ts";
 
 export interface RolesChoice extends SendOptions, EtherChoice {
   readonly topUp?: true;
@@ -26,7 +29,10 @@ export interface RolesChoice extends SendOptions, EtherChoice {
   readonly venue?: string;
 }
 
-type Names = ReadonlyMap<string, AccountId>;
+interface Payees {
+  readonly names: ReadonlyMap<string, AccountId>;
+  readonly maker?: MakerDetails | undefined;
+}
 
 /** What a role should have of one asset, in smallest units. */
 interface Target {
@@ -46,20 +52,28 @@ interface Role {
 export const runRoles = failing((directory: string, choice: RolesChoice) => sent(showAndPay(directory, choice)));
 
 async function showAndPay(directory: string, choice: RolesChoice): Promise<void> {
-  const names = await readAccountNames(directory);
+  const folder = await readFolder(directory);
   const client = clientOf(choice, choice.topUp === true ? await readSigner(choice) : undefined);
   const { assets } = await new MarketsContext(client).readCatalog();
   const isIssuer = ({ asset, account }: Pick<Target, "asset" | "account">) =>
     assets.some((each) => each.asset === asset && each.issuer === account);
-  const all = await targetsOf(client, names, choice);
+  const holders = await readRoleHolders(choice);
+  const known: Payees = choice.venue === undefined ? folder : await payeesOf(choice.venue, folder, holders);
+  const all = await targetsOf(client, known, choice);
   const gasPayers = await readGasPayers(directory);
   const isChosen = chooserOf([...all.map(({ name }) => name), ...gasPayers.keys()], choice);
   const targets = all.filter((target) => isChosen(target.name) && !isIssuer(target));
+  // VF35: a key is often replaced because it was stolen. No chain knows its maker.
+  const unpaid = targets.filter((target) => target.name !== known.maker?.account && holders.lacksRole(target)).map(({ name }) => name);
+  if (unpaid.length > 0)
+    warn(
+      `These hold no role on the chain, and get nothing: ${printable(unpaid.join(", "))}. Give a successor's id in the file of --venue.`,
+    );
   const roles = await Promise.all(
     targets.map(async ({ name, account, asset, units }): Promise<Role> => {
       const balance = await client.balance({ account, asset });
       const lacking = units - balance.units - (balance.cold?.units ?? 0n);
-      return { name, balance, lacking: lacking > 0n && account !== client.account ? lacking : 0n };
+      return { name, balance, lacking: lacking > 0n && account !== client.account && !unpaid.includes(name) ? lacking : 0n };
     }),
   );
   const due = choice.topUp === true ? roles.filter(({ lacking }) => lacking > 0n) : [];
@@ -78,7 +92,7 @@ async function showAndPay(directory: string, choice: RolesChoice): Promise<void>
 }
 
 /** Each account once for each asset, even if it has several names. */
-async function targetsOf(client: Client, names: Names, { to, venue }: RolesChoice): Promise<readonly Target[]> {
+async function targetsOf(client: Client, { names, maker }: Payees, { to }: RolesChoice): Promise<readonly Target[]> {
   const [{ genesis }, { asset, decimals = 0 }] = await Promise.all([client.chain(), client.asset()]);
   const units = asUsage(() => parseUnits(to, decimals));
   // Where the set can change, validators pay for their votes and key rotations.
@@ -87,27 +101,33 @@ async function targetsOf(client: Client, names: Names, { to, venue }: RolesChoic
   const keyOf = (target: Target): string => `${target.account} ${target.asset}`;
   const all = [...names, ...validators].map(([name, account]) => ({ name, account, asset, units }));
   const targets = new Map(all.map((target) => [keyOf(target), target]));
-  const capital = venue === undefined ? undefined : await capitalOf(client, names, venue);
+  const capital = await capitalOf(client, { names, maker });
   if (capital !== undefined) targets.set(keyOf(capital), { ...capital, units: capital.units + (targets.get(keyOf(capital))?.units ?? 0n) });
   return [...targets.values()];
 }
 
-/** Undefined once the maker has opened its subaccount, so that a top-up never replaces a trading loss. */
-async function capitalOf(client: Client, names: Names, file: string): Promise<Target | undefined> {
+/** VF34: the directory's accounts with the ids of the venue file, and those of its further accounts that have a role. */
+async function payeesOf(file: string, folder: NetworkFolder, { holdsRole }: RoleHolders): Promise<Payees> {
   function accountOf(name: string, given?: AccountId): AccountId {
-    const id = names.get(name) ?? given;
-    // The file may name the successor of a stolen key, whose thief must not be paid.
-    if (given !== undefined && given !== id)
-      throw new InputError(`${ACCOUNT_NAMES_FILE} has another id for ${name}; put the present one into both files`);
+    const id = presentIdOf(name, given, folder);
     if (id === undefined) throw new InputError(`${ACCOUNT_NAMES_FILE} has no account ${name}; give its id under "accounts"`);
     return id;
   }
   const venue = await readVenue(file, { modules: MODULES, accountOf, listings: ALL_LISTED });
   const maker = makerOf(venue);
-  if (maker === undefined) return undefined;
-  const account = names.get(maker.account);
-  if (account === undefined)
-    throw usageFailure(`${ACCOUNT_NAMES_FILE} lacks ${maker.account}, and only its accounts are paid; add its id there`);
+  const names = new Map(folder.names);
+  for (const { name, id } of venue.accounts) {
+    if (names.get(name) === id || !(names.has(name) || name === maker?.account || holdsRole(id))) continue;
+    warn(`${name} has the id of ${file}, which ${ACCOUNT_NAMES_FILE} does not have for it: ${id}`);
+    names.set(name, id);
+  }
+  return { names, maker };
+}
+
+/** Undefined once the maker has opened its subaccount, so that a top-up never replaces a trading loss. */
+async function capitalOf(client: Client, { names, maker }: Payees): Promise<Target | undefined> {
+  const account = maker && names.get(maker.account);
+  if (maker === undefined || account === undefined) return undefined;
   if ((await new MarketsContext(client).subaccount({ owner: account, number: maker.settings.subaccount })) !== undefined) return undefined;
   const { asset, decimals = 0 } = await client.asset(maker.settings.capital.symbol);
   return { name: maker.account, account, asset, units: asUsage(() => parseUnits(maker.settings.capital.decimal, decimals)) };

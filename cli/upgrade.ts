@@ -55,7 +55,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .option("--out <file>", "the new plan file; with --venue or --latest it may be left out")
     .option("--venue <file>", "in place of modules: compare this venue file with the chain; nothing is sent")
     .option("--network <directory>", "with --venue: where `network init` has put the accounts (default: search beside the file)")
-    .option("--write-files", "with --venue: update the reporters' files in that directory")
+    .option("--write-files", "with --venue: update the files of the reporters and the maker in that directory")
     .option(...APPLICATION)
     .addOption(nodeOption())
     .action(runPlan);

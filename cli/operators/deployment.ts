@@ -11,14 +11,15 @@ import { genesisToJson } from "../../node/config/genesis_file.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText, GAS_PAYERS_FILE } from "../../node/venue_file/account_names.ts";
 import type { Operator } from "../../node/venue_file/operator_file.ts";
-import type { VenueProgram } from "../../node/venue_file/venue.ts";
+import { VENUE_FILE } from "../../node/venue_file/program_settings.ts";
+import type { Venue, VenueProgram } from "../../node/venue_file/venue.ts";
 import { ENGINES } from "../../testnet/export/deployment.ts";
 import { MANIFESTS } from "../../testnet/export/kubernetes.ts";
 import { APPLICATION_NOT_COPIED, type EngineName, type Target, targetOf } from "../../testnet/export/options.ts";
 import { type ExportedFile, jsonText, nameOfValidator, type PlacedProgram } from "../../testnet/export/parts.ts";
 import { addressOf, folderOf, type PlacedValidator } from "../../testnet/export/placement.ts";
 import { roundTripMsOf } from "../network_timing.ts";
-import { networkProgramOf, programFilesOf } from "../network_venue.ts";
+import { networkProgramOf, newFolderOf } from "../network_venue.ts";
 import { type Founding, type FoundingOptions, programsOf, requireDialable } from "./founding.ts";
 import { NODE_KEY_FILE, passphraseIn, secretIn, seedFileIn } from "./key_folder.ts";
 import { SERVICES_FILE, type Services } from "./run.ts";
@@ -56,7 +57,7 @@ export async function deploymentOf(
     { path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) },
     { path: GAS_PAYERS_FILE, text: jsonText(Object.fromEntries(gasPayers.map(({ name, evmAddress }) => [name, evmAddress]))) },
     // Others can change the shared one after the check. A source's header may hold an API key.
-    { path: "venue.yaml", text: await readTextFile(options.venue, "the venue file"), isSecret: true },
+    { path: VENUE_FILE, text: venue.text, isSecret: true },
   ];
   const ownNodes = options.closed === undefined ? undefined : ownNodesOf(options.closed, own);
   if (own.node === undefined) return { node: null, files: common, emptyFiles: [], optionalPackages: [] };
@@ -72,7 +73,7 @@ export async function deploymentOf(
   for (const program of held) {
     const { metricsPort: _, ...withoutMetrics } = program;
     const command = networkProgramOf(options.metrics === false ? withoutMetrics : program, chainIdOf(genesis));
-    programs.push({ ...command, node, files: await filesOf(program, options) });
+    programs.push({ ...command, node, files: await filesOf(program, venue, options) });
   }
   const peers = [
     ...new Set([...peersOf(genesis.plan?.modules ?? []).map(({ name }) => name), ...held.flatMap((each) => each.peers ?? [])]),
@@ -128,9 +129,9 @@ function readTarget({ host, port }: NonNullable<Operator["node"]>, options: Depl
   });
 }
 
-async function filesOf(program: VenueProgram, { keys, venue }: DeploymentOptions): Promise<PlacedProgram["files"]> {
+async function filesOf(program: VenueProgram, { text }: Venue, { keys, venue: file }: DeploymentOptions): Promise<PlacedProgram["files"]> {
   const { account: role, isKeyless, secrets = [] } = program;
-  const files = await programFilesOf(program, venue);
+  const files = await newFolderOf(program, { file, text });
   for (const name of secrets) files[name] = await secretIn(keys, { role, name });
   if (isKeyless !== true) files["account.seed"] = await readTextFile(seedFileIn(keys, role), "seed");
   return files;

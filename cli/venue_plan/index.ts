@@ -116,15 +116,15 @@ const ownWordsOf = (options: VenuePlanOptions): Words => [
 ];
 
 /** With `--write-files` it replaces those that are due, and they are no difference any more. */
-async function compareFiles(compared: readonly ModuleChanges[], { options, folder }: Parts) {
+async function compareFiles(compared: readonly ModuleChanges[], { options, folder, venue }: Parts) {
   const files: Difference[] = [];
   const written: string[] = [];
   for (const { module, programs = module?.programs ?? [], whyFilesWait } of compared) {
-    const outdated = await outdatedFilesOf({ programs }, { folder, file: options.venue });
+    const outdated = await outdatedFilesOf({ programs }, { folder, file: options.venue, text: venue.text });
     if (outdated.length === 0) continue;
     const isDue = whyFilesWait === undefined;
     const cautions = programs.flatMap((program) => program.caution ?? []);
-    const variables = variablesIn(programs).map((name) => `They send the variable ${name} to a source of the venue file.`);
+    const variables = variablesIn(module?.programs ?? []).map((name) => `They send the variable ${name} to a source of the venue file.`);
     const caution = isDue ? [...cautions, ...variables, FILES_CAUTION].join(" ") : undefined;
     if (isDue && options.writeFiles === true) {
       for (const file of outdated) replaceFile(file);

@@ -40,7 +40,14 @@ export async function findNetworkFolder(
   return undefined;
 }
 
-async function readFolder(path: string): Promise<NetworkFolder> {
+/** VF34: the id of an account. `given` is the one in the venue file. */
+export function presentIdOf(name: string, given: AccountId | undefined, folder: NetworkFolder | undefined): AccountId | undefined {
+  const founded = folder?.names.get(name);
+  return folder?.isTestnet === true ? (founded ?? given) : (given ?? founded);
+}
+
+/** Throws CommandFailure. */
+export async function readFolder(path: string): Promise<NetworkFolder> {
   return { path, names: await readAccountNames(path), isTestnet: resolve(path).startsWith(`${registryPath()}${sep}`) };
 }
 

@@ -1,15 +1,18 @@
-/** UP15: compares the files of a venue's programs, such as the reporters' sources, with those in the network's directory. */
+/** UP15, VF32: finds the programs in a network's directory that have other settings than the venue file, and replaces their files. */
 
 import { chmodSync, chownSync, existsSync, mkdirSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, normalize } from "node:path";
 import process from "node:process";
+import { isDeepStrictEqual } from "node:util";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
-import type { VenueModule, VenueProgram } from "../../node/venue_file/venue.ts";
-import { MANIFESTS, withSecrets } from "../../testnet/export/kubernetes.ts";
+import { documentOf, readVenueText } from "../../node/venue_file/document.ts";
+import { VENUE_FILE } from "../../node/venue_file/program_settings.ts";
+import type { VenueModule, VenueProgram, VenueReader } from "../../node/venue_file/venue.ts";
+import { MANIFESTS, secretIn, withSecrets } from "../../testnet/export/kubernetes.ts";
 import type { PlacedProgram } from "../../testnet/export/parts.ts";
 import { unitOf, withCredentials } from "../../testnet/export/systemd.ts";
-import { programFilesOf } from "../network_venue.ts";
+import { newFolderOf, programFilesOf } from "../network_venue.ts";
 import { hostFoldersOf, type NetworkFolder } from "./network_folder.ts";
 
 export interface OutdatedFile {
@@ -21,27 +24,67 @@ export interface OutdatedFile {
 type Merge = NonNullable<VenueProgram["merge"]>;
 type Program = Pick<PlacedProgram, "name" | "files"> & { readonly merge: Merge };
 
+/** The path and the text of the venue file. */
+type VenueText = Readonly<Record<"file" | "text", string>>;
+
 const replace: Merge = ({ wanted }) => wanted;
 
-/** `file` is the venue file. What has been moved to its host is left out. Throws CommandFailure. */
+/** What has been moved to its host is left out. Throws CommandFailure. */
 export async function outdatedFilesOf(
   { programs = [] }: Pick<VenueModule, "programs">,
-  { folder, file }: { readonly folder: NetworkFolder | undefined; readonly file: string },
+  { folder, ...venue }: VenueText & { readonly folder: NetworkFolder | undefined },
 ): Promise<readonly OutdatedFile[]> {
   if (folder === undefined || folder.isTestnet) return [];
   const roots = [folder.path, ...hostFoldersOf(folder)];
   const outdated: OutdatedFile[] = [];
-  for (const { account: name, files, merge = replace } of programs) {
+  for (const program of programs) {
+    const name = program.account;
     const folders = folder.names.has(name) ? existingIn(roots, name) : [join(folder.path, name)];
     const manifests = existingIn([folder.path, join(folder.path, MANIFESTS)], `${name}.yaml`);
-    if (folders.length + manifests.length === 0) continue;
-    const program = { name, merge, files: await programFilesOf({ files }, file) };
-    for (const path of folders) outdated.push(...(await outdatedIn(path, program)));
-    for (const path of manifests) outdated.push(...(await edited(path, (text) => withSecrets(text, program))));
-    for (const path of existingIn(roots, unitOf(name))) outdated.push(...(await edited(path, (text) => withCredentials(text, program))));
+    const wantedIn = (path: string) =>
+      wantedOf(program, async (file) => (existsSync(join(path, file)) ? readDeployed(join(path, file)) : undefined), venue);
+    for (const path of folders) outdated.push(...(await outdatedIn(path, await wantedIn(path))));
+    for (const path of manifests) {
+      const wanted = await wantedOf(program, async (file) => secretIn(await readDeployed(path), { name, file }), venue);
+      outdated.push(...(await edited(path, (text) => withSecrets(text, wanted))));
+    }
+    for (const path of existingIn(roots, unitOf(name))) {
+      const [own = folders[0]] = existingIn([dirname(path)], name);
+      if (own === undefined) continue;
+      const wanted = await wantedIn(own);
+      outdated.push(...(await edited(path, (text) => withCredentials(text, wanted))));
+    }
   }
   return outdated;
 }
+
+/** The files that a folder or a Secret should have. `read` gives those that it has. */
+async function wantedOf(program: VenueProgram, read: (file: string) => Promise<string | undefined>, venue: VenueText): Promise<Program> {
+  const { account: name, reader, files, merge = replace } = program;
+  const local = reader && (await read(reader.local.name));
+  let named = local === undefined ? VENUE_FILE : reader?.venueNamedIn(local);
+  // A local file with a syntax error must not be taken for a copy of the settings, and be replaced.
+  if (named === null) named = (await read(VENUE_FILE)) === undefined ? undefined : VENUE_FILE;
+  if (reader === undefined || named === undefined) return { name, merge, files: await programFilesOf({ files }, venue.file) };
+  // Its operator keeps the venue file elsewhere.
+  if (normalize(String(named)) !== VENUE_FILE) return { name, merge, files: {} };
+  const wanted = await newFolderOf({ ...program, secrets: [] }, venue);
+  if (local !== undefined) delete wanted[reader.local.name];
+  return { name, files: wanted, merge: (file) => (file.name === VENUE_FILE && hasSameSettings(reader, file) ? file.present : file.wanted) };
+}
+
+/** A change of another section needs no restart. */
+function hasSameSettings({ settingsIn }: VenueReader, { present, wanted }: Parameters<Merge>[0]): boolean {
+  const settingsOf = (text: string): unknown => settingsIn(documentOf(text, { file: VENUE_FILE }));
+  try {
+    return present === wanted || isDeepStrictEqual(settingsOf(present), settingsOf(wanted));
+  } catch (error) {
+    if (error instanceof CommandFailure) return false;
+    throw error;
+  }
+}
+
+const readDeployed = (path: string): Promise<string> => (path.endsWith(".yaml") ? readVenueText : readTextFile)(path, "the file");
 
 const existingIn = (folders: readonly string[], name: string): readonly string[] =>
   folders.map((folder) => join(folder, name)).filter((path) => existsSync(path));
@@ -58,7 +101,7 @@ async function outdatedIn(folder: string, { files, merge }: Program): Promise<re
 }
 
 async function edited(path: string, edit: (text: string) => string): Promise<readonly OutdatedFile[]> {
-  const present = await readTextFile(path, "the file");
+  const present = await readDeployed(path);
   const text = edit(present);
   return text === present ? [] : [{ path, text, isNew: false }];
 }

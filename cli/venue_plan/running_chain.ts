@@ -14,7 +14,7 @@ import type { AccountId } from "../../types/ids.ts";
 import { type VenueState, venue as venueApi } from "../../types/venue/venue.ts";
 import { fetchModules } from "../module.ts";
 import { fetchPlanNames } from "../upgrade_check.ts";
-import type { NetworkFolder } from "./network_folder.ts";
+import { type NetworkFolder, presentIdOf } from "./network_folder.ts";
 
 export interface GovernedChain extends RunningChain {
   /** Undefined while the module `venue` is not active. */
@@ -43,8 +43,7 @@ interface Reading {
 /** Throws CommandFailure. */
 export async function readVenueOf(file: string, { modules, chain, folder }: Reading): Promise<Venue> {
   function accountOf(name: string, given: AccountId | undefined): AccountId {
-    const founded = folder?.names.get(name);
-    const id = folder?.isTestnet === true ? (founded ?? given) : (given ?? founded);
+    const id = presentIdOf(name, given, folder);
     if (id !== undefined) return id;
     const byId = `write its id under "accounts", as in "${name}: { id: ... }"`;
     if (folder === undefined)

@@ -22,7 +22,7 @@ const announced = entryOf("by announcement");
 const planned = entryOf("by plan");
 const never = entryOf("never");
 
-const FILES = "`--write-files`, then copy the files and restart the programs.";
+const FILES = "[Copy the venue file](../venue/program-settings.md#change-a-setting) to the programs, and restart them.";
 const MOCK = "Only testnets and the check of steps read it.";
 const DEPLOYMENT = "Start, stop or move the programs. The chain does not know them.";
 const QUOTING = "spread skew layers size positionMax stressMove";

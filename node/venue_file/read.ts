@@ -10,17 +10,15 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { meantHint } from "../../types/near.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { usageFailure } from "../command/failure.ts";
 import { DEFAULT_PARAMETERS } from "../config/genesis_file.ts";
 import { symbolListOf } from "../config/genesis_venue.ts";
-import { decodeText, readBytes } from "../config/text_file.ts";
-import { readYaml } from "../config/yaml_text.ts";
 import { type AccountOf, createAccounts } from "./accounts.ts";
 import { resolveByName } from "./by_name.ts";
 import { type CORE_SHAPE, ISSUER, VALIDATORS_DEFAULT } from "./core_schema.ts";
+import { documentOf, readVenueText } from "./document.ts";
 import { unitsOf } from "./fields.ts";
 import { fileSchemaOf, type KnownModule, knownModulesOf } from "./file_schema.ts";
-import { at, failureOf, KeyError, refuse } from "./mistakes.ts";
+import { at, failureOf, refuse } from "./mistakes.ts";
 import { type Listings, review } from "./review.ts";
 import {
   detailsOf,
@@ -48,54 +46,26 @@ type Given = z.output<z.ZodObject<typeof CORE_SHAPE>> & { readonly modules: Read
 
 /** Throws CommandFailure. */
 export async function readVenue(path: string, options: VenueOptions): Promise<Venue> {
-  const bytes = await readBytes(path, "the venue file");
-  const decoded = decodeText(bytes);
-  if (decoded.ok) return parseVenue(decoded.text, { ...options, file: path });
-  // VF1: in a code page such as Windows-1252, only the comments usually differ from UTF-8.
-  const text = new TextDecoder("latin1").decode(bytes);
-  const yaml = readYaml(text, "failsafe");
-  if (yaml.ok && !text.includes("\0") && /^[ -~]*$/.test(JSON.stringify(yaml.value))) return parseVenue(text, { ...options, file: path });
-  throw usageFailure(`the venue file ${path} ${decoded.message}`);
+  return parseVenue(await readVenueText(path), { ...options, file: path });
 }
 
 /** `file` is for messages. Throws CommandFailure "usage" with all mistakes of form, or else the first one between values. */
 export async function parseVenue(text: string, options: VenueOptions & { readonly file: string }): Promise<Venue> {
   const { file } = options;
-  const yaml = readYaml(text, "failsafe");
-  if (!yaml.ok) throw failureOf(file, yaml.mistakes);
-  if (!isRecord(yaml.value))
+  const document = documentOf(text, { file });
+  if (!isRecord(document.value))
     throw failureOf(file, [{ message: 'must have keys such as "assets"; "sealstone init --venue" writes an example' }]);
   const known = await knownModulesOf(options.modules);
-  try {
-    const parsed = fileSchemaOf(known).safeParse(withEmptyObjects(yaml.value));
-    if (parsed.success) {
-      const venue = resolve(parsed.data as Given, known, options);
-      for (const { path, message } of review(venue.modules, options.listings))
-        options.warn?.(`Warning: ${file}, ${path.join(".")}: ${message}.`);
-      return venue;
-    }
-    const mistakes = parsed.error.issues.map((issue) => {
-      const path = [...issue.path, ...(issue.code === "unrecognized_keys" ? issue.keys.slice(0, 1) : [])];
-      return { line: yaml.lineOf(path), path, message: issue.message };
-    });
-    throw failureOf(file, mistakes);
-  } catch (error) {
-    if (!(error instanceof KeyError)) throw error;
-    throw failureOf(file, [{ line: yaml.lineOf(error.path), path: error.path, message: error.message }]);
-  }
+  const given = document.parse(fileSchemaOf(known)) as Given;
+  return document.locate(() => {
+    const venue = { ...resolve(given, known, options), text };
+    for (const { path, message } of review(venue.modules, options.listings))
+      options.warn?.(`Warning: ${file}, ${path.join(".")}: ${message}.`);
+    return venue;
+  });
 }
 
-/** A key without a value, such as `guards:`, has all defaults. Where a number belongs it is a mistake, and never the default. */
-export function withEmptyObjects(value: unknown): unknown {
-  if (value === null || value === "" || value === "~" || value === "null") return {};
-  if (Array.isArray(value)) return value.map((item, index) => at([index], () => withEmptyObjects(item)));
-  if (!isRecord(value)) return value;
-  // zod would skip it in silence.
-  if (Object.hasOwn(value, "__proto__")) refuse(["__proto__"], "unknown key");
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, at([key], () => withEmptyObjects(item))]));
-}
-
-function resolve(given: Given, known: readonly KnownModule[], options: VenueOptions): Venue {
+function resolve(given: Given, known: readonly KnownModule[], options: VenueOptions): Omit<Venue, "text"> {
   const { name, hosts, validators = hosts.length || VALIDATORS_DEFAULT } = given;
   if (validators < hosts.length) refuse(["validators"], `leaves some of the ${hosts.length} hosts without one`);
   const accounts = createAccounts(given.accounts, options.accountOf);

@@ -38,8 +38,8 @@ export interface Listings {
   priceOf(pair: string): string | undefined;
 }
 
-/** A position is liquidated after half of its initial margin, so after five steps of this size. */
-const STEPS_IN_MARGIN_MIN = 10;
+/** The chain lets positions only shrink at a tick above a tenth of the maintenance margin, which is half of the initial one. */
+const STEPS_IN_MARGIN_MIN = 20;
 
 /** For a reader that lists nothing. */
 export const ALL_LISTED: Listings = { isListed: () => true, priceOf: () => undefined };

@@ -7,10 +7,13 @@ import type { NamedAsset } from "../../types/markets/listing.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { PlannableEntry } from "../config/named_modules.ts";
+import type { YamlDocument } from "./document.ts";
 import type { Reviewed } from "./review.ts";
 import type { SiteSettings } from "./site_schema.ts";
 
 export interface Venue {
+  /** The file as it was read. Deployments get this, since another party could change the file after it was checked (VF9). */
+  readonly text: string;
   readonly name: string;
   readonly validators: number;
   /** Empty if the file names none. */
@@ -86,7 +89,10 @@ export interface VenueProgram {
   readonly account: string;
   /** It sends no transaction. `account` then only names its folder. */
   readonly isKeyless?: boolean;
-  /** By their names in the folder. `copyOf` is a path relative to the venue file. */
+  /** Present if it reads the venue file (VF30). */
+  readonly reader?: VenueReader;
+  /** By their names in the folder. `copyOf` is a path relative to the venue file. With `reader` these are the files of release 0.5.0,
+   *  which only the fingerprint and that release's deployments still get (VF32). */
   readonly files: Readonly<Record<string, { readonly text: string } | { readonly copyOf: string }>>;
   /** The new text of one of those files that its operator may have edited. By default `wanted`. */
   readonly merge?: (file: Readonly<Record<"name" | "present" | "wanted", string>>) => string;
@@ -106,6 +112,17 @@ export interface VenueProgram {
   readonly metricsPort?: number;
   /** Those before `--metrics`, `--seed-file` and `--node`. */
   argumentsIn(folder: string, chainId: string): readonly string[];
+}
+
+/** What the folder of a program has beside the venue file (VF31). */
+export interface VenueReader {
+  /** The local file, as a new folder gets it. It only names the venue file. */
+  readonly local: { readonly name: string; readonly text: string };
+  readonly priceFiles: VenueProgram["files"];
+  /** The key `venue` of a local file. Undefined if it has none, and null after a syntax error. */
+  venueNamedIn(text: string): unknown;
+  /** What the program takes from a venue file, for comparing two of them. Throws CommandFailure. */
+  settingsIn(document: YamlDocument): unknown;
 }
 
 /** An account that a section brings along, so that it needs no entry under `accounts`. */

@@ -1,6 +1,6 @@
 /** UP15: a changed venue file reaches the files that are deployed. They are compared with a deployment that is written from that file. */
 
-import { chownSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chownSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
@@ -10,12 +10,14 @@ import { assemble } from "../../cli/operators/founding.ts";
 import { joinNetwork } from "../../cli/operators/join.ts";
 import { makeKeys } from "../../cli/operators/keys.ts";
 import { outdatedFilesOf, replaceFile } from "../../cli/venue_plan/program_files.ts";
+import { readMakerFiles } from "../../modules/margin/commands/maker/files.ts";
 import { withOwnSettings } from "../../modules/oracles/commands/own_settings.ts";
-import { readReporterConfig } from "../../modules/oracles/node/reporter/config.ts";
+import { readReporterFiles } from "../../modules/oracles/commands/reporter_files.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { readAccountNames } from "../../node/venue_file/account_names.ts";
 import { withSecrets } from "../../testnet/export/kubernetes.ts";
 import { createFolder } from "../applications/folder.ts";
+import { copySettings } from "./copied_settings.ts";
 
 t.setTimeout(240_000);
 
@@ -40,7 +42,7 @@ const FOUNDERS = {
 
 async function outdatedIn(path) {
   const folder = { path, names: await readAccountNames(path), isTestnet: false };
-  return (await Promise.all(venue.modules.map((module) => outdatedFilesOf(module, { folder, file: after })))).flat();
+  return (await Promise.all(venue.modules.map((module) => outdatedFilesOf(module, { folder, file: after, text: venue.text })))).flat();
 }
 
 /** Leaves out the keys, which `network init` draws anew, and the order of a unit's lines. */
@@ -52,16 +54,21 @@ function contentOf(path) {
 
 for (const [command, found] of Object.entries(FOUNDERS))
   for (const deploy of ["k8s", "systemd", "compose"])
-    t.test(`UP15: after network ${command} --deploy ${deploy}, the programs get the files of the changed venue`, async (t) => {
-      const changed = at(`${command}-${deploy}`);
-      const fresh = `${changed}-fresh`;
-      await found(changed, { deploy, venue: before });
-      const files = (await found(fresh, { deploy, venue: after })).files.filter((file) => /reporter|maker/.test(file));
-      const stateOf = (folder) => files.map((file) => [file, contentOf(join(folder, file)), statSync(join(folder, file)).mode]);
-      for (const file of await outdatedIn(changed)) replaceFile(file);
-      t.strictSame(stateOf(changed), stateOf(fresh));
-      t.same([await outdatedIn(changed), await outdatedIn(fresh)], [[], []]);
-    });
+    for (const form of ["read", "copied"])
+      t.test(`UP15, VF32: after network ${command} --deploy ${deploy}, programs get the changed settings, ${form}`, async (t) => {
+        const changed = at(`${command}-${deploy}-${form}`);
+        const fresh = `${changed}-fresh`;
+        await found(changed, { deploy, venue: before });
+        const written = (await found(fresh, { deploy, venue: after })).files;
+        if (form === "copied") await Promise.all([copySettings(changed, before), copySettings(fresh, after)]);
+        const files = written.filter(
+          (file) => /reporter|maker/.test(file) && [fresh, changed].some((each) => existsSync(join(each, file))),
+        );
+        const stateOf = (folder) => files.map((file) => [file, contentOf(join(folder, file)), statSync(join(folder, file)).mode]);
+        for (const file of await outdatedIn(changed)) replaceFile(file);
+        t.strictSame(stateOf(changed), stateOf(fresh));
+        t.same([await outdatedIn(changed), await outdatedIn(fresh)], [[], []]);
+      });
 
 t.test("UP15: new and replaced files belong to the owner of the deployment, also if root writes them", async (t) => {
   const owner = process.getuid() || 1_000;
@@ -92,6 +99,7 @@ for (const [deploy, name] of Object.entries({ compose: "reporter-1/sources.json"
   t.test(`UP15: with ${deploy}, a reporter keeps what no venue file can express, and that is no difference`, async (t) => {
     const folder = at(`edited-${deploy}`);
     await FOUNDERS.join(folder, { deploy, venue: before });
+    await copySettings(folder, before);
     const path = join(folder, name);
     const sourcesOf = () =>
       JSON.parse(deploy === "k8s" ? contentOf(path).find(({ kind }) => kind === "Secret").stringData["sources.json"] : contentOf(path));
@@ -106,9 +114,61 @@ for (const [deploy, name] of Object.entries({ compose: "reporter-1/sources.json"
 t.test("UP15: a reporter with options still starts after sourcesMin rises or their feed goes", async (t) => {
   const present = JSON.stringify(withEdits(JSON.parse(wanted)));
   for (const name of ["a.csv", "b.csv"]) write(name, "time,p\n0,5000\n");
-  const configOf = (text) => readReporterConfig(write("merged.json", withOwnSettings({ present, wanted: text })), {});
+  const configOf = (text) => readReporterFiles({ file: write("merged.json", withOwnSettings({ present, wanted: text })) }, {});
   t.match(await configOf(wanted.replace('Min": 1', 'Min": 2')), { sourcesMin: 2, optionSourcesMin: 1, optionSymbols: ["BTC/USD"] });
   t.strictSame((await configOf(wanted.replace("BTC", "ETH"))).optionSymbols, []);
   t.equal(withOwnSettings({ present, wanted }), present);
   for (const malformed of ["", "null", '{"options":1}']) t.equal(withOwnSettings({ present: malformed, wanted }), wanted);
+});
+
+/** The files that a program's service can read, by their names. */
+const MOUNTS = {
+  k8s: (folder, name) => contentOf(join(folder, "k8s", `${name}.yaml`))[0].stringData,
+  systemd(folder, name) {
+    const credentials = readFileSync(join(folder, `sealstone-${name}.service`), "utf8").matchAll(
+      /^LoadCredential=(.*):.etc.sealstone(.*)/gm,
+    );
+    return Object.fromEntries([...credentials].map(([, file, path]) => [file, readFileSync(join(folder, path), "utf8")]));
+  },
+};
+
+for (const [deploy, mountOf] of Object.entries(MOUNTS))
+  t.test(`VF30: with ${deploy}, a change is one copied file`, async (t) => {
+    const folder = at(`mounted-${deploy}`);
+    await FOUNDERS.join(folder, { deploy, venue: after });
+    function mount(name, local, more) {
+      const own = createFolder(t);
+      const paths = Object.entries({ ...mountOf(folder, name), ...more }).map(([file, text]) => own.write(file, text));
+      return { file: join(paths[0], "..", local) };
+    }
+    const settingsWith = async (more) => [
+      [...(await readReporterFiles(mount("reporter-1", "sources.json", more), {})).sources.keys()],
+      (await readMakerFiles(mount("market-maker", "maker.yaml", more))).settings.spread,
+    ];
+    t.strictSame(await settingsWith({}), [["a", "b"], 700]);
+    t.strictSame(await settingsWith({ "venue.yaml": textOf(["b"], "0.09%") }), [["b"], 900]);
+  });
+
+t.test("VF31, VF32: no local file is replaced, and only a program's own settings outdate its venue file", async (t) => {
+  await FOUNDERS.join(at("local"), { deploy: "compose", venue: before });
+  const edits = {
+    "reporter-1/sources.json": '{ "venue": "./venue.yaml", "sourcesMin": 1 }',
+    "reporter-2/sources.json": '{ "venue": "venue.yaml", "frozen": ',
+    "reporter-3/sources.json": '{ "venue": "../venue.yaml" }',
+    "reporter-4/venue.yaml": "feeds: [",
+    "market-maker/venue.yaml": `# Only its sources differ.\n${textOf(["c"], "0.07%")}`,
+  };
+  for (const [path, text] of Object.entries(edits)) writeFileSync(at("local", path), text);
+  t.strictSame(
+    (await outdatedIn(at("local"))).map(({ path }) => path),
+    [1, 2, 4].flatMap((number) => ["venue.yaml", "b.csv"].map((name) => at("local", `reporter-${number}`, name))),
+  );
+});
+
+t.test("VF32: a released program whose file is replaced by the venue file's name gets that file, and its credential", async (t) => {
+  await FOUNDERS.join(at("moved"), { deploy: "systemd", venue: after });
+  await copySettings(at("moved"), after);
+  writeFileSync(at("moved", "market-maker", "maker.yaml"), "venue: venue.yaml");
+  for (const file of await outdatedIn(at("moved"))) replaceFile(file);
+  t.has(MOUNTS.systemd(at("moved"), "market-maker"), { "venue.yaml": venue.text, "maker.yaml": "venue: venue.yaml" });
 });

@@ -170,6 +170,6 @@ t.test("VF21: what changes at once needs only new files", async (t) => {
   mkdirSync(at("net", "three"));
   edit(CHANGES["at once"]);
   t.match(await apply(), /^upgrade plan .* --write-files$/);
-  t.match(readFileSync(at("net", "reporter-1", "sources.json"), "utf8"), "wss://prices.example");
-  t.match(readFileSync(at("net", "three", "maker.yaml"), "utf8"), "0.07%");
+  t.match(readFileSync(at("net", "reporter-1", "venue.yaml"), "utf8"), "wss://prices.example");
+  t.match(readFileSync(at("net", "three", "venue.yaml"), "utf8"), "0.07%");
 });

@@ -1,4 +1,5 @@
-/** The commands that read a venue file, on a real validator whose venue is eleven days old, outgrows its genesis, and is halted. */
+/** The commands that read a venue file, on a real validator whose venue is eleven days old, outgrows its genesis, and is halted.
+ *  Its programs have the files of release 0.5.0 (VF32). */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { createFolder } from "../applications/folder.ts";
 import { venueOf } from "../node/venue_file/support.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
+import { copySettings } from "./copied_settings.ts";
 
 t.setTimeout(480_000);
 
@@ -31,6 +33,7 @@ const file = createFolder(t).write("venue.yaml", textOf());
 const at = (...names) => join(file, "..", ...names);
 writeFileSync(at("prices.csv"), "time,p\n0,5000\n");
 await initNetwork(at("net"), { venue: file });
+await copySettings(at("net"), file);
 const own = (name) => at("net", "127.0.0.1", "v0", name);
 addToJson(own("../genesis.json"), { timeMs: Date.now() - 11 * 86_400_000 });
 addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });

@@ -184,8 +184,7 @@ t.test("UP15: the printed commands make the chain equal to an edited file, and n
   );
   const ran = await apply();
   t.strictSame(
-    // The new reporter gets its files at once, and all get the new feed when it has opened.
-    ran.filter((line, index) => ran.indexOf(line) < index && !line.endsWith("--write-files")),
+    ran.filter((line, index) => ran.indexOf(line) < index),
     [],
   );
   const { markets } = (await node.rpc.catalog()).value;
@@ -193,7 +192,7 @@ t.test("UP15: the printed commands make the chain equal to an edited file, and n
     markets.map(({ symbol, state, tickSize }) => `${symbol} ${state} ${tickSize}`),
     ["ETH/USD open 0.01", "OLD/USD cancelsOnly 0.01", "BTC-PERP open 0.5", "SOL/EUR open 0.05", "ETH-PERP open 0.1"],
   );
-  t.match(readFileSync(at("net", "reporter-5", "sources.json"), "utf8"), "ETH/USD");
+  t.match(readFileSync(at("net", "reporter-5", "venue.yaml"), "utf8"), "ETH/USD: {}");
 });
 
 t.test("UP15: a plan changes the delay, and then the venue changes collateral and settles a contract", async (t) => {

@@ -68,11 +68,7 @@ export function withSecrets(
   manifest: string,
   { name, files, merge }: Pick<PlacedProgram, "name" | "files"> & Pick<VenueProgram, "merge">,
 ): string {
-  const documents = [...parseAllDocuments(manifest)];
-  // The parser's message would show a line, which may hold a key.
-  if (documents.some(({ errors }) => errors.length > 0)) throw usageFailure(`the manifest ${name}.yaml is not valid YAML`);
-  const secret = documents.find((each) => each.get("kind") === "Secret" && each.getIn(["metadata", "name"]) === `sealstone-${name}`);
-  const data = secret?.get("stringData");
+  const { documents, data } = parseManifest(manifest, { name });
   if (!isMap(data)) return manifest;
   const texts = Object.entries(files).map(
     ([file, wanted]) => [file, merge?.({ name: file, present: String(data.get(file)), wanted }) ?? wanted] as const,
@@ -80,6 +76,20 @@ export function withSecrets(
   if (texts.every(([file, text]) => data.get(file) === text)) return manifest;
   for (const [file, text] of texts) data.set(file, text);
   return documents.map((each) => each.toString({ lineWidth: 0 })).join("");
+}
+
+/** The text of one file in a program's Secret. Throws CommandFailure. */
+export function secretIn(manifest: string, { name, file }: Readonly<Record<"name" | "file", string>>): string | undefined {
+  const { data } = parseManifest(manifest, { name });
+  return isMap(data) && data.has(file) ? String(data.get(file)) : undefined;
+}
+
+function parseManifest(manifest: string, { name }: Pick<PlacedProgram, "name">) {
+  const documents = [...parseAllDocuments(manifest)];
+  // The parser's message would show a line, which may hold a key.
+  if (documents.some(({ errors }) => errors.length > 0)) throw usageFailure(`the manifest ${name}.yaml is not valid YAML`);
+  const secret = documents.find((each) => each.get("kind") === "Secret" && each.getIn(["metadata", "name"]) === `sealstone-${name}`);
+  return { documents, data: secret?.get("stringData") };
 }
 
 const yamlText = (objects: readonly unknown[]): string => objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");

@@ -24,7 +24,7 @@ const BOOK_FIRST = "Due stops and liquidations trade when it opens, so its maker
 const REOPENING_BATCH_MS = 1_000;
 
 export const compare: changes.Compare = async ({ module, chain, version }) => {
-  const { contracts, settlements, fees, tiers } = module.details as PerpetualsDetails;
+  const { contracts, settlements, defaultLots, fees, tiers } = module.details as PerpetualsDetails;
   const [present, feeds] = await Promise.all([contractsOf(chain), feedsOf(chain)]);
   const isOf = (wanted: Pick<Wanted, "feed" | "asset">, each: Present): boolean =>
     each.symbol === wanted.feed && each.asset === wanted.asset;
@@ -36,7 +36,8 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
     const feed = feeds.find((each) => each.symbol === symbol);
     const quote = chain.catalog.traded.find((each) => each.asset === asset);
     const own = present.findLast((each) => isOf(wanted, each));
-    if (own !== undefined) return compareContract(wanted, { own, chain, feed, key });
+    if (own !== undefined)
+      return compareContract(defaultLots.includes(symbol) ? withPresentLot(wanted, own, chain) : wanted, { own, chain, feed, key });
     const initialMargin = formatPercent(initialPpm);
     const added = (remedy: changes.Remedy) => [
       { sign: "+" as const, key, text: `tick ${tick}, lot ${lot}, initial margin ${initialMargin}`, remedy },
@@ -101,6 +102,14 @@ function opening(wanted: Wanted, { feed, quote }: { readonly feed: Feed; readonl
     ...flagsOf(wanted, quote),
   ];
   return changes.announcing(words, announcementOf(margin, "openContract", input));
+}
+
+/** VF36: the default lot follows the feed's decimals, but new decimals must not change a lot, which can never shrink again. */
+function withPresentLot(wanted: Wanted, own: Present, chain: changes.RunningChain): Wanted {
+  const kept = { ...wanted, lot: formatUnits(own.lot, own.sizeDecimals) };
+  const market = marketOf(chain, own);
+  if (market === undefined || formatUnits(own.tick, own.feedDecimals) === wanted.tick) return kept;
+  return settingTick(chain, { market, stored: own }, { ...kept, feedDecimals: own.feedDecimals }).type === "fixed" ? wanted : kept;
 }
 
 function compareContract(

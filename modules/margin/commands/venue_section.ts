@@ -23,6 +23,8 @@ export interface PerpetualsDetails {
   readonly contracts: readonly Required<bounds.ListedContract>[];
   /** By feed, the prices of contracts that are to be delisted. They are not among `contracts`. */
   readonly settlements: ReadonlyMap<string, string>;
+  /** The feeds of the contracts for which the file names no lot. */
+  readonly defaultLots: readonly string[];
   /** Of all contracts. */
   readonly fees: Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
   /** X239: by ascending volume. */
@@ -38,7 +40,7 @@ const contract = field.keys({
   lot: field.decimal
     .optional()
     .describe(
-      "The step of sizes. It can only grow, together with a change of the tick. By default 0.001, or more for a feed with over two decimals.",
+      "The step of sizes. It can only grow, together with a change of the tick. By default 0.001, or more for a feed with over two decimals. An open contract keeps its own, if that fits the tick.",
     ),
   initialMargin: field
     .percent(bounds.INITIAL_PPM_MIN, bounds.INITIAL_PPM_MAX)
@@ -129,7 +131,8 @@ perpetuals:
       }),
     );
     at(["contracts"], () => bounds.parseContractList(whole));
-    const details: PerpetualsDetails = { contracts, settlements, fees, tiers };
+    const defaultLots = kept.flatMap(([feed, { lot }]) => (lot === undefined ? feed : []));
+    const details: PerpetualsDetails = { contracts, settlements, defaultLots, fees, tiers };
     const priceSteps = kept.map(([feed, { tick }], index) => ({
       ...priceStepOf(feed, tick, scope),
       initialPpm: contracts[index]?.initialPpm,

@@ -8,14 +8,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { accountFromSeed } from "../../../client/index.ts";
+import { accountFromSeed, oracles } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { accountNamesText } from "../../../node/venue_file/account_names.ts";
 import { parseVenue } from "../../../node/venue_file/read.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { MODULES } from "../../index.ts";
-import { readMakerFile } from "../commands/maker/settings.ts";
+import { readMakerFiles } from "../commands/maker/files.ts";
 import { makerOf } from "../commands/maker/venue_section.ts";
 import { idOf } from "../sim/fixture.ts";
 import { FAST, serveVenue, until } from "./served_venue.ts";
@@ -45,7 +45,7 @@ t.test("the section gives a funded account, and a program whose file has the sam
   t.match(venue.accounts.at(-1), { seedFile: "market-maker/account.seed", balances: [{ amount: 9_100_000_000n }] });
   const { text } = programOf(venue).files["maker.yaml"];
   for (const content of [text, Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")])
-    t.same((await readMakerFile(write("same.yaml", content))).settings, makerOf(venue).settings);
+    t.same((await readMakerFiles({ file: write("same.yaml", content) })).settings, makerOf(venue).settings);
 });
 
 t.test("a mistake in the settings names its line and key", async (t) => {
@@ -59,7 +59,10 @@ t.test("a mistake in the settings names its line and key", async (t) => {
     ["capital: 5 USD, markets: { BTX/USD: {} }", /there is no feed BTX\/USD/],
   ])
     await t.rejects(venueWith(maker), message);
-  await t.rejects(readMakerFile(write("bad.yaml", "capital: 5 USD\nspred: 1%")), /the maker's file .*\n {2}line 2, spred: unknown key/);
+  await t.rejects(
+    readMakerFiles({ file: write("bad.yaml", "capital: 5 USD\nspred: 1%") }),
+    /the maker's file .*\n {2}line 2, spred: unknown key/,
+  );
 });
 
 t.test("the alerts fire when they should", { skip: spawnSync("promtool", ["--version"]).status !== 0 }, async (t) => {
@@ -114,13 +117,16 @@ t.test("MM4, MM5, FM1: it waits for its capital, quotes, and survives the loss o
   const trader = venue.clientOf(0).margin;
   await trader.openContract({ feed: "BTC/USD", tick: "0.5", lot: "0.001", ...FAST });
   await trader.deposit({ amount: "10000", ...FAST });
+  const reporters = [1, 2, 3, 4].map((number) => accountOf(`reporter-${number}`));
+  await venue.clientOf(0).use(oracles).oracles.setFeed({ symbol: "ETH/USD", decimals: 2, reporters });
   const described = await venueWith("capital: 50000 USD");
-  write("maker.yaml", programOf(described).files["maker.yaml"].text);
+  write("maker.yaml", programOf(described).reader.local.text);
   write("venue-accounts.json", accountNamesText(described));
   const topUp = `account roles ${folder} --venue ${write("venue.yaml", textWith("capital: 50000 USD"))} --top-up --from 1`;
   const owner = accountOf("market-maker");
   write("moved.yaml", `${textWith("capital: 50000 USD")}\naccounts: { market-maker: { id: ${accountOf("heir")} } }`);
-  await t.rejects(venue.sealstone(topUp.replace("venue.yaml", "moved.yaml")), /has another id for market-maker/);
+  const moved = JSON.parse(await venue.sealstone(`${topUp.replace("venue.yaml", "moved.yaml")} --only market-maker --json`));
+  t.match(moved.roles, { length: 1, 0: { account: accountOf("heir"), lacking: "50100" } }, "VF34: the capital follows the file's id");
   const hasOrders = (count: number) => until(async () => (await trader.orders({ owner })).length === count);
 
   using first = startMaker(["--node", relay.url]);

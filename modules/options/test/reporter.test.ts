@@ -6,8 +6,8 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import t from "tap";
 import { WebSocketServer } from "ws";
+import { readReporterFiles } from "../../oracles/commands/reporter_files.ts";
 import { sendSurfaces } from "../../oracles/commands/surfaces.ts";
-import { readReporterConfig } from "../../oracles/node/reporter/config.ts";
 import { createOptionBoard, QUOTES_PER_SOURCE_MAX } from "../../oracles/node/reporter/option_board.ts";
 import { SOURCE_TIMES } from "../../oracles/node/reporter/source.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
@@ -21,7 +21,7 @@ const file = join(t.testdir(), "sources.json");
 function configOf(source, options, more = {}) {
   const sources = { price: { http: "http://127.0.0.1/unused" }, venue: source };
   writeFileSync(file, JSON.stringify({ sources, feeds: { [symbol]: { price: "last" } }, options, sourcesMin: 1, ...more }));
-  return readReporterConfig(file, {});
+  return readReporterFiles({ file }, {});
 }
 
 const quotesOf = (forward, volatility, strikes = [50_000, 60_000, 70_000]) =>

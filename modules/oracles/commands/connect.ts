@@ -6,7 +6,6 @@ import type { Nodes } from "../../../client/modules/nodes.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
 import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
 import { pause } from "../../../node/command/pause.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
@@ -14,6 +13,7 @@ import { options as series } from "../../options/client/index.ts";
 import { oracles as api } from "../api.ts";
 import { type OraclesClient, oracles } from "../client/index.ts";
 import { REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
+import { followFeeds } from "./open_feeds.ts";
 import type { Reporting } from "./reporting.ts";
 
 export type ChainChoice = TrustChoice & SignerChoice & { readonly otherNode?: readonly string[] };
@@ -30,35 +30,15 @@ const POLL_MS = 1_000;
 /** Undefined if the signal aborted during the wait. Throws ClientError and CommandFailure. */
 export async function connect(choice: ChainChoice, connecting: Connecting) {
   disableDebuggerSignal();
-  const { config, signal, log } = connecting;
-  const { symbols, optionSymbols } = config;
   const { otherNode: others = [] } = choice;
   const account = await readSigner(choice);
   const plain = clientOf({ ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
   const nodes = nodesOf(plain);
   await awaitActivation(nodes, connecting);
-  if (signal.aborted) return undefined;
+  if (connecting.signal.aborted) return undefined;
   const { oracles: client, options } = plain.use(oracles).use(series);
-  const feeds = await Promise.all(symbols.map((symbol) => client.feed(symbol)));
-  const own = (await client.list()).filter(({ reporters }) => reporters.some(({ reporter }) => reporter === account.id));
-  const foreign = symbols.filter((symbol) => !own.some((feed) => feed.symbol === symbol));
-  const advice = `${account.id} is no reporter of ${foreign.join(", ")}; the venue adds it with "sealstone feed set"`;
-  if (foreign.length === symbols.length) throw usageFailure(advice);
-  if (foreign.length > 0) log(advice);
-  log(`reporting ${symbols.join(", ")} as ${account.id}`);
-  const decimals = new Map(feeds.map((each) => [each.symbol, each.decimals]));
-  const withOptions = new Map([...decimals].filter(([symbol]) => optionSymbols.includes(symbol)));
-  const sender = withFailover(client, nodes);
-  /** Follows a change of decimals (X276). */
-  async function refresh(): Promise<void> {
-    for (const feed of await Promise.all(symbols.map((symbol) => client.feed(symbol)))) {
-      decimals.set(feed.symbol, feed.decimals);
-      if (withOptions.has(feed.symbol)) withOptions.set(feed.symbol, feed.decimals);
-    }
-  }
-  // The refresh begins first, so that it is the call that waits for the proofs.
-  const report: OraclesClient["report"] = async (...given) => (await Promise.all([refresh(), sender.report(...given)]))[1];
-  return { payer: plain, oracles: { report }, decimals, surfaces: { options, decimals: withOptions } };
+  const { decimals, optionDecimals, refresh } = await followFeeds(client, account.id, connecting);
+  return { payer: plain, oracles: withFailover(client, nodes), decimals, refresh, surfaces: { options, decimals: optionDecimals } };
 }
 
 const nodesOf = (client: Client): Nodes => client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;

@@ -34,6 +34,7 @@ export const commands: ModuleCommands = {
     "feed remove": ["feed remove XAU/USD --from 0"],
     "feed hold": ["feed hold BTC/USD 3d --seed-file guardian.seed"],
     "feed report": [
+      "feed report --venue venue.yaml --check",
       "feed report sources.json --check",
       "feed report sources.json --dry-run --duration 5",
       "feed report sources.json --seed-file reporter.seed",

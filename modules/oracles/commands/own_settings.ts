@@ -1,4 +1,4 @@
-/** UP15: carries the settings that no venue file can express from a reporter's present file into its new one. */
+/** VF32, for deployments of release 0.5.0: carries the settings that no venue file can express into a reporter's new file. */
 
 import { isDeepStrictEqual } from "node:util";
 import { readJson } from "../../../node/config/json_text.ts";

@@ -18,7 +18,9 @@ import { PRESETS } from "../node/reporter/presets.ts";
 import type { ChainChoice } from "./connect.ts";
 import type { ReportCounts, Reporting } from "./reporting.ts";
 
-type Options = ChainChoice & JsonChoice & MetricsChoice & { readonly dryRun?: true; readonly check?: true; readonly duration?: string };
+type Options = ChainChoice &
+  JsonChoice &
+  MetricsChoice & { readonly venue?: string; readonly dryRun?: true; readonly check?: true; readonly duration?: string };
 type Run = Pick<Reporting, "config" | "signal" | "log">;
 
 const DURATION = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 * 86_400_000 } as const;
@@ -34,6 +36,7 @@ The file:
   pyth, and three to survive an outage of one. pyth needs the environment variable PYTH_API_KEY.
 
   Other keys, all optional:
+    "venue": "venue.yaml"                               as --venue, relative to this file
     "feeds": { "ETH/BTC": ["binance:ETH/BTC", …] }      feeds under names that you choose
     "rates": { "USDT/USD": ["kraken:USDT/USD", …] }     prices that only convert others
     "presets": { "kraken": { "url": "wss://HOST" } }    another address; also "headers"
@@ -45,7 +48,8 @@ The file:
 export function addReporter(parent: Command, ending: Ending): void {
   withTrustOptions(parent.command("report"))
     .description("report prices from exchanges and other sources every second, until SIGINT or SIGTERM")
-    .argument("<file>", "the sources and feeds as JSON")
+    .argument("[file]", "the sources and feeds as JSON; they override those of a venue file")
+    .option("--venue <file>", 'take the sources from the section "feeds" of this venue file')
     .option("--other-node <url>", "a further node to fail over to; may be repeated", (url, before: readonly string[] = []) => [
       ...before,
       url,
@@ -57,18 +61,18 @@ export function addReporter(parent: Command, ending: Ending): void {
     .option("--duration <time>", "end after so long, such as 30s")
     .addOption(metricsOption())
     .addHelpText("after", FILE_HELP)
-    .action(async (file: string, options: Options) => {
+    .action(async (file: string | undefined, options: Options) => {
       if (!(await run(file, options))) ending.exitCode = EXIT_CODES.liveness;
     });
 }
 
 /** Returns false if it had nothing to report, if the chain accepted no report, or if a check found a problem. */
-async function run(file: string, options: Options): Promise<boolean> {
+async function run(file: string | undefined, options: Options): Promise<boolean> {
   const durationMs = options.duration === undefined ? options.check && CHECK_MS : durationOf(options.duration, DURATION);
   for (const url of options.otherNode ?? []) baseUrlOf(url, "--other-node");
   // Every command loads this file, and only this one needs the sources.
-  const { readReporterConfig } = await import("../node/reporter/config.ts");
-  const config = await readReporterConfig(file, process.env);
+  const { readReporterFiles } = await import("./reporter_files.ts");
+  const config = await readReporterFiles({ file, venue: options.venue }, process.env, log);
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
   let timer: ReturnType<typeof setTimeout> | undefined;

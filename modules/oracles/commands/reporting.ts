@@ -86,16 +86,21 @@ export async function runReporter({ config, signal: stop, log, publish, publishS
 /** Waits for the next time to report. A timer that fires a little early does not cause two reports. */
 export const untilPhase = (signal: AbortSignal): Promise<void> => pause(1_050 - ((Date.now() - REPORT_PHASE_MS + 50) % 1_000), signal);
 
-/** The `publish` that sends the prices to the chain. `decimals` has each feed's. */
-export function sendReports(
-  { oracles, decimals }: { readonly oracles: Pick<OraclesClient, "report">; readonly decimals: ReadonlyMap<string, number> },
-  counts: ReportCounts,
-): Reporting["publish"] {
-  return async (readings, problems) => {
+interface ReportedChain {
+  readonly oracles: Pick<OraclesClient, "report">;
+  /** Of each feed that the chain has. The others are skipped (VF33). */
+  readonly decimals: ReadonlyMap<string, number>;
+  /** Updates `decimals`. */
+  readonly refresh?: (problems: Problems) => Promise<void>;
+}
+
+/** The `publish` that sends the prices to the chain. */
+export function sendReports({ oracles, decimals, refresh }: ReportedChain, counts: ReportCounts): Reporting["publish"] {
+  const send: Reporting["publish"] = async (readings, problems) => {
     const prices: Record<string, string> = {};
     for (const [symbol, { price }] of readings) {
-      if (price === undefined) continue;
-      const digits = decimals.get(symbol) ?? 0;
+      const digits = decimals.get(symbol);
+      if (price === undefined || digits === undefined) continue;
       const units = Math.round(price * 10 ** digits);
       if (units >= 1 && units < PRICE_LIMIT) prices[symbol] = formatUnits(units, digits);
       else problems.note(`feed ${symbol}`, `the price ${price} does not fit the feed, which has ${digits} decimals`);
@@ -112,6 +117,8 @@ export function sendReports(
       problems.note("report", failureTextOf(error));
     }
   };
+  // The refresh begins first, so that it is the call that waits for the proofs.
+  return async (readings, problems) => void (await Promise.all([refresh?.(problems), send(readings, problems)]));
 }
 
 export const failureTextOf = ({ reason, advice }: ClientError): string =>

@@ -57,7 +57,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
   return { ...comparison, whyFilesWait: `${needed.key} still needs its sources; put it back to change the others now` };
 };
 
-/** A reporter does not start with a feed that the chain lacks, so its files name only the open ones. */
+/** VF32: a reporter of release 0.5.0 does not start with a feed that the chain lacks, so its files name only the open ones. */
 function reportersOn(
   open: readonly { readonly symbol: string }[],
   { details, programs }: VenueModule,

@@ -2,10 +2,13 @@
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { fittingListOf } from "../../../node/config/genesis_list.ts";
+import { readJson } from "../../../node/config/json_text.ts";
+import type { YamlDocument } from "../../../node/venue_file/document.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import { parseSection, VENUE_FILE } from "../../../node/venue_file/program_settings.ts";
 import type { PriceStep } from "../../../node/venue_file/review.ts";
-import { defineSection, type VenueProgram } from "../../../node/venue_file/venue.ts";
+import { defineSection, type VenueProgram, type VenueReader } from "../../../node/venue_file/venue.ts";
 import { formatPercent, formatUnits } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decimalsFor } from "../../../types/markets/price_steps.ts";
@@ -13,7 +16,7 @@ import { oracles } from "../api.ts";
 import { SOURCES_MAX } from "../node/reporter/config_schema.ts";
 import * as limits from "../wire/feeds.ts";
 import { withOwnSettings } from "./own_settings.ts";
-import { reporterFilesOf, SOURCES_FILE, sourcesSchema } from "./venue_sources.ts";
+import { copiedFilesOf, priceFilesOf, SOURCES_FILE, sourcesSchema, type VenueSources, venueSourcesOf } from "./venue_sources.ts";
 
 export interface VenueFeed extends limits.ListedFeed {
   /** Where a testnet's mock sources start. */
@@ -25,7 +28,7 @@ export interface FeedsDetails {
   readonly feeds: readonly VenueFeed[];
   /** They report all feeds. Empty without feeds. */
   readonly reporters: readonly { readonly name: string; readonly id: AccountId }[];
-  /** A reporter's files for only some of the feeds. Throws KeyError if these need another one as a rate. */
+  /** VF32: a reporter's files for only some of the feeds. Throws KeyError if these need another one as a rate. */
   readonly filesOf: (symbols: readonly string[]) => VenueProgram["files"];
 }
 
@@ -105,12 +108,14 @@ feeds:
     });
     function filesOf(symbols: readonly string[]): VenueProgram["files"] {
       const prices = given.prices.filter(([symbol]) => symbols.includes(symbol));
-      return prices.length === 0 ? {} : at(["prices"], () => reporterFilesOf(prices, given.sourcesMin));
+      return prices.length === 0 ? {} : at(["prices"], () => copiedFilesOf(venueSourcesOf(prices, given.sourcesMin)));
     }
     const files = filesOf(feeds.map(({ symbol }) => symbol));
+    const reader = readerOf(venueSourcesOf(given.prices, given.sourcesMin));
     const programs = reporters.map(
       ({ name }, index): VenueProgram => ({
         account: name,
+        reader,
         files,
         merge: (file) => (file.name === SOURCES_FILE ? withOwnSettings(file) : file.wanted),
         metricsPort: METRICS_PORT + index + 1,
@@ -126,5 +131,23 @@ feeds:
     return { details, parameters, programs, priceSteps };
   },
 });
+
+/** Throws CommandFailure "usage". */
+export function reporterSettingsIn(document: YamlDocument): VenueSources {
+  const { prices, sourcesMin } = parseSection(document, { key: "feeds", schema });
+  return document.locate(() => at(["feeds", "prices"], () => venueSourcesOf(prices, sourcesMin)));
+}
+
+function readerOf(sources: VenueSources): VenueReader {
+  return {
+    local: { name: SOURCES_FILE, text: `${JSON.stringify({ venue: VENUE_FILE }, undefined, 2)}\n` },
+    priceFiles: priceFilesOf(sources),
+    venueNamedIn(text) {
+      const json = readJson(text);
+      return json.ok ? Object(json.value).venue : null;
+    },
+    settingsIn: reporterSettingsIn,
+  };
+}
 
 const adviceFor = (price: string): string => `"decimals: ${decimalsFor(price)}"`;

@@ -1,10 +1,10 @@
-/** The sources of a venue file's feeds, and the reporter's file that they become. */
+/** The sources of a venue file's feeds, in the terms of a reporter's configuration. */
 
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import type { VenueProgram } from "../../../node/venue_file/venue.ts";
 import { InputError } from "../../../types/assets/units.ts";
-import { fileSchema, type GivenSelector, type GivenSource, SOURCES_MAX } from "../node/reporter/config_schema.ts";
+import { fileSchema, type GivenFile, type GivenSelector, type GivenSource, SOURCES_MAX } from "../node/reporter/config_schema.ts";
 import { planFeeds } from "../node/reporter/feed_config.ts";
 import { PATH_RULE, parsePath } from "../node/reporter/json_path.ts";
 import { presetOf } from "../node/reporter/preset_config.ts";
@@ -55,22 +55,42 @@ const fail = (message: string): never => {
   throw new InputError(message);
 };
 
-/** The files in each reporter's folder. Throws InputError for what the reporter would refuse. */
-export function reporterFilesOf(given: readonly Feed[], sourcesMin: number): VenueProgram["files"] {
+/** The part of a reporter's configuration that a venue file has. Price files are relative to that file. */
+export interface VenueSources extends Pick<GivenFile, "feeds" | "sourcesMin"> {
+  readonly sources: Readonly<Record<string, GivenSource>>;
+}
+
+/** Throws InputError for what the reporter would refuse. */
+export function venueSourcesOf(given: readonly Feed[], sourcesMin: number): VenueSources {
   const own = new Map<string, GivenSource>();
   const feeds = given.map(([symbol, { sources = defaultSourcesOf(symbol) }]) => {
     if (sources.length < sourcesMin) refuse([symbol, "sources"], `name at least ${sourcesMin} sources, or lower "feeds.sourcesMin"`);
     const uses = sources.map(([name, each]) => at([symbol, "sources", name], () => useOf(name, each, own)));
     return [symbol, Object.fromEntries(uses)] as const;
   });
-  const sources = [...own].map(([name, each]): [string, GivenSource] => [
+  const sources = [...own].map(([name, each]) => [name, each.csv === undefined ? each : { csv: each.csv, repeat: true }] as const);
+  const file = { sources: Object.fromEntries(sources), feeds: Object.fromEntries(feeds), sourcesMin };
+  if (feeds.length > 0) planFeeds(fileSchema.parse(file), { names: [...own.keys()], refuse: refuseFeed });
+  return file;
+}
+
+/** The name of a source's price file in a reporter's folder. */
+export const priceFileOf = (source: string): string => `${source}.csv`;
+
+export const priceFilesOf = ({ sources }: VenueSources): VenueProgram["files"] =>
+  Object.fromEntries(
+    Object.entries(sources).flatMap(([name, { csv }]) => (csv === undefined ? [] : [[priceFileOf(name), { copyOf: csv }] as const])),
+  );
+
+/** VF32: the files of a reporter in a deployment of release 0.5.0. */
+export function copiedFilesOf(given: VenueSources): VenueProgram["files"] {
+  const { feeds, sourcesMin } = given;
+  const sources = Object.entries(given.sources).map(([name, each]) => [
     name,
-    each.csv === undefined ? each : { csv: `${name}.csv`, repeat: true },
+    each.csv === undefined ? each : { ...each, csv: priceFileOf(name) },
   ]);
-  const file = { ...(own.size > 0 && { sources: Object.fromEntries(sources) }), feeds: Object.fromEntries(feeds), sourcesMin };
-  planFeeds(fileSchema.parse(file), { names: [...own.keys()], refuse: refuseFeed });
-  const copies = [...own].flatMap(([name, { csv }]) => (csv === undefined ? [] : [[`${name}.csv`, { copyOf: csv }] as const]));
-  return { [SOURCES_FILE]: { text: `${JSON.stringify(file, undefined, 2)}\n` }, ...Object.fromEntries(copies) };
+  const file = { ...(sources.length > 0 && { sources: Object.fromEntries(sources) }), feeds, sourcesMin };
+  return { [SOURCES_FILE]: { text: `${JSON.stringify(file, undefined, 2)}\n` }, ...priceFilesOf(given) };
 }
 
 /** Two may fail, but only one of the last three, since the price of USDT needs two of those. */

@@ -5,8 +5,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { skipWithout } from "../../../test/support/peers.ts";
+import { readReporterFiles } from "../commands/reporter_files.ts";
 import { runReporter } from "../commands/reporting.ts";
-import { readReporterConfig } from "../node/reporter/config.ts";
 import { PRESETS } from "../node/reporter/presets.ts";
 import { openExchange } from "./mock_exchanges.ts";
 
@@ -33,7 +33,7 @@ t.test(
       const reports = new EventEmitter();
       const stopping = new AbortController();
       const running = runReporter({
-        config: await readReporterConfig(path, {}),
+        config: await readReporterFiles({ file: path }, {}),
         signal: stopping.signal,
         log() {},
         publish: async (readings) => void reports.emit("price", readings.get("BTC/USD")?.price),
@@ -61,7 +61,7 @@ t.test("X89: another notice is logged with its code, and without its text", { ti
   t.teardown(() => mock.close());
   mock.announce({ event: "notice", code: "64010", msg: "secret" });
   const folder = t.testdir({ "a.json": JSON.stringify({ sources: ["okx:BTC/USD"], presets: { okx: mock.settings }, sourcesMin: 1 }) });
-  const { sources } = await readReporterConfig(join(folder, "a.json"), {});
+  const { sources } = await readReporterFiles({ file: join(folder, "a.json") }, {});
   const stopping = new AbortController();
   const failures = [];
   const times = { deadlineMs: 60_000, silenceMs: 60_000 };

@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { checkSources, describeCheck } from "../commands/check.ts";
-import { readReporterConfig } from "../node/reporter/config.ts";
+import { readReporterFiles } from "../commands/reporter_files.ts";
 import { PRESETS } from "../node/reporter/presets.ts";
 import { openExchange } from "./mock_exchanges.ts";
 
@@ -21,7 +21,7 @@ let files = 0;
 function configOf(json) {
   const path = join(directory, `${files++}.json`);
   writeFileSync(path, JSON.stringify(json));
-  return readReporterConfig(path, {});
+  return readReporterFiles({ file: path }, {});
 }
 
 async function openAll(t, pricesOf) {

@@ -9,8 +9,8 @@ import { gzipSync } from "node:zlib";
 import t from "tap";
 import { WebSocketServer } from "ws";
 import { ClientError } from "../../../client/index.ts";
+import { readReporterFiles } from "../commands/reporter_files.ts";
 import { runReporter, sendReports } from "../commands/reporting.ts";
-import { readReporterConfig } from "../node/reporter/config.ts";
 import { createConnectionPrices } from "../node/reporter/connection_prices.ts";
 import { parsePath, priceAt } from "../node/reporter/json_path.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
@@ -23,7 +23,7 @@ t.teardown(() => rmSync(directory, { recursive: true }));
 
 function configOf(json) {
   writeFileSync(join(directory, "sources.json"), JSON.stringify(json));
-  return readReporterConfig(join(directory, "sources.json"), { KEY: SECRET });
+  return readReporterFiles({ file: join(directory, "sources.json") }, { KEY: SECRET });
 }
 
 /** Each request or handshake gets the next of `turns`, and the last one from then on. */
@@ -314,7 +314,7 @@ t.test("X89: mistakes in the configuration are named, without its secrets", asyn
     t.notMatch(error.message, SECRET);
   }
   writeFileSync(join(directory, "broken.json"), `{"sources": {"a": {"http": "${http}" oops}}}`);
-  t.notMatch((await readReporterConfig(join(directory, "broken.json"), {}).catch((caught) => caught)).message, SECRET);
+  t.notMatch((await readReporterFiles({ file: join(directory, "broken.json") }, {}).catch((caught) => caught)).message, SECRET);
 });
 
 t.test("X89: the reporter rounds its median, goes on after a failed report, and logs each problem once", async (t) => {

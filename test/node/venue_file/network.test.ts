@@ -11,7 +11,7 @@ import { describeNetwork } from "../../../cli/network_text.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { readReporterConfig } from "../../../modules/oracles/node/reporter/config.ts";
+import { readReporterFiles } from "../../../modules/oracles/commands/reporter_files.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { readAccountNames } from "../../../node/venue_file/account_names.ts";
 import { knownModulesOf } from "../../../node/venue_file/file_schema.ts";
@@ -58,7 +58,7 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
     genesis.balances.find(({ account }) => account === names.get("reporter-4")),
     { amount: 1_000_000_000n },
   );
-  t.match(await readReporterConfig(path("reporter-4", "sources.json"), {}), { symbols: ["BTC/USD"], rates: ["USDT/USD"] });
+  t.match(await readReporterFiles({ file: path("reporter-4", "sources.json") }, {}), { symbols: ["BTC/USD"], rates: ["USDT/USD"] });
   t.match(
     describeNetwork(network, { directory: "net" }),
     "feed report net/reporter-2/sources.json --metrics 9482 --seed-file net/reporter-2/account.seed --node http://127.0.0.1:8081",

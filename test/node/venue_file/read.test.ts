@@ -9,7 +9,7 @@ import { Document, parse, Scalar, visit } from "yaml";
 import { MODULES } from "../../../modules/index.ts";
 import { section as perpetuals } from "../../../modules/margin/commands/venue_section.ts";
 import { section as spot } from "../../../modules/markets/commands/venue_section.ts";
-import { readReporterConfig } from "../../../modules/oracles/node/reporter/config.ts";
+import { readReporterFiles } from "../../../modules/oracles/commands/reporter_files.ts";
 import { section as keys } from "../../../modules/venue/commands/venue_section.ts";
 import { exampleVenue } from "../../../node/venue_file/example.ts";
 import { venueGenesisOf } from "../../../node/venue_file/genesis.ts";
@@ -149,7 +149,7 @@ t.test("the reporter takes the file of a venue's own WebSocket, whose messages s
           path: "[s=BTC].last"`);
   const { text } = venue.modules.flatMap((module) => module.programs ?? [])[0].files["sources.json"];
   t.hasStrict(JSON.parse(text).sources.desk, { subscribe: ['{"op":"subscribe","id":1}'], heartbeat: "[type=heartbeat]", ping: "ping" });
-  const { sources } = await readReporterConfig(createFolder(t).write("sources.json", text), { PORT: "1", KEY: "key" });
+  const { sources } = await readReporterFiles({ file: createFolder(t).write("sources.json", text) }, { PORT: "1", KEY: "key" });
   t.strictSame([...sources.keys()], ["desk"]);
 });
 

@@ -18,7 +18,7 @@ async function warningsOf(text, more = {}) {
 }
 
 t.test("VF20: a coarse default that endangers no margin gets a warning, whose value passes without one", async (t) => {
-  const low = ["9.99", "8", "1"];
+  const low = ["9.99", "8", "2"];
   for (const [fileOf, prices] of [
     [contract, low],
     [feed, [...low, "0.12"]],
@@ -35,7 +35,7 @@ t.test("VF20: a coarse default that endangers no margin gets a warning, whose va
 
 t.test("VF20: a default that endangers a margin or exceeds the price is refused, and the message's value passes", async (t) => {
   for (const [fileOf, price] of [
-    [contract, "0.99"],
+    [contract, "1.99"],
     [contract, "0.12"],
     [contract, "0.000012"],
     [spot, "0.000012"],
@@ -44,7 +44,7 @@ t.test("VF20: a default that endangers a margin or exceeds the price is refused,
     const [, advice] = /line 2, .*write "(.*)"/.exec(message);
     t.equal(await warningsOf(fileOf(`mockPrice: ${price}, ${advice}`)), "", advice);
   }
-  await t.rejects(venueOf(contract("mockPrice: 1", "initialMargin: 5%")), /default step/);
+  await t.rejects(venueOf(contract("mockPrice: 2", "initialMargin: 5%")), /default step/);
   await t.rejects(venueOf(contract("mockPrice: 0.12, decimals: 2")), /8.3% .* write "tick: 0.00001", and "decimals: 5" for its feed/);
   await t.rejects(venueOf(contract(""), { listings: { isListed: () => false, priceOf: () => "0.12" } }), /"decimals: 5"/);
 });

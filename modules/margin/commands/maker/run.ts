@@ -11,12 +11,12 @@ import { readSigner, type SignerChoice } from "../../../../node/cli/testnet_acco
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../../node/command/signals.ts";
+import type { SettingsChoice } from "../../../../node/venue_file/program_settings.ts";
+import { readMakerFiles } from "./files.ts";
 import { connectMaker, type Maker } from "./maker.ts";
 import { addMakerMetrics } from "./metrics.ts";
-import { readMakerFile } from "./settings.ts";
 
-interface MakerChoice extends TrustChoice, SignerChoice, JsonChoice, MetricsChoice {
-  readonly file: string;
+interface MakerChoice extends TrustChoice, SignerChoice, JsonChoice, MetricsChoice, SettingsChoice {
   readonly otherNode?: readonly string[];
   readonly duration?: number;
 }
@@ -27,7 +27,7 @@ const FAILOVER_MS = 2_000;
 /** Throws CommandFailure or ClientError. */
 export async function runMaker(choice: MakerChoice): Promise<void> {
   disableDebuggerSignal();
-  const { settings, termsIn } = await readMakerFile(choice.file);
+  const { settings, termsIn } = await readMakerFiles(choice, log);
   const { otherNode: others = [], duration, metrics } = choice;
   const nodes = { ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) };
   const client = clientOf(nodes, await readSigner(choice));

@@ -2,11 +2,8 @@
 
 import type * as z from "zod";
 import { formatDuration } from "../../../../node/command/duration.ts";
-import { readTextFile } from "../../../../node/config/text_file.ts";
-import { readYaml } from "../../../../node/config/yaml_text.ts";
 import * as field from "../../../../node/venue_file/fields.ts";
-import { at, failureOf, KeyError, refuse } from "../../../../node/venue_file/mistakes.ts";
-import { withEmptyObjects } from "../../../../node/venue_file/read.ts";
+import { at, refuse } from "../../../../node/venue_file/mistakes.ts";
 import { formatPercent, parseCount, type Step } from "../../../../types/assets/units.ts";
 import { MARGIN_SUBACCOUNT } from "../../client/terms.ts";
 import { MARKETS_MAX, type MakerTerms, type QuoteTerms } from "./strategy.ts";
@@ -41,6 +38,15 @@ export const MAKER_SHAPE = {
 };
 
 const schema = field.keys(MAKER_SHAPE);
+
+/** Its section of a venue file. */
+export const MAKER_SECTION = {
+  key: "maker",
+  schema: field
+    .keys({ account: field.accountName.prefault("market-maker").describe("The name of its account and of its folder."), ...MAKER_SHAPE })
+    .describe("The venue's own market maker and backstop for perpetuals, `sealstone maker`."),
+};
+
 export type MakerSettings = z.output<typeof schema>;
 type QuoteSettings = MakerSettings["markets"][number][1];
 
@@ -50,37 +56,8 @@ export interface CapitalAsset {
   readonly grain: Step;
 }
 
-export interface MakerFile {
-  readonly settings: MakerSettings;
-  /** Throws CommandFailure "usage". */
-  termsIn(asset: CapitalAsset): MakerTerms;
-}
-
 /** For settings that a program makes. */
 export const makerSettingsOf = (given: Readonly<Record<string, unknown>>): MakerSettings => schema.parse(given);
-
-/** Throws CommandFailure "usage". */
-export async function readMakerFile(path: string): Promise<MakerFile> {
-  const what = "the maker's file";
-  const yaml = readYaml(await readTextFile(path, what), "failsafe");
-  if (!yaml.ok) throw failureOf(path, yaml.mistakes, what);
-  const { lineOf, value } = yaml;
-  function located<Value>(read: () => Value): Value {
-    try {
-      return read();
-    } catch (error) {
-      if (!(error instanceof KeyError)) throw error;
-      throw failureOf(path, [{ line: lineOf(error.path), path: error.path, message: error.message }], what);
-    }
-  }
-  const parsed = located(() => schema.safeParse(withEmptyObjects(value)));
-  if (parsed.success) return { settings: parsed.data, termsIn: (asset) => located(() => termsOf(parsed.data, asset)) };
-  const mistakes = parsed.error.issues.map((issue) => {
-    const keys = [...issue.path, ...(issue.code === "unrecognized_keys" ? issue.keys.slice(0, 1) : [])];
-    return { line: lineOf(keys), path: keys, message: issue.message };
-  });
-  throw failureOf(path, mistakes, what);
-}
 
 /** Throws KeyError. */
 export function termsOf(settings: MakerSettings, asset: CapitalAsset): MakerTerms {
@@ -113,7 +90,7 @@ export function termsOf(settings: MakerSettings, asset: CapitalAsset): MakerTerm
   };
 }
 
-/** The text that `readMakerFile` reads as these settings. */
+/** VF32: these settings as a file of their own, which deployments of release 0.5.0 have. */
 export function makerFileText(settings: MakerSettings): string {
   const money = (amount: field.Amount | undefined) => amount && `${amount.decimal} ${settings.capital.symbol}`;
   const percent = (ppm: number | undefined) => (ppm === undefined ? undefined : formatPercent(ppm));

@@ -2,7 +2,6 @@
 
 import type * as z from "zod";
 import { FUNDS_DEFAULT } from "../../../../node/venue_file/accounts.ts";
-import * as field from "../../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../../node/venue_file/mistakes.ts";
 import type { ServiceSection, Venue } from "../../../../node/venue_file/venue.ts";
 import { parseUnits } from "../../../../types/assets/units.ts";
@@ -10,7 +9,8 @@ import { isModuleAccountId } from "../../../../types/modules/table_layout.ts";
 import { meantHint } from "../../../../types/near.ts";
 import { quoteNamed, section as spot } from "../../../markets/commands/venue_section.ts";
 import { section as feeds } from "../../../oracles/commands/venue_section.ts";
-import { MAKER_SHAPE, type MakerSettings, makerFileText, termsOf } from "./settings.ts";
+import { MAKER_READER } from "./files.ts";
+import { MAKER_SECTION, type MakerSettings, makerFileText, termsOf } from "./settings.ts";
 
 export interface MakerDetails {
   /** The name of its account. */
@@ -18,16 +18,11 @@ export interface MakerDetails {
   readonly settings: MakerSettings;
 }
 
-const FILE = "maker.yaml";
+const FILE = MAKER_READER.local.name;
 const METRICS_PORT = 9_460;
 
-const schema = field
-  .keys({ account: field.accountName.prefault("market-maker").describe("The name of its account and of its folder."), ...MAKER_SHAPE })
-  .describe("The venue's own market maker and backstop for perpetuals, `sealstone maker`.");
-
-export const makerSection: ServiceSection<z.output<typeof schema>, MakerDetails> = {
-  key: "maker",
-  schema,
+export const makerSection: ServiceSection<z.output<typeof MAKER_SECTION.schema>, MakerDetails> = {
+  ...MAKER_SECTION,
   example: `# Your own market maker. It quotes all perpetuals around the index, and takes over failing accounts.
 # maker:
 #   capital: 100000 USD
@@ -51,7 +46,16 @@ export const makerSection: ServiceSection<z.output<typeof schema>, MakerDetails>
     const isFunded = asset === feeAsset && !isModuleAccountId(asset.issuer);
     return {
       details: { account: name, settings },
-      programs: [{ account: name, files, caution, metricsPort: METRICS_PORT, argumentsIn: (folder) => ["maker", `${folder}/${FILE}`] }],
+      programs: [
+        {
+          account: name,
+          reader: MAKER_READER,
+          files,
+          caution,
+          metricsPort: METRICS_PORT,
+          argumentsIn: (folder) => ["maker", `${folder}/${FILE}`],
+        },
+      ],
       steps: isFunded ? [] : [`${name} waits for its capital. Pay it with "sealstone account roles DIRECTORY --venue FILE --top-up".`],
     };
   },

@@ -1,10 +1,7 @@
-/** Reads the reporter's configuration file: its sources, and where each feed's price stands in them. X89: only a preset has a default
+/** Checks the reporter's configuration: its sources, and where each feed's price stands in them. X89: only a preset has a default
  *  address, and no message repeats an address or a header. */
 
-import { dirname } from "node:path";
-import { usageFailure } from "../../../../node/command/failure.ts";
-import { readJsonFile } from "../../../../node/config/json_file.ts";
-import { fileSchema, type GivenFile, type GivenOptions, type Refuse, SOURCES_MAX } from "./config_schema.ts";
+import { type GivenFile, type GivenOptions, type Refuse, SOURCES_MAX } from "./config_schema.ts";
 import { checkSymbol, type Feeds, noSuchSource, planFeeds } from "./feed_config.ts";
 import { definePreset, presetOf } from "./preset_config.ts";
 import { PRESETS } from "./presets.ts";
@@ -23,12 +20,15 @@ export interface ReporterConfig extends Required<BoardRules> {
   readonly optionSourcesMin: number;
 }
 
+interface Origin {
+  /** Price files are relative to it. */
+  readonly directory: string;
+  readonly environment: Environment;
+  readonly refuse: Refuse;
+}
+
 /** Also reads the CSV files. Throws CommandFailure "usage". */
-export async function readReporterConfig(path: string, environment: Environment): Promise<ReporterConfig> {
-  const refuse = (message: string): never => {
-    throw usageFailure(`the reporter's configuration ${path}: ${message}`);
-  };
-  const file = await readJsonFile(path, "the reporter's configuration", fileSchema, refuse);
+export async function configOf(file: GivenFile, { directory, environment, refuse }: Origin): Promise<ReporterConfig> {
   const { sourcesMin, optionSourcesMin = sourcesMin, frozen } = file;
   const own = Array.isArray(file.sources) ? {} : file.sources;
   const names = Object.keys(own);
@@ -48,7 +48,7 @@ export async function readReporterConfig(path: string, environment: Environment)
       given === undefined
         ? definePreset(name, { ...scope, uses: uses.map(([symbol, { pair = "" }]) => [symbol, pair]), settings: file.presets[name] ?? {} })
         : { given, selectors: uses.map(([symbol, { selector }]) => [symbol, selector] as const), pairs: new Map<string, string>() };
-    sources.set(name, await sourceOf({ ...scope, ...defined, chains, directory: dirname(path) }));
+    sources.set(name, await sourceOf({ ...scope, ...defined, chains, directory }));
   }
   const [symbols = [], rateSymbols = [], optionSymbols = []] = [feeds, rates, options].map((each) => [...each.keys()]);
   return { symbols, sources, sourcesMin, rates: rateSymbols, rateSourcesMin, conversions, frozen, optionSymbols, optionSourcesMin };

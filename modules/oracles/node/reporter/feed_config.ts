@@ -77,7 +77,8 @@ export function checkSymbol(
 export const noSuchSource = (name: string, names: readonly string[]): string =>
   `there is no source ${JSON.stringify(name)}${meantHint(name, names)}`;
 
-function groupByFeed(list: readonly string[], refuse: Refuse): readonly (readonly [string, GivenFeed])[] {
+/** The feeds of a plain list of presets. */
+export function groupByFeed(list: readonly string[], refuse: Refuse): readonly (readonly [string, GivenFeed])[] {
   return [
     ...Map.groupBy(list, (text) => {
       const [base, quote = ""] = parsePresetPair(text, refuse).pair.split("/");
