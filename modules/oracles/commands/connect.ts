@@ -1,4 +1,4 @@
-/** The reporter's connection to the chain. X186: it waits for the plan that activates the oracles, and fails over between nodes. */
+/** The reporter's connection to the chain. X186: it waits for the plan that activates the oracles, and its client chooses the node (CL43). */
 
 import type { Client } from "../../../client/index.ts";
 import { fail, unanswered } from "../../../client/modules/failures.ts";
@@ -11,8 +11,7 @@ import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { options as series } from "../../options/client/index.ts";
 import { oracles as api } from "../api.ts";
-import { type OraclesClient, oracles } from "../client/index.ts";
-import { REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
+import { oracles } from "../client/index.ts";
 import { followFeeds } from "./open_feeds.ts";
 import type { Reporting } from "./reporting.ts";
 
@@ -33,12 +32,11 @@ export async function connect(choice: ChainChoice, connecting: Connecting) {
   const { otherNode: others = [] } = choice;
   const account = await readSigner(choice);
   const plain = clientOf({ ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
-  const nodes = nodesOf(plain);
-  await awaitActivation(nodes, connecting);
+  await awaitActivation(nodesOf(plain), connecting);
   if (connecting.signal.aborted) return undefined;
   const { oracles: client, options } = plain.use(oracles).use(series);
   const { decimals, optionDecimals, refresh } = await followFeeds(client, account.id, connecting);
-  return { payer: plain, oracles: withFailover(client, nodes), decimals, refresh, surfaces: { options, decimals: optionDecimals } };
+  return { payer: plain, oracles: client, decimals, refresh, surfaces: { options, decimals: optionDecimals } };
 }
 
 const nodesOf = (client: Client): Nodes => client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;
@@ -62,24 +60,4 @@ async function awaitActivation(nodes: Nodes, { signal, log, onWait }: Connecting
     if (awaited === undefined) onWait();
     awaited = height;
   }
-}
-
-/** The client leaves a node that does not answer. This also leaves one that answers but is cut off or far behind. */
-function withFailover(client: OraclesClient, nodes: Nodes): Pick<OraclesClient, "report"> {
-  let movedMs = -Infinity;
-  return {
-    async report(prices, options) {
-      const [first, next] = nodes.inOrder();
-      try {
-        return await client.report(prices, options);
-      } catch (error) {
-        // Up to five reports are under way, and they must not move on once each.
-        if (next !== undefined && nodes.inOrder()[0] === first && performance.now() - movedMs > REPORT_AGE_MS_MAX) {
-          nodes.prefer(next);
-          movedMs = performance.now();
-        }
-        throw error;
-      }
-    },
-  };
 }

@@ -5,7 +5,6 @@ import { openSubaccount } from "../../../../client/market_operations.ts";
 import { featuresOf } from "../../../../client/markets/features.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../../client/modules/errors.ts";
-import type { Nodes } from "../../../../client/modules/nodes.ts";
 import { pause } from "../../../../node/command/pause.ts";
 import { grainOf } from "../../../../types/markets/listing.ts";
 import { MarginContext } from "../../client/context.ts";
@@ -63,7 +62,6 @@ export class Maker {
   readonly #options: MakerOptions;
   readonly #facts: ChainFacts;
   readonly #context: MarginContext;
-  readonly #nodes: Nodes;
   #loggedMs = 0;
 
   constructor(options: MakerOptions, asset: TradedAsset, facts: ChainFacts) {
@@ -72,7 +70,6 @@ export class Maker {
     this.#options = options;
     this.#facts = facts;
     this.#context = new MarginContext(options.client);
-    this.#nodes = options.client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -81,12 +78,8 @@ export class Maker {
 
   /** Logs a failure, which the next round mends. */
   async round(stop: AbortSignal): Promise<void> {
-    const [first, next] = this.#nodes.inOrder();
     const problem = await this.#attempt((signal) => this.#act(AbortSignal.any([stop, signal])));
     if (stop.aborted) return;
-    // The client leaves a node that does not answer. This also leaves one that answers, but is cut off.
-    const isLate = Date.now() - (this.last?.seen.timeMs ?? 0) > this.terms.priceAgeMsMax;
-    if (isLate && next !== undefined && this.#nodes.inOrder()[0] === first) this.#nodes.prefer(next);
     const hasChanged = (problem === undefined) !== (this.problem === undefined);
     this.problem = problem;
     if (!hasChanged && (problem === undefined || performance.now() - this.#loggedMs < REPEAT_LOG_MS)) return;
@@ -105,7 +98,7 @@ export class Maker {
   /** When it gives up, the orders that it has sent have expired, so two rounds never overlap on the chain. */
   async #attempt(work: (signal: AbortSignal) => Promise<string | undefined>): Promise<string | undefined> {
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), this.terms.cancelAfterMs);
+    const timer = setTimeout(() => late.abort(new DOMException("the round took too long", "TimeoutError")), this.terms.cancelAfterMs);
     try {
       return await work(late.signal);
     } catch (error) {
