@@ -92,7 +92,7 @@ export type { FeesView } from "../modules/margin/client/fees.ts";
 export type { ContractHourView, FundingPaymentView, MarginFillView, PastTriggerView } from "../modules/margin/client/history_views.ts";
 export { type MarginClient, margin } from "../modules/margin/client/index.ts";
 export type { LossesView, LossQuery, LossView } from "../modules/margin/client/losses.ts";
-export type { MarginOrder, MarginOrderResult, TriggerRequest } from "../modules/margin/client/orders.ts";
+export type { MarginOrder, MarginOrderResult, TriggerChangeRequest, TriggerRequest } from "../modules/margin/client/orders.ts";
 export { type MarginState, type PositionPreview, type PositionTerms, previewPosition } from "../modules/margin/client/preview.ts";
 export type { ProfitTermsView, WithdrawalsView } from "../modules/margin/client/profits.ts";
 export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "../modules/margin/client/reads.ts";

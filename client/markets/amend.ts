@@ -11,6 +11,7 @@ import type { OperationOptions } from "../modules/interface.ts";
 import { decimalOf, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS } from "./context.ts";
 import { featuresOf } from "./features.ts";
 import { notSent, type OrderResult, orderIdOf, outcomeOf, placeDecimalOrder } from "./orders.ts";
+import { isReduction } from "./reduction.ts";
 
 /** Give `price`, `size` or both. The order keeps its side, its expiry, post-only and reduce-only. From revision 1 on, a smaller size at
  *  the same price keeps its place in the queue. Any other change loses it. */
@@ -53,13 +54,13 @@ export async function amendedOf(context: MarketsContext, request: Amendment) {
   const terms = { price: price ?? formatPrice(market, old.price), size: size ?? formatSize(market, old.size), tillMs: old.tillMs };
   const ticks = asInput(() => parsePrice(market, decimalOf(terms.price, "price")));
   const lots = asInput(() => parseSize(market, decimalOf(terms.size, "size")));
-  const isReduction = ticks === old.price && lots < old.size && (await featuresOf(context)).shrinking;
-  if (!isReduction && id >= ORDER_ID_MAX) throw inputError("The order of a trigger can only be reduced. Cancel it, and place a new order.");
+  const isInPlace = isReduction(old, { ...old, price: ticks, size: lots }) && (await featuresOf(context)).shrinking;
+  if (!isInPlace && id >= ORDER_ID_MAX) throw inputError("The order of a trigger can only be reduced. Cancel it, and place a new order.");
   return {
     market,
     owner: { owner, number },
     old,
-    keptSize: isReduction ? lots : undefined,
+    keptSize: isInPlace ? lots : undefined,
     how,
     order: { ...how, ...terms, subaccount, id, market: old.market, mode: old.isPostOnly === true ? "postOnly" : "limit" } as const,
   };

@@ -4,22 +4,14 @@ import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../../clie
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
+import { hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
+import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
+import { type Account, EMPTY_ACCOUNT, type Plan, planChange, planPlacement, sealingOf } from "../../modules/margin/client/planner.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
 import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
-import {
-  isShrinking,
-  losesCover,
-  moveExitsOperationOf,
-  type Operations,
-  placeOperationOf,
-  replaceOperationsOf,
-  sealingOf,
-  shrinkOperationOf,
-  type Terms,
-} from "../orders/terms.ts";
 import { findMovedTrigger, requireOpen } from "./cancels.ts";
 import { type Connection, typeOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
@@ -47,10 +39,12 @@ interface Placing {
   readonly market: MarketInfo;
   readonly account: SubaccountId;
   readonly request: OrderRequest;
+  /** The order that is edited. */
+  readonly old?: KnownOrder;
 }
 
-/** An order of which all terms are known. */
-type Prepared = KnownOrder & Omit<Terms, "subaccount">;
+/** An order of which all terms are known. The version of margin is read only for a trigger. */
+type Prepared = KnownOrder & Omit<Terms, "subaccount"> & { readonly marginVersion?: number };
 
 interface ListedOrder extends Omit<OrderArguments, "params"> {
   readonly symbol: string;
@@ -95,10 +89,12 @@ async function prepareListed(connection: Connection, { symbol, params = {}, ...g
   return prepare(connection, { market, account: await connection.account(typeOf(market), params), request });
 }
 
-const placingOf = (order: Prepared) => ({
-  order,
-  operations: [placeOperationOf(withSubaccount(order))],
-  sealed: sealingOf([order]),
+const placingOf = (order: Prepared) => sendingOf(order, planPlacement(withSubaccount(order), { marginVersion: order.marginVersion ?? 1 }));
+
+const sendingOf = (order: Prepared, { operations, after, isInPlace }: Plan) => ({
+  order: { ...order, ...after },
+  operations,
+  sealed: sealingOf(isInPlace ? [] : [after]),
   isSameId: false,
 });
 
@@ -132,58 +128,37 @@ export async function editOrder(
       ...Object.fromEntries(Object.entries(params).filter(([, each]) => isGiven(each))),
     },
   });
-  const [prepared, hasExits] = await Promise.all([
-    prepare(connection, { market, account: old.account, request }),
-    market.isContract && !named.isTrigger && isEntry(connection, old),
+  const [order, account, { shrinking }] = await Promise.all([
+    prepare(connection, { market, account: old.account, request, old }),
+    market.isContract ? readAccount(connection, old) : EMPTY_ACCOUNT,
+    connection.rules(),
   ]);
-  const entryId = await keptEntryIdOf(connection, old, prepared.size);
-  const order = withOptionsOf({ ...old, entryId }, prepared, { isResized: amount !== undefined });
-  const open = { ...withSubaccount(old), size: openSize ?? 0 };
-  const keepsId = order.clientId === undefined || chainIdOf(order.clientId, named) === named.id;
-  if (keepsId && isShrinking(open, withSubaccount(order)) && (await connection.rules()).shrinking) {
-    const shrunk = { ...old, size: (outcome?.filledSize ?? 0) + order.size };
-    const found = await send(connection, {
-      order: shrunk,
-      operations: [shrinkOperationOf(open, order.size)],
-      sealed: false,
-      isSameId: true,
-    });
-    return orderOf(connection, named.isTrigger ? { ...found, terms: named } : found);
-  }
-  const operations: Operations = [
-    ...replaceOperationsOf(open, withSubaccount(order)),
-    ...(hasExits ? [moveExitsOperationOf(open, order.id)] : []),
-  ];
+  const marginVersion = order.marginVersion ?? (old.isTrigger ? await connection.margin.version() : 1);
+  const change = { old: placedOf(old, openSize), next: withSubaccount(order), keepsSize: !isGiven(amount) };
+  const mustReplace = order.clientId !== undefined && chainIdOf(order.clientId, named) !== named.id;
+  const plan = planChange(account, change, { shrinking, marginVersion }, { newId: () => order.id, mustReplace });
+  const sending = sendingOf(order, plan);
+  const kept = { clientId: old.clientId ?? order.clientId, sentMs: old.sentMs, size: (outcome?.filledSize ?? 0) + order.size };
+  const edited = { ...sending.order, ...(plan.isInPlace && kept) };
   try {
-    return await orderOf(
-      connection,
-      await send(connection, { ...placingOf(order), operations, isSameId: idTextOf(order) === idTextOf(old) }),
-    );
+    const found = await send(connection, { ...sending, order: edited, isSameId: idTextOf(edited) === idTextOf(old) });
+    return await orderOf(connection, plan.isInPlace && named.firedId !== undefined ? { ...found, terms: named } : found);
   } catch (error) {
     await findMovedTrigger(connection, named, error);
     throw new Refusal("InvalidOrder", `order ${idTextOf(named)} has fired or moved meanwhile, and is still open. Edit it again.`);
   }
 }
 
-/** An edited exit stays in its bracket, unless it would then fail to protect what its entry has filled (OM12). */
-async function keptEntryIdOf({ lookup, markets }: Connection, { account, id, entryId }: KnownOrder, size: number) {
-  const exit = entryId === undefined ? undefined : (await lookup.health(account))?.triggers.find((each) => each.id === id);
-  if (exit === undefined) return entryId;
-  const entryLots = (await markets.subaccount(account))?.orders.find((each) => each.id === entryId)?.size ?? 0;
-  return losesCover({ size, covered: exit.size - (exit.pendingSize ?? 0), entryLots }) ? undefined : entryId;
+/** An order whose price is unknown is never taken for unchanged. */
+function placedOf(old: KnownOrder, size = 0): Placed {
+  const { price = 0, mode = "limit", isReduceOnly = false } = old;
+  return { ...withSubaccount(old), price, size, mode, isReduceOnly };
 }
 
-/** Whether another program has placed the order as the entry of a bracket. */
-async function isEntry({ lookup }: Connection, { account, id }: KnownOrder): Promise<boolean> {
-  return (await lookup.health(account))?.triggers.some(({ isExit, entryId = 0 }) => isExit && entryId === id) === true;
-}
-
-/** An edited trigger stays persistent and in its bracket. It follows its position until it gets an amount. */
-function withOptionsOf(old: KnownOrder, next: Prepared, { isResized }: { readonly isResized: boolean }): Prepared {
-  if (next.trigger === undefined || !next.isReduceOnly) return next;
-  const followsPosition = next.followsPosition ?? (old.followsPosition && !isResized);
-  const persists = next.persists || (old.persists && next.mode !== "limit");
-  return { ...next, persists, followsPosition, entryId: followsPosition ? undefined : old.entryId };
+/** Another program may have placed the order as part of a bracket. The orders are read first, so that a fill in between counts as cover. */
+async function readAccount({ lookup, markets }: Connection, { account, isTrigger }: KnownOrder): Promise<Account> {
+  const { orders = [] } = (isTrigger && (await markets.subaccount(account))) || {};
+  return { ...EMPTY_ACCOUNT, ...(await lookup.health(account)), orders };
 }
 
 /** X70: a node of an earlier release does not report the flag, but a position's `buys` and `sells` count only the orders without it. A
@@ -264,18 +239,20 @@ async function requirePosition(connection: Connection, { market, account, reques
 }
 
 async function prepareTrigger(connection: Connection, placing: Placing, { kind }: NonNullable<OrderRequest["trigger"]>): Promise<Prepared> {
-  const { market, request } = placing;
+  const { market, request, old } = placing;
   const { side, slippagePpm, isReduceOnly: reduceOnly } = request;
   const { size, price, triggerPrice } = roundedOf(connection, placing);
   const { stored } = await connection.margin.contract(market.market);
   const ticks = parsePrice(market, triggerPrice);
   if (stored.mark === 0) throw new Refusal("MarketClosed", `${market.symbol} has no mark yet.`);
-  if ((kind === "stop") === (side === "sell") ? stored.mark <= ticks : stored.mark >= ticks)
+  // The chain decides whether a trigger that has fired may keep its price.
+  if (ticks !== old?.trigger?.price && ((kind === "stop") === (side === "sell") ? stored.mark <= ticks : stored.mark >= ticks))
     throw new Refusal("OrderImmediatelyFillable", `the mark, ${formatPrice(market, stored.mark)}, has already reached ${triggerPrice}.`);
   const limit = price ?? (slippagePpm === undefined ? undefined : formatPrice(market, priceBeyond(side, ticks, slippagePpm)));
-  const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: stored.mark });
+  const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: undefined });
   const marginVersion = await connection.margin.version();
-  if (request.followsPosition && marginVersion < 2) throw new Refusal("NotSupported", "has `followsPosition` from version 2 of margin on.");
+  if (request.followsPosition && !hasTriggerOptions(marginVersion))
+    throw new Refusal("NotSupported", "has `followsPosition` from version 2 of margin on.");
   const mode = request.mode === "limit" && (await connection.rules()).restingTriggers ? "limit" : "immediateOrCancel";
   return {
     ...commonTermsOf(placing),
@@ -283,7 +260,7 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
     price: fields.limit,
     size: fields.size,
     trigger: { kind, price: ticks },
-    persists: marginVersion > 1 && reduceOnly && request.type === "market",
+    persists: request.type === "market" || old?.persists === true,
     followsPosition: request.followsPosition,
     marginVersion,
   };

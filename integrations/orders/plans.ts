@@ -1,22 +1,13 @@
-/** Chooses the id and the operations for a request that places or amends an order (OM5, OM11, OM12). */
+/** Gives the planner a request that places or amends an order, with what the store knows of its bracket (OM5, OM11, OM12). */
 
 import { notSent } from "../../client/markets/orders.ts";
+import { storedTriggerOf } from "../../modules/margin/client/order_terms.ts";
+import { type Account, EMPTY_ACCOUNT, planChange, planPlacement } from "../../modules/margin/client/planner.ts";
 import { assert } from "../../types/assert.ts";
 import { chainIdOfSerial } from "./ids.ts";
 import { type Order, openLotsOf } from "./order.ts";
 import type { Orders } from "./orders.ts";
-import {
-  isShrinking,
-  isWaitingTrigger,
-  losesCover,
-  moveExitsOperationOf,
-  type Operations,
-  type Placement,
-  placeOperationOf,
-  replaceOperationsOf,
-  shrinkOperationOf,
-  type Terms,
-} from "./terms.ts";
+import { isWaitingTrigger, type Operations, type Placement, type Terms } from "./terms.ts";
 
 export interface Plan {
   readonly placement: Placement;
@@ -40,38 +31,50 @@ export function plansOf(orders: readonly Order<unknown>[], terms: readonly (Term
   for (const [at, order] of orders.entries()) {
     const own = terms[at];
     assert(own !== undefined, "a request has terms, or the manager has `prepare`");
-    const entryId = isLinked ? plans[0]?.placement.id : keptEntryIdOf(order, own, planning);
-    const hasOptions = planning.marginVersion > 1 && own.trigger !== undefined && own.isReduceOnly;
-    const plan = planOf(order, hasOptions ? { ...own, persists: own.mode !== "limit", entryId } : own, planning);
+    // OM11: a gateway's trigger persists wherever it can.
+    const plan = planOf(order, { ...own, persists: true, entryId: isLinked ? plans[0]?.placement.id : undefined }, planning);
     const siblingLots = order.siblingId === undefined ? 0 : (planning.known.get(order.siblingId)?.filledLots ?? 0);
     plans.push(siblingLots === 0 ? plan : { ...plan, placement: { ...plan.placement, siblingLots } });
   }
   return plans;
 }
 
-/** An amended exit stays in its bracket, unless it would then fail to protect what its entry has filled (OM12). */
-function keptEntryIdOf({ placement, filledLots }: Order<unknown>, { size }: Terms, { known }: Planning): number | undefined {
-  const entryId = placement?.entryId;
-  const entry = entryId === undefined ? undefined : known.ofChainId(entryId);
-  if (entry === undefined) return entryId;
-  const covered = (entry.exitIds ?? []).reduce((lots, id) => lots - (known.get(id)?.filledLots ?? 0), entry.filledLots);
-  return losesCover({ size: size - filledLots, covered, entryLots: openLotsOf(entry) }) ? undefined : entryId;
-}
-
-function planOf({ placement: accepted, filledLots, exitIds }: Order<unknown>, terms: Terms, planning: Planning): Plan {
-  const { canShrink, marginVersion } = planning;
-  const size = terms.size - filledLots;
-  if (size <= 0) throw notSent("other", "The size must exceed what is filled.");
+function planOf(order: Order<unknown>, terms: Terms, planning: Planning): Plan {
+  const { placement: accepted, filledLots } = order;
+  const next = { ...terms, size: terms.size - filledLots };
+  if (next.size <= 0) throw notSent("other", "The size must exceed what is filled.");
   const old = accepted && { ...accepted, size: accepted.size - filledLots };
   // OM5: the events would show only the cancel.
   if (old !== undefined && terms.trigger !== undefined && !isWaitingTrigger(old))
     throw notSent("unsupported", "An order in the book cannot become a trigger, and stays open. Cancel it, and place the trigger.");
-  if (old !== undefined && canShrink && isShrinking(old, { ...terms, size }))
-    return { placement: { ...old, size: terms.size }, operations: [shrinkOperationOf(old, size)], isInPlace: true };
-  const id = chainIdOfSerial(planning.nextId(), { isTrigger: terms.trigger !== undefined });
-  const placement = { ...terms, id, firedId: undefined };
-  const rest = { ...placement, size, marginVersion };
-  if (old === undefined) return { placement, operations: [placeOperationOf(rest)], isInPlace: false };
-  const moving = exitIds !== undefined && marginVersion > 1 ? [moveExitsOperationOf(old, id)] : [];
-  return { placement, operations: [...replaceOperationsOf(old, rest), ...moving], isInPlace: false };
+  const rules = { shrinking: planning.canShrink, marginVersion: Math.min(planning.marginVersion, 2) };
+  const newId = (): number => chainIdOfSerial(planning.nextId(), { isTrigger: terms.trigger !== undefined });
+  const { operations, after, isInPlace } =
+    old === undefined
+      ? planPlacement({ ...next, id: newId() }, rules)
+      : planChange(isWaitingTrigger(old) ? accountOfTrigger(old, planning) : accountOfEntry(order, planning), { old, next }, rules, {
+          newId,
+        });
+  return { placement: { ...(isInPlace && accepted), ...after, size: terms.size }, operations, isInPlace };
+}
+
+function accountOfEntry({ placement: entry, exitIds = [] }: Order<unknown>, { known }: Planning): Account {
+  const exits = exitIds
+    .flatMap((id) => known.get(id) ?? [])
+    .flatMap(({ placement, request }) => placement ?? request?.signed?.placement ?? []);
+  const linked = exits.filter(({ entryId }) => entryId !== undefined);
+  return { ...EMPTY_ACCOUNT, triggers: linked.map((exit) => storedTriggerOf({ ...exit, entryId: entry?.id })) };
+}
+
+/** The position of a bracket is what its entry has filled, less what its exits have. */
+function accountOfTrigger(old: Placement, { known }: Planning): Account {
+  const trigger = { ...storedTriggerOf(old), hasFired: old.hasFired === true };
+  const entry = old.entryId === undefined ? undefined : known.ofChainId(old.entryId);
+  if (old.entryId === undefined || entry?.placement === undefined) return { ...EMPTY_ACCOUNT, triggers: [trigger] };
+  const lots = (entry.exitIds ?? []).reduce((left, id) => left - (known.get(id)?.filledLots ?? 0), entry.filledLots);
+  return {
+    orders: [{ ...entry.placement, id: old.entryId, size: openLotsOf(entry) }],
+    triggers: [{ ...trigger, pendingSize: Math.max(0, old.size - lots) }],
+    positions: [{ market: old.market, size: old.side === "sell" ? lots : -lots }],
+  };
 }

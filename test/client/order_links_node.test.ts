@@ -36,7 +36,7 @@ t.test("OL9: an action of the dashboard takes the link", async (t) => {
   const task = { key: { type: "seed", seed: toHex(seeds[1]) }, subaccount: 0, act };
   // On a busy machine the link may open too late for the first one.
   for (let attempt = 0; attempt < 5 && (await counted("executed")) === 0; attempt++)
-    await perform(task, { rpc: { ...rpc }, chainId, checkpoint: "genesis" });
+    await perform(task, { urls: [node.rpcUrl], chainId, checkpoint: "genesis" });
   t.ok((await counted("executed")) > 0);
 });
 

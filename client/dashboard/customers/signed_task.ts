@@ -1,15 +1,18 @@
-/** What the site's tasks in the worker share: a client that fails over among the venue's nodes, and failures as results. */
+/** What the signed tasks in the worker share: a client that fails over among the venue's nodes, and failures as results. */
 
 import { type Client, createClient } from "../../modules/client.ts";
 import { ClientError } from "../../modules/errors.ts";
 import { signerOf } from "../proof/signer_of.ts";
 import type { SigningKey } from "../proof/signing_key.ts";
 import type { Node } from "../proof/worker.ts";
-import { UNCONFIRMED, wordsOf } from "../result_words.ts";
+import { UNCONFIRMED, type Words, wordsOf } from "../result_words.ts";
 import type { Done } from "../session.ts";
 
-export const clientOf = ({ urls, chainId, checkpoint }: Node, key: SigningKey | undefined): Client =>
-  createClient({ url: urls, chainId, checkpoint, account: key && signerOf(key), orderLinks: false });
+export type Nodes = Pick<Node, "urls" | "chainId" | "checkpoint">;
+
+/** An order link is worth opening only for trading. */
+export const clientOf = ({ urls, chainId, checkpoint }: Nodes, key: SigningKey | undefined, { orderLinks = false } = {}): Client =>
+  createClient({ url: urls, chainId, checkpoint, account: key && signerOf(key), orderLinks });
 
 const readers = new WeakMap<Node, Client>();
 
@@ -20,13 +23,15 @@ export function readerOf(node: Node): Client {
   return reader;
 }
 
-export async function doneOf<Result extends Done>(work: Promise<Result>): Promise<Result | Done> {
+/** `own` has the words for codes that mean something else on this page. */
+export async function doneOf<Result extends Done>(work: Promise<Result>, own: Words = {}): Promise<Result | Done> {
   try {
     return await work;
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
+    const part = error.receipt?.results.includes("ok") ? "Only a part was done. " : "";
     // LG14: only the message about a wrong input is written for a person.
-    return { isDone: false, text: error.reason === "badInput" ? error.message : wordsOf(error.reason) };
+    return { isDone: false, text: error.reason === "badInput" ? error.message : part + wordsOf(error.reason, own) };
   }
 }

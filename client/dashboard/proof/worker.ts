@@ -26,7 +26,7 @@ export interface Node {
   readonly call: CallRoute;
   readonly chainId: ChainId;
   readonly light: NodeLightClient;
-  /** For `createClient` and `createTrader`, with `chainId`. */
+  /** For `createClient`, with `chainId`. */
   readonly checkpoint: LightClientOptions["checkpoint"];
   /** This node, and then those to which a client may fail over. */
   readonly urls: readonly string[];

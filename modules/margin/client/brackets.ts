@@ -1,22 +1,24 @@
 /** X235: orders with a size in the quote asset or a leverage, brackets, and what cancelling and amending do to a bracket. */
 
-import { formatSize, type MarketInfo } from "../../../client/catalog.ts";
-import { cancelOrder } from "../../../client/market_operations.ts";
-import { type Amendment, amendedOf, reduce } from "../../../client/markets/amend.ts";
+import { type MarketInfo, parseSize } from "../../../client/catalog.ts";
+import { type Amendment, amendedOf } from "../../../client/markets/amend.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { type CancelRequest, cancel, outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
 import { parsePercent } from "../../../client/units.ts";
-import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
-import { triggerForVersion } from "./calls.ts";
+import type { Side } from "../../../types/markets/markets.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
+import { isUnlinkedExitOf, mayBeUnlinkedExit, unusedExitsOf } from "./earlier_chains.ts";
+import { exitsOf } from "./exits.ts";
 import { feeTiersOf } from "./fees.ts";
+import { type Entry, placedOfOrder, placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
+import { cancelTriggerOf, EMPTY_ACCOUNT, type Operations, planChange, planPlacement } from "./planner.ts";
 import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
-import { BRACKET_ID_FIRST, type BracketTerms, bracketIdsOf, bracketOf, checkStopLoss } from "./terms.ts";
-import { type MarginAccountId, type Output, type TriggerView, triggerViewOf } from "./views.ts";
+import { type BracketTerms, bracketOf, checkStopLoss } from "./terms.ts";
+import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
 
 export interface PerpetualOrder extends Omit<MarginOrder, "size">, Sizing, BracketTerms {}
 
@@ -27,9 +29,6 @@ export interface PreviewRequest extends OfAnyAccount, Sizing, Pick<MarginOrder, 
   readonly market: MarketName;
   readonly side: Side;
 }
-
-type Trigger = Output<"health">["triggers"][number];
-type Entry = { readonly id: number; readonly market: number; readonly side: Side };
 
 const PREVIEW_DEPTH = 100;
 
@@ -58,13 +57,14 @@ export async function placePerpetual(context: MarginContext, side: Side, request
   if (!hasBracket) return place(context, side, { ...order, size });
   checkEntry(state, { side, reduceOnly: order.reduceOnly });
   const prices = { takeProfit: optionalDecimalOf(takeProfit, "takeProfit"), stopLoss: optionalDecimalOf(stopLoss, "stopLoss") };
-  const version = await context.version();
-  const placeTrigger = context.triggerPlacer(version);
-  let triggers: readonly Trigger[] = [];
+  const rules = { marginVersion: await context.version() };
+  let triggers: readonly StoredTrigger[] = [];
   const result = await place(context, side, { ...order, size }, undefined, (placing, { id, lots, ticks }) => {
     const entry = { id, side, lots, ticks: order.price === undefined ? undefined : ticks };
-    triggers = asInput(() => bracketOf(market, entry, prices, state.contract.mark)).map((each) => triggerForVersion(each, version));
-    return [placing, ...triggers.map((each) => placeTrigger({ ...each, subaccount: account.subaccount }))];
+    const exits = asInput(() => bracketOf(market, entry, prices, state.contract.mark));
+    const plans = exits.map((each) => planPlacement(placedOfTrigger(each, account.subaccount), rules));
+    triggers = plans.map(({ after }) => storedTriggerOf(after));
+    return [placing, ...plans.flatMap(({ operations }) => operations)];
   });
   const isUnfilled = result.status === "gone" && result.averagePrice === undefined;
   const isCancelled = isUnfilled && (await endBracket(context, { account, triggers }, request));
@@ -79,7 +79,7 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
   if (found === undefined) return receipt;
   const { account, entries } = found;
   const { triggers: open } = await context.funded(account);
-  async function unusedOf(entry: Entry): Promise<readonly Trigger[]> {
+  async function unusedOf(entry: Entry): Promise<readonly StoredTrigger[]> {
     const market = await context.market(entry.market);
     // Only the end of the entry counts. An index that lags would hide a fill, and the position would lose its stop.
     const end = await outcomeOf(context, market, {
@@ -89,8 +89,7 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
       number: account.subaccount,
       height: receipt.height,
     });
-    // A bracket has the size of its entry until that trades, also after the entry was amended.
-    return bracketIn(open, entry).filter(({ size }) => end.status === "gone" && formatSize(market, size) === end.remaining);
+    return end.status === "gone" ? unusedExitsOf({ ...entry, size: parseSize(market, end.remaining) }, open) : [];
   }
   const triggers = (await Promise.all(entries.map(unusedOf))).flat();
   if (triggers.length > 0) await cancelTriggers(context, { account, triggers }, request);
@@ -98,32 +97,36 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
 }
 
 export async function amendPerpetual(context: MarginContext, request: Amendment): Promise<PerpetualOrderResult> {
-  const amended = await amendedOf(context, request);
-  const { market, old, order, keptSize } = amended;
-  const account = await context.accountOf(request);
-  const { subaccount } = account;
-  const { operations } = context.module;
-  const bracket = bracketIn((await context.funded(account)).triggers, old);
-  const placeTrigger = context.triggerPlacer(bracket.length > 0 ? await context.version() : 1);
+  const { market, owner, old: resting, order, keptSize, how } = await amendedOf(context, request);
+  const account = { owner: owner.owner, subaccount: owner.number };
+  const old = placedOfOrder(resting, owner.number);
+  const bracket = exitsOf(old, (await context.funded(account)).triggers);
+  // Neither rule is read unless it matters.
+  const rules = { shrinking: keptSize !== undefined, marginVersion: bracket.length > 0 ? await context.version() : 1 };
   let triggers = bracket;
-  function resize(lots: number) {
-    triggers = bracket.map((each) => ({ ...each, size: Math.max(lots, each.size - old.size + lots) }));
-    return (lots === old.size ? [] : triggers).flatMap((each) => [
-      operations.cancelTrigger({ subaccount, market: each.market, id: each.id }),
-      placeTrigger({ ...each, subaccount }),
-    ]);
+  function operationsFor(changed: { readonly price?: number; readonly size: number }): Operations {
+    const plan = planChange({ ...EMPTY_ACCOUNT, triggers: bracket }, { old, next: { ...old, ...changed } }, rules, { resizesExits: true });
+    triggers = plan.exits;
+    return plan.operations;
   }
   const replace = () =>
-    place(context, old.side, { ...order, reduceOnly: old.isReduceOnly }, undefined, (placing, { lots, ticks }) => {
+    place(context, old.side, { ...order, reduceOnly: old.isReduceOnly }, undefined, (_, { lots, ticks }) => {
       for (const each of bracket) asInput(() => checkStopLoss(market, each, ticks));
-      return [cancelOrder({ subaccount, market: old.market, id: old.id, openSize: old.size }), placing, ...resize(lots)];
+      return operationsFor({ price: ticks, size: lots });
     });
-  const result = await (keptSize === undefined ? replace() : reduce(context, amended, resize(keptSize)));
+  async function shrink(size: number): Promise<MarginOrderResult> {
+    const receipt = await context.send(operationsFor({ size }), how);
+    return { ...(await outcomeOf(context, market, { ...owner, id: old.id, side: old.side, height: receipt.height })), receipt };
+  }
+  const result = await (keptSize === undefined ? replace() : shrink(keptSize));
   if (bracket.length === 0) return result;
-  const unfilled = result.status === "gone" ? result.remaining : undefined;
-  const isUnfilled = triggers.every(({ size }) => formatSize(market, size) === unfilled);
-  const isCancelled = isUnfilled && (await endBracket(context, { account, triggers }, request));
-  return { ...result, triggers: isCancelled ? [] : triggers.map((each) => triggerViewOf(market, each)) };
+  if (result.status === "gone") {
+    const unused = unusedExitsOf({ ...old, size: parseSize(market, result.remaining) }, triggers);
+    await endBracket(context, { account, triggers: unused }, request);
+    // The order was amended, so a read that fails must not look like a failed amendment.
+    triggers = exitsOf(old, (await context.health(account).catch(() => undefined))?.triggers ?? triggers);
+  }
+  return { ...result, triggers: triggers.map((each) => triggerViewOf(market, each)) };
 }
 
 async function stateOf(context: MarginContext, name: MarketName, account: MarginAccountId | undefined): Promise<MarginState> {
@@ -159,30 +162,24 @@ function checkEntry({ market, health }: MarginState, { side, reduceOnly }: Pick<
 const oppositeMessage = ({ symbol }: MarketInfo, held: number): string =>
   `Close the ${held > 0 ? "long" : "short"} position in ${symbol} first. Closing it would also end the take-profit and the stop-loss.`;
 
-const bracketIn = (triggers: readonly Trigger[], { id, market, side }: Entry): readonly Trigger[] =>
-  triggers.filter(
-    (each) =>
-      id < ORDER_ID_MAX && bracketIdsOf(id)[each.kind] === each.id && each.market === market && each.side !== side && each.isReduceOnly,
-  );
-
 /** The open orders that this request cancels, and whose bracket the chain does not know. Undefined if there is none. */
 async function findEntries(context: MarginContext, { id, market: name, subaccount }: CancelRequest) {
   const account = await context.accountOf({ subaccount });
   const { triggers = [] } = (await context.health(account)) ?? {};
-  if (!triggers.some((each) => each.id >= BRACKET_ID_FIRST && each.isExit !== true)) return undefined;
+  if (!triggers.some(mayBeUnlinkedExit)) return undefined;
   const market = name === undefined ? undefined : (await context.market(name)).market;
   const { orders = [] } = (await context.subaccount({ owner: account.owner, number: account.subaccount })) ?? {};
   const cancelled = orders.filter((each) => each.id === (id ?? each.id) && each.market === (market ?? each.market));
-  const entries = cancelled.filter((each) => bracketIn(triggers, each).some(({ isExit }) => isExit !== true));
+  const entries = cancelled.filter((each) => triggers.some((trigger) => isUnlinkedExitOf(each, trigger)));
   return entries.length === 0 ? undefined : { account, entries };
 }
 
 function cancelTriggers(
   context: MarginContext,
-  { account: { subaccount }, triggers }: { readonly account: MarginAccountId; readonly triggers: readonly Trigger[] },
+  { account: { subaccount }, triggers }: { readonly account: MarginAccountId; readonly triggers: readonly StoredTrigger[] },
   { prove, signal, feeCap }: OperationOptions,
 ): Promise<ProvableReceipt> {
-  const operations = triggers.map(({ market, id }) => context.module.operations.cancelTrigger({ subaccount, market, id }));
+  const operations = triggers.map(({ market, id }) => cancelTriggerOf({ subaccount, market, id }));
   return context.send(operations, { prove, signal, feeCap });
 }
 

@@ -91,7 +91,7 @@ export class MarginContext extends MarketsContext {
     return this.#operationOf(callForVersion(call, await this.version()));
   }
 
-  /** Returns what builds the operations that place triggers on a chain with this version. */
+  /** Returns what builds the operations that place triggers on a chain with this version. Released programs may call it. */
   triggerPlacer(version: number): (trigger: TriggerPlacement) => ModuleOperation {
     return (trigger) => this.#operationOf(triggerCallOf(trigger, version));
   }

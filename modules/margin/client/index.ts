@@ -66,6 +66,8 @@ export interface MarginClient extends ContractsClient, ProfitsClient, Repayments
   cancelAfter(deadline?: CancelAfterRequest): Promise<CancelAfterResult>;
   /** Places a stop or a take-profit order, which takes from the book once the mark reaches its price. Triggers are public. */
   trigger(trigger: orders.TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
+  /** Changes a trigger's prices or size. It keeps the lots that it covers. Before version 3 of margin, an exit may get another id. */
+  amendTrigger(change: orders.TriggerChangeRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
   cancelTrigger(trigger: MarginRequest<{ readonly id: number }>): Promise<Receipt>;
 
   /** Equity, margin, positions and triggers of any margin account. Undefined if the subaccount is none. */
@@ -123,6 +125,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       cancel: (request) => brackets.cancelWithBrackets(context, request),
       cancelAfter: (deadline) => cancelAfter(context, deadline),
       trigger: (request) => orders.trigger(context, request),
+      amendTrigger: (request) => orders.amendTrigger(context, request),
       cancelTrigger: (request) => orders.cancelTrigger(context, request),
       health: (account) => reads.health(context, account),
       positions: async (account) => (await reads.health(context, account))?.positions ?? [],

@@ -15,9 +15,11 @@ import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
-import { triggerForVersion } from "./calls.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
-import { BRACKET_ID_FIRST, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
+import { hasTriggerOptions } from "./earlier_chains.ts";
+import { placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
+import { cancelTriggerOf, planChange, planPlacement } from "./planner.ts";
+import { amendedTriggerOf, BRACKET_ID_FIRST, type TriggerAmendment, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
 import { type TriggerView, triggerViewOf } from "./views.ts";
 
 export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
@@ -32,6 +34,8 @@ export type Closing = Omit<MarginOrder, "size" | "reduceOnly"> & { readonly size
 
 /** `id` is below 2^32, and by default above those of the account's other triggers, brackets aside. */
 export type TriggerRequest = MarginRequest<TriggerTerms & { readonly market: MarketName; readonly id?: number | undefined }>;
+
+export type TriggerChangeRequest = MarginRequest<TriggerAmendment & { readonly id: number }>;
 
 export type Takeover = MarginRequest<{
   /** The account to take from, such as an entry of `takeovers()`. */
@@ -156,26 +160,47 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   if (followsPosition === true && size !== undefined && position !== 0)
     throw inputError("A trigger that follows its position takes no size.");
   const asked = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
-  const fields = triggerForVersion({ ...asked, ...(persists === false && { persists }) }, version);
-  checkTrigger(fields, position);
+  checkTrigger(asked, position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
-  const placeTrigger = context.triggerPlacer(version);
-  const receipt = await context.send([placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
-  return { ...triggerViewOf(market, { ...fields, id }), receipt };
+  const placed = { ...placedOfTrigger({ ...asked, id }, account.subaccount), persists };
+  const { operations, after } = planPlacement(placed, { marginVersion: version });
+  return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
+
+export async function amendTrigger(context: MarginContext, request: TriggerChangeRequest): ReturnType<typeof trigger> {
+  checkKeys(request, keysOf("id", "triggerPrice", "limit", "size"), 'amendTrigger({ id, triggerPrice: "94000" })');
+  const { id, triggerPrice, limit, size, subaccount: given, ...how } = request;
+  wholeNumberOf(id, "id", 2 ** 32);
+  const named = Object.entries({ triggerPrice, limit, size }).flatMap(([name, text]) => (text === undefined ? [] : decimalOf(text, name)));
+  if (named.length === 0) throw inputError("Give a new trigger price, limit or size.");
+  const { owner, subaccount } = await context.accountOf({ subaccount: given });
+  // The orders are read first, so that a fill in between counts as cover.
+  const { orders = [] } = (await context.subaccount({ owner, number: subaccount })) ?? {};
+  const health = await context.funded({ owner, subaccount });
+  const old = health.triggers.find((each) => each.id === id);
+  if (old === undefined) throw noTrigger(id);
+  const [{ market, stored }, marginVersion] = await Promise.all([context.contract(old.market), context.version()]);
+  const next = asInput(() => amendedTriggerOf(market, old, request, stored.mark));
+  checkTrigger(next, 0);
+  const change = { old: placedOfTrigger(old, subaccount), next: placedOfTrigger(next, subaccount), keepsSize: size === undefined };
+  const { operations, after } = planChange({ ...health, orders }, change, { marginVersion, shrinking: false }, {});
+  return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
+}
+
+const noTrigger = (id: number) => notSent("orderNotFound", `The subaccount has no trigger ${id}. It may have fired or ended.`);
 
 function checkOptions({ reduceOnly, rests, persists, followsPosition }: TriggerTerms, version: number): void {
   if (persists !== true && followsPosition !== true) return;
   const what = persists === true ? "persists" : "follows its position";
   if (reduceOnly === false) throw inputError(`A trigger that ${what} must be reduce-only.`);
   if (persists === true && rests === true) throw inputError("A trigger either persists or rests in the book. Choose one.");
-  if (version === 1) throw inputError(`A trigger that ${what} needs version 2 of margin, and this chain has version 1.`);
+  if (!hasTriggerOptions(version)) throw inputError(`A trigger that ${what} needs version 2 of margin, and this chain has version 1.`);
 }
 
 /** The chain would accept these, and the trader would rely on a trigger that does not trade. */
-function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit, rests }: ReturnType<typeof triggerOf>, position: number): void {
+function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit, rests }: Omit<StoredTrigger, "id">, position: number): void {
   const sign = side === "buy" ? 1 : -1;
   if (isReduceOnly && sign * position > 0)
     throw inputError(`A reduce-only trigger that ${side}s cannot reduce a ${side === "buy" ? "long" : "short"} position.`);
@@ -189,8 +214,8 @@ export async function cancelTrigger(context: MarginContext, request: MarginReque
   wholeNumberOf(id, "id", 2 ** 32);
   const account = await context.accountOf({ subaccount: given });
   const market = (await context.funded(account)).triggers.find((each) => each.id === id)?.market;
-  if (market === undefined) throw notSent("orderNotFound", `The subaccount has no trigger ${id}. It may have fired or ended.`);
-  return context.send([context.module.operations.cancelTrigger({ subaccount: account.subaccount, market, id })], { ...how, urgent: true });
+  if (market === undefined) throw noTrigger(id);
+  return context.send([cancelTriggerOf({ subaccount: account.subaccount, market, id })], { ...how, urgent: true });
 }
 
 /** FE7: it is sent alone and open, because only then is it urgent. */

@@ -1,10 +1,12 @@
 /** Turns orders and triggers in decimals into ticks and lots, for the SDK and the dashboard alike. Each function throws InputError. */
 
-import { formatPrice, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
+import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { priceBeyond } from "../../../client/market_preview.ts";
 import { InputError } from "../../../client/units.ts";
 import type { Side } from "../../../types/markets/markets.ts";
+import { TRIGGERS_MAX } from "../wire/contracts.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
+import type { StoredTrigger } from "./order_terms.ts";
 
 /** Subaccount 0 is left to spot orders, which a margin account cannot place (X30). */
 export const MARGIN_SUBACCOUNT = 1;
@@ -35,8 +37,13 @@ export interface TriggerTerms {
   readonly followsPosition?: boolean | undefined;
 }
 
-/** The fields of a trigger. `position` is in lots, negative if short, and `mark` in ticks. */
-export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, mark }: Readonly<Record<"position" | "mark", number>>) {
+/** The fields of a trigger. `position` is in lots, negative if short, and `mark` in ticks. Without a mark, the trigger
+ *  price may have been reached. */
+export function triggerOf(
+  market: MarketInfo,
+  terms: TriggerTerms,
+  { position, mark }: { readonly position: number; readonly mark: number | undefined },
+) {
   const { kind, side = position > 0 ? "sell" : "buy", reduceOnly: isReduceOnly = true } = terms;
   if (kind !== "stop" && kind !== "takeProfit") throw new InputError('the kind must be "stop" or "takeProfit"');
   if (side !== "buy" && side !== "sell") throw new InputError('the side must be "buy" or "sell"');
@@ -46,12 +53,35 @@ export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, m
   const limit =
     terms.limit === undefined ? priceBeyond(side, triggerPrice, TRIGGER_SLIPPAGE_PPM) : priceNamed(market, terms.limit, "the limit");
   const isBelow = (kind === "stop") === (side === "sell");
-  if (isBelow ? triggerPrice >= mark : triggerPrice <= mark) {
+  if (mark !== undefined && (isBelow ? triggerPrice >= mark : triggerPrice <= mark)) {
     const name = `${kind === "stop" ? "stop" : "take-profit order"} that ${side}s`;
     throw new InputError(`the trigger price of a ${name} must be ${isBelow ? "below" : "above"} the mark, ${formatPrice(market, mark)}`);
   }
   const size = terms.size === undefined ? Math.abs(position) : parseSize(market, terms.size);
   return { market: market.market, side, kind, isReduceOnly, triggerPrice, limit, size, ...chosenOptionsOf(terms) };
+}
+
+/** What is left out stays as it is, except that the limit keeps its distance from the trigger price. */
+export interface TriggerAmendment {
+  readonly triggerPrice?: string | undefined;
+  readonly limit?: string | undefined;
+  /** The size that is open afterwards. A trigger that gets one no longer follows its position. */
+  readonly size?: string | undefined;
+}
+
+/** The prices and the size of an amended trigger. One that has fired may keep its trigger price. */
+export function amendedTriggerOf(market: MarketInfo, old: StoredTrigger, change: TriggerAmendment, mark: number): StoredTrigger {
+  const { triggerPrice = formatPrice(market, old.triggerPrice), size = formatSize(market, old.size) } = change;
+  const moved = priceNamed(market, triggerPrice, "the trigger price") - old.triggerPrice;
+  const { limit = formatPrice(market, Math.max(1, old.limit + moved)) } = change;
+  const terms = { kind: old.kind, side: old.side, reduceOnly: old.isReduceOnly, rests: old.rests, triggerPrice, limit, size };
+  return { ...triggerOf(market, terms, { position: 0, mark: moved === 0 ? undefined : mark }), id: old.id };
+}
+
+/** The two lowest ids that none of an account's triggers has. */
+export function freeTriggerIds(triggers: readonly StoredTrigger[] = []): readonly [number, number] {
+  const ids = Array.from({ length: TRIGGERS_MAX + 2 }, (_, at) => at + 1);
+  return ids.filter((id) => !triggers.some((each) => each.id === id)).slice(0, 2) as [number, number];
 }
 
 /** The marks at which the reduce-only triggers of an entry fire. */

@@ -1,144 +1,159 @@
-/** Signs and sends a trader's actions, in the worker. The key comes with each action, and is not kept beyond it. */
+/** Signs and sends a trader's actions through the SDK's client, in the worker. The key comes with each action, and is not kept beyond it. */
 
+import { doneOf, type Nodes } from "../../../client/dashboard/customers/signed_task.ts";
 import { signerOf } from "../../../client/dashboard/proof/signer_of.ts";
-import type { Node } from "../../../client/dashboard/proof/worker.ts";
-import { isNotFound } from "../../../client/http.ts";
-import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
-import { linked, openAccount } from "../../../client/operations.ts";
-import type { Rpc } from "../../../client/rpc.ts";
-import { createTrader, type Trader } from "../../../client/trader.ts";
+import { cancelAllOrders, cancelOrder, deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
+import { MarketsContext } from "../../../client/markets/context.ts";
+import { featuresOf } from "../../../client/markets/features.ts";
+import { isReduction } from "../../../client/markets/reduction.ts";
+import { type Client, createClient } from "../../../client/modules/client.ts";
+import { orThrow } from "../../../client/modules/errors.ts";
+import { ownOpening } from "../../../client/modules/own_opening.ts";
+import { encodeOperations } from "../../../client/modules/transactions.ts";
+import { moduleVersion } from "../../../client/modules/versions.ts";
+import type { Signer } from "../../../client/signer.ts";
+import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
-import { modulesRoute } from "../../../types/rpc/module_routes.ts";
-import type { Operation } from "../../../types/transactions/transaction.ts";
-import { describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
-import { triggerCallOf, triggerForVersion } from "../client/calls.ts";
+import { unusedExitsOf } from "../client/earlier_chains.ts";
+import { placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
+import { cancelTriggerOf, type Operations, type Plan, planChange, planPlacement, type Rules, sealingOf } from "../client/planner.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
 interface Sender {
-  readonly rpc: Rpc;
-  readonly trader: Trader;
+  readonly context: MarketsContext;
   readonly owner: AccountId;
   readonly subaccount: number;
 }
 
-const MARGIN_WORDS = { freeTooLow: "Your equity does not cover the margin of this order. Move more to Perpetuals, or trade less." };
+interface Connection {
+  readonly client: Client;
+  /** Those of the actions that are under way. */
+  readonly signers: Set<Signer>;
+}
 
-/** Actions that overlap share one trader, or they could choose the same nonce. */
-const busy = new Map<AccountId, { readonly trader: Trader; users: number }>();
+const MARGIN_WORDS = { freeTooLow: "Your equity does not cover the margin of this order. Move more to Perpetuals, or trade less." };
+const MOVE_WORDS = { freeTooLow: "Less than that is available in Spot. Move less, or cancel open orders." };
+
+/** A key keeps its client, which knows the working node, the sealing key and the block of the last action. */
+const connections = new WeakMap<Nodes, Map<string, Connection>>();
 
 export const identify = (seed: string): AccountId | undefined => signerOf({ type: "seed", seed })?.id;
 
-export async function perform({ key, subaccount, act }: SignedTask, node: Pick<Node, "rpc" | "chainId" | "checkpoint">): Promise<Sent> {
-  const { rpc, chainId, checkpoint } = node;
-  const account = signerOf(key);
-  if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
-  const shared = busy.get(account.id) ?? { trader: createTrader({ rpc, chainId, account, checkpoint }), users: 0 };
-  busy.set(account.id, shared);
-  shared.users++;
+export async function perform(task: SignedTask, nodes: Nodes): Promise<Sent> {
+  const signer = signerOf(task.key);
+  if (signer === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
+  const { client, signers } = connectionOf(nodes, signer);
+  signers.add(signer);
   try {
-    const sender = { rpc, trader: shared.trader, owner: key.type === "agent" ? key.owner : account.id, subaccount };
-    return await (act.type === "trade" ? trade(sender, await supportedBy(rpc, act.groups)) : move(sender, act));
+    return await performWith(client, task);
   } finally {
-    if (--shared.users === 0) busy.delete(account.id);
+    signers.delete(signer);
   }
 }
 
-/** X238: on a chain that cannot reduce an order, it is replaced. */
-export async function supportedBy(rpc: Rpc, groups: readonly (readonly Step[])[]): Promise<readonly (readonly Step[])[]> {
-  if (!groups.flat().some(({ type }) => type === "reduce")) return groups;
-  const [status, catalog] = await Promise.all([rpc.status(), rpc.catalog()]);
-  const revision = status.ok && catalog.ok && (catalog.value.version ?? 1) > 1 ? (status.value.revision ?? 0) : 0;
-  if (changesOf(Math.min(revision, LATEST_REVISION)).reductionsKeepPriority) return groups;
-  const replacing = (step: Step): readonly Step[] =>
-    step.type === "reduce"
-      ? [
-          { type: "cancel", order: step.old },
-          { type: "place", order: step.order },
-        ]
-      : [step];
-  return groups.map((steps) => steps.flatMap(replacing));
+/** `client` signs with the key of the task. */
+export function performWith(client: Client, { key, subaccount, act }: SignedTask): Promise<Sent> {
+  const context = new MarketsContext(client);
+  const sender = { context, owner: key.type === "agent" ? key.owner : context.account, subaccount };
+  return act.type === "move"
+    ? doneOf(move(sender, act), MOVE_WORDS)
+    : doneOf(trade(sender, act.groups), subaccount === 0 ? {} : MARGIN_WORDS);
 }
 
-export async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
-  const { rpc, trader, owner, subaccount } = sender;
-  const version = await versionFor(rpc, groups.flat());
-  if (version === undefined) return { isDone: false, text: "The venue did not respond, so nothing was sent. Try again." };
-  const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, { subaccount, version })))));
-  const done = describe(result, subaccount === 0 ? {} : MARGIN_WORDS);
-  const steps = groups.flat();
-  if (done.isDone && steps.every(({ type }) => type.startsWith("cancel"))) return { ...done, text: "Cancelled." };
-  const order = steps.find((step) => step.type === "place")?.order;
-  if (done.isDone && order === undefined) return { ...done, text: "Saved. It is listed under Open orders." };
-  if (!done.isDone || order === undefined || result.type !== "executed") return done;
-  const sent = { ...done, text: "The order was sent.", order: { market: order.market, subaccount, id: order.id, price: order.price } };
-  // A larger trigger also protects what the order had filled before it was amended. The chain ends the exits that it knows (X264).
-  const bracket = steps.flatMap((step) =>
-    step.type === "placeTrigger" && step.trigger.size === order.size && !triggerForVersion(step.trigger, version).isExit
-      ? [[{ ...step, type: "cancelTrigger" } as const]]
-      : [],
-  );
-  if (bracket.length === 0) return sent;
+function connectionOf(nodes: Nodes, { id, signingKey }: Signer): Connection {
+  const byKey = connections.get(nodes) ?? new Map<string, Connection>();
+  const known = byKey.get(`${id} ${signingKey}`);
+  if (known !== undefined) return known;
+  const signers = new Set<Signer>();
+  const sign: Signer["sign"] = (message) => {
+    const [signer] = signers;
+    assert(signer !== undefined, "the client signs only during an action");
+    return signer.sign(message);
+  };
+  const { urls, chainId, checkpoint } = nodes;
+  const connection = { client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign } }), signers };
+  connections.set(nodes, byKey.set(`${id} ${signingKey}`, connection));
+  return connection;
+}
+
+async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
+  const { context, owner, subaccount } = sender;
+  const rules = await rulesFor(context, groups.flat());
+  const planned = groups.map((steps) => steps.map((step) => planOf(step, subaccount, rules)));
+  const slots = planned.flatMap((group) => linkedSlotsOf(group.flatMap(({ operations }) => operations)));
+  const plans = planned.flat().filter((each): each is Plan => "after" in each);
+  const placed = plans.flatMap(({ after, isInPlace }) => (isInPlace ? [] : after));
+  const urgent = plans.length === 0 && planned.flat().length === 1;
+  const { height } = await context.send(slots, { atomic: false, prove: false, sealed: sealingOf(placed), urgent });
+  if (plans.length === 0) return { isDone: true, text: "Cancelled." };
+  const order = placed.find(({ trigger }) => trigger === undefined);
+  if (order === undefined) return { isDone: true, text: "Saved. It is listed under Open orders." };
+  const { market, id, price } = order;
+  const sent = { isDone: true, text: "The order was sent.", order: { market, subaccount, id, price } };
+  const triggers = plans.flatMap(({ after, exits }) => (after.trigger === undefined ? exits : storedTriggerOf(after)));
+  const cancels = unusedExitsOf(order, triggers).map((trigger): Step[] => [{ type: "cancelTrigger", trigger }]);
+  if (cancels.length === 0) return sent;
   // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
-  const entry = await rpc.order({ owner, number: subaccount, id: order.id, from: result.status.height });
-  if (!entry.ok || entry.value.status !== "gone" || entry.value.filledSize > 0) return sent;
-  if ((await trade(sender, bracket)).isDone) return sent;
+  const entry = await context.client.read((rpc) => rpc.order({ owner, number: subaccount, id, from: height })).catch(() => undefined);
+  if (entry?.status !== "gone" || entry.filledSize > 0 || (await doneOf(trade(sender, cancels))).isDone) return sent;
   return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
 }
 
-/** The version of margin, if a step depends on it. Undefined if the node does not say, since a guess could place a weaker stop. */
-async function versionFor(rpc: Rpc, steps: readonly Step[]): Promise<number | undefined> {
-  if (!steps.some((step) => step.type === "placeTrigger")) return 1;
-  const list = await rpc.call(modulesRoute, {}, {});
-  return list.ok ? (list.value.modules.find(({ id }) => id === margin.id)?.version ?? 1) : undefined;
+/** A rule is read only if a step depends on it. A failed read fails the action, since a guess could place a weaker stop. */
+async function rulesFor(context: MarketsContext, steps: readonly Step[]): Promise<Rules> {
+  const mayShrink = steps.some((step) => step.type === "amend" && isReduction(step.change.old, step.change.next));
+  const hasTriggers = steps.some(
+    (step) =>
+      step.type === "placeTrigger" || (step.type === "amend" && (step.change.old.trigger ?? step.account.triggers[0]) !== undefined),
+  );
+  const [features, marginVersion] = await Promise.all([
+    mayShrink ? featuresOf(context) : undefined,
+    hasTriggers ? moduleVersion(context.client, margin) : 1,
+  ]);
+  return { shrinking: features?.shrinking === true, marginVersion };
 }
 
-function operationsOf(step: Step, { subaccount, version }: Readonly<Record<"subaccount" | "version", number>>): readonly Operation[] {
+function planOf(step: Step, subaccount: number, rules: Rules): Plan | Pick<Plan, "operations"> {
   switch (step.type) {
     case "place":
-      return [placeOrder({ ...step.order, subaccount })];
-    case "cancel":
-      return [cancelOrder({ ...step.order, subaccount })];
-    case "reduce":
-      return [cancelOrder({ ...step.old, subaccount, keptSize: step.order.size })];
-    case "cancelAll":
-      return [cancelAllOrders({ subaccount })];
-    case "placeTrigger": {
-      const { name, input } = triggerCallOf({ ...triggerForVersion(step.trigger, version), subaccount }, version);
-      return marginOperation(name, input);
+      return planPlacement(placedOfOrder(step.order, subaccount), rules);
+    case "placeTrigger":
+      return planPlacement(placedOfTrigger(step.trigger, subaccount), rules);
+    case "amend": {
+      const { account, change, newId } = step;
+      const own = { ...change, old: { ...change.old, subaccount }, next: { ...change.next, subaccount } };
+      return planChange(account, own, rules, { resizesExits: true, newId: newId === undefined ? undefined : () => newId });
     }
+    case "cancel":
+      return { operations: [cancelOrder({ ...step.order, subaccount })] };
+    case "cancelAll":
+      return { operations: [cancelAllOrders({ subaccount })] };
     case "cancelTrigger":
-      return marginOperation(step.type, { ...step.trigger, subaccount });
+      return { operations: [cancelTriggerOf({ ...step.trigger, subaccount })] };
     default:
       return step satisfies never;
   }
 }
 
+/** One operation stays as it is, so that the client knows its module and its gas. */
+const linkedSlotsOf = (operations: Operations): Operations =>
+  operations.length === 1
+    ? operations
+    : orThrow(encodeOperations(operations, { isAtomic: true }), { what: "It was not sent", type: "notSent" }).slots;
+
 /** Money between the subaccounts passes through the main account. All is linked, so nothing is opened or paid for a move that fails. */
-async function move({ rpc, trader, owner, subaccount }: Sender, { from, to, asset, grains }: Act & { type: "move" }): Promise<Sent> {
-  const operations: Operation[] = [];
+async function move({ context, owner, subaccount }: Sender, { from, to, asset, grains }: Act & { type: "move" }): Promise<Sent> {
+  const operations: Operations[number][] = [];
   if (from !== "main") {
-    const [own, genesis] = await Promise.all([rpc.account({ account: owner, asset }, { nonces: 0 }), rpc.genesis()]);
-    // CS14: a cold fee account is revived before the transaction runs, so opening it would fail.
-    const isClosed = own.ok && own.value.available === undefined && genesis.ok && asset !== genesis.value.genesis.parameters.feeAsset;
-    if (isClosed) operations.push(openAccount({ account: owner, asset }));
-    operations.push(...(from === "spot" ? [withdraw({ asset, grains })] : marginOperation("withdraw", { subaccount, grains })));
+    operations.push(...(await ownOpening(context.client, { asset })));
+    operations.push(from === "spot" ? withdraw({ asset, grains }) : { api: margin, name: "withdraw", input: { subaccount, grains } });
   }
   if (to !== "main") {
     const number = to === "spot" ? 0 : subaccount;
-    if (isNotFound(await rpc.subaccount({ owner, number }))) operations.push(openSubaccount({ subaccount: number }));
-    operations.push(...(to === "spot" ? [deposit({ asset, grains })] : marginOperation("deposit", { subaccount, asset, grains })));
+    if ((await context.subaccount({ owner, number })) === undefined) operations.push(openSubaccount({ subaccount: number }));
+    operations.push(to === "spot" ? deposit({ asset, grains }) : { api: margin, name: "deposit", input: { subaccount, asset, grains } });
   }
-  return describe(await trader.send(linked(operations)), {
-    freeTooLow: "Less than that is available in Spot. Move less, or cancel open orders.",
-  });
-}
-
-function marginOperation(name: keyof typeof margin.operations, fields: object): readonly Operation[] {
-  const layout = margin.operations[name];
-  const payload = new Uint8Array(layout.bytes);
-  layout.encode(fields as never, payload, 0);
-  return encodeLongOperation({ module: margin.id, operation: layout.number, payload });
+  await context.send(operations, { prove: false });
+  return { isDone: true, text: "Done." };
 }

@@ -4,6 +4,7 @@ import type { SigningKey } from "../../../client/dashboard/proof/signing_key.ts"
 import type { Done } from "../../../client/dashboard/session.ts";
 import type { NewOrder, OrderName } from "../../../client/market_operations.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { Account, Change } from "../client/planner.ts";
 import type { Output } from "../client/views.ts";
 
 /** Proves the signed lots of a position. */
@@ -19,8 +20,8 @@ export type Trigger = Output<"health">["triggers"][number];
 export type Step =
   | { readonly type: "place"; readonly order: NewOrder }
   | { readonly type: "cancel"; readonly order: OrderName }
-  /** X238: `order` is `old` with a smaller size. It keeps its place in the queue, or replaces `old` on a chain without that rule. */
-  | { readonly type: "reduce"; readonly old: OrderName; readonly order: NewOrder }
+  /** The worker plans it, for the subaccount of the task. A replacement gets `newId`, or else the old id. */
+  | { readonly type: "amend"; readonly change: Change; readonly account: Account; readonly newId?: number | undefined }
   | { readonly type: "cancelAll" }
   | { readonly type: "placeTrigger"; readonly trigger: Trigger }
   | { readonly type: "cancelTrigger"; readonly trigger: Pick<Trigger, "id" | "market"> };

@@ -1,8 +1,10 @@
 /** The logic of the trading screen: what the ticket signs and says, what a change of an order sends, the CSV files, and the portfolio. */
 
 import t from "tap";
+import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { planChange } from "../client/planner.ts";
 import { bracketIdsOf } from "../client/terms.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
 import { firedTextOf } from "../panel/screen/checks.ts";
@@ -11,7 +13,7 @@ import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
 import { movableOf, returnOf, waitingOf } from "../panel/screen/own.ts";
 import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
 import { profitOf, worthOf } from "../panel/screen/profit.ts";
-import { supportedBy, trade } from "../panel/signing.ts";
+import { performWith } from "../panel/signing.ts";
 
 const USD = 1_000_000;
 const [spot] = CATALOG.markets;
@@ -131,20 +133,22 @@ t.test("X16: a bracket follows its entry, and outlives one that has fills", asyn
   const withStop = (size: number) => ({ ...healthOf(0), triggers: [{ ...stop, size }] });
   t.match(cancellingOf(order, withStop(1_000)), [{ order: { openSize: 1_000 } }, { type: "cancelTrigger" }]);
   t.strictSame(cancellingOf(order, withStop(1_500)), [{ type: "cancel", order: { market: 2, id: 7, openSize: 0 } }]);
-  t.match(amendingOf(perpetual, order, { price: "91", size: "2" }, withStop(1_500)), [
-    { type: "cancel", order: { openSize: 1_000 } },
-    { order: { id: 7, price: 9_100, size: 2_000, tillMs: 5, mode: "postOnly" } },
-    { type: "cancelTrigger" },
-    { trigger: { id: stop.id, size: 2_500 } },
-  ]);
+  const [{ account, change }] = amendingOf(perpetual, order, { price: "91", size: "2" }, withStop(1_500));
+  t.match(planChange(account, change, { shrinking: true, marginVersion: 1 }, { resizesExits: true }), {
+    after: { id: 7, price: 9_100, size: 2_000, tillMs: 5, mode: "postOnly" },
+    exits: [{ id: stop.id, size: 2_500 }],
+  });
   t.strictSame(amendingOf(perpetual, order, { price: "90", size: "1" }, undefined), [], "an unchanged order keeps its place");
   t.throws(() => amendingOf(perpetual, order, { price: "79", size: "1" }, withStop(1_000)), /stop-loss must be below/);
-  const moved = amendingTriggerOf(perpetual, { ...stop, size: 1 }, { price: "85", size: "1" }, 10_000);
-  t.match(moved[1].trigger, { triggerPrice: 8_500, limit: 8_100 });
+  const moved = amendingTriggerOf(perpetual, { ...stop, size: 1 }, { price: "85", size: "1" }, 10_000, NOTHING);
+  t.match(moved[0].change.next, { trigger: { price: 8_500 }, price: 8_100 });
 
   const held = { health: withStop(1_000), position: { market: 2, size: 1_000, mark: 10_000 } };
   t.match(protectingOf(perpetual, held, { takeProfit: "120", stop: "80" }), { length: 1, 0: { trigger: { kind: "takeProfit" } } });
   t.match(protectingOf(perpetual, held, { takeProfit: "", stop: " " }), { length: 1, 0: { type: "cancelTrigger" } });
+  const waiting = { ...held, health: { triggers: [{ ...stop, size: 1_000, pendingSize: 1_000, isExit: true, entryId: 7 }] } };
+  const protecting = protectingOf(perpetual, waiting, { takeProfit: "", stop: "80" });
+  t.match(protecting, [{ type: "placeTrigger" }], "X264: the stop of an unfilled entry does not protect the position");
 });
 
 const ENTRY = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs: 0, isPostOnly: true };
@@ -152,19 +156,20 @@ const answering = (value: object) => async () => ({ ok: true, value });
 
 /** Returns the operations of each transaction. Every order ends without a fill. */
 async function sentFor(steps, { revision = 1, version = 2, marginVersion = 1 } = {}) {
-  const call = answering({ modules: [{ id: 7, version: marginVersion }] });
+  const call = answering({ configured: [], modules: [{ id: 7, version: marginVersion }] });
   const rpc = {
-    call,
     status: answering({ revision }),
-    catalog: answering({ version }),
+    catalog: answering({ version, assets: [], traded: [], markets: [] }),
     order: answering({ status: "gone", filledSize: 0 }),
   };
   const sent = [];
   async function send(operations) {
-    sent.push(operations.map((each) => decodeMarketOperation(each)));
-    return { type: "executed", status: { height: 1, code: 0 } };
+    sent.push(encodeOperations(operations, { isAtomic: false }).slots.map((each) => decodeMarketOperation(each)));
+    return { height: 1 };
   }
-  await trade({ rpc, trader: { send }, subaccount: 1 }, await supportedBy(rpc, [steps]));
+  const chain = async () => ({ genesis: { assets: [], parameters: {} } });
+  const client = { account: "owner", send, chain, read: async (request) => (await request(rpc, call)).value };
+  await performWith(client, { key: { type: "seed" }, subaccount: 1, act: { type: "trade", groups: [steps] } });
   return sent;
 }
 
@@ -178,7 +183,7 @@ t.test("X238: a smaller size keeps its place, and is a replacement on a chain wi
         { type: "place", id: 7, size: 400 },
       ],
     ]);
-  t.match(amendingOf(perpetual, ENTRY, { price: "91", size: "0.4" }, undefined), [{ type: "cancel" }, { type: "place" }]);
+  t.match(await sentFor(amendingOf(perpetual, ENTRY, { price: "91", size: "0.4" }, undefined)), [[{ type: "cancel" }, { type: "place" }]]);
 });
 
 t.test("X16: an amended order that ends unfilled leaves the stop of what it had filled before", async (t) => {

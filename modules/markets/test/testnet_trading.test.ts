@@ -106,7 +106,7 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
   const genesis = await rpc.genesis();
   const account = accountFromSeed(fromHex(seed));
   if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
-  const node = { rpc, chainId: genesis.value.chainId, checkpoint: "genesis" };
+  const node = { urls: [baseUrl], chainId: genesis.value.chainId, checkpoint: "genesis" };
   const deposit = (grains: number) =>
     perform({ key: { type: "seed", seed }, subaccount: 1, act: { type: "move", from: "main", to: "spot", asset: 1, grains } }, node);
   const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });

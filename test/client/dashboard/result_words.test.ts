@@ -11,7 +11,6 @@ import { lending } from "../../../modules/lending/api.ts";
 import { LENDING_WORDS } from "../../../modules/lending/panel/signing.ts";
 import { margin } from "../../../modules/margin/api.ts";
 import { outcomeText } from "../../../modules/markets/panel/order_words.ts";
-import { describe } from "../../../modules/markets/panel/trading.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING } from "../../../node/ingress/refusals.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
@@ -70,22 +69,18 @@ t.test("LG14: each code that a customer can meet has a trader's words", async (t
 
 t.test("LG14: no kind of failure shows the node's advice", async (t) => {
   const advice = "Sign again with an unused nonce.";
-  const executed = (operationCodes, operationCodeNames, codeName = "operationsFailed") => ({
-    type: "executed",
-    status: { code: 110, codeName, operationCodes, operationCodeNames, advice },
-  });
+  const describe = (details) => doneOf(Promise.reject(new ClientError(advice, { ...details, advice })));
+  const executed = (reason, results) => ({ type: "executed", reason, receipt: { results } });
   const cases = [
-    [executed([1, 69], ["linkedOperationFailed", "marketClosed"]), wordsOf("marketClosed")],
-    [executed([0, 71], ["ok", "orderNotFound"]), `Only a part was done. ${wordsOf("orderNotFound")}`],
-    [executed([], [], "blockFull"), wordsOf("blockFull")],
-    [{ type: "failed", failure: { type: "refused", code: "poolFull", advice } }, wordsOf("poolFull")],
-    [{ type: "failed", failure: { type: "unreachable" } }, wordsOf("unanswered")],
-    [{ type: "dropped", refusal: { code: "expired", advice } }, wordsOf("expired")],
+    [executed("marketClosed", ["linkedOperationFailed", "marketClosed"]), wordsOf("marketClosed")],
+    [executed("orderNotFound", ["ok", "orderNotFound"]), `Only a part was done. ${wordsOf("orderNotFound")}`],
+    [executed("blockFull", []), wordsOf("blockFull")],
+    ...["poolFull", "unanswered", "expired"].map((reason) => [{ type: "unfinished", reason }, wordsOf(reason)]),
     [{ type: "notSent", reason: "generating" }, wordsOf("generating")],
-    [{ type: "deadline", mayHappenUntil: 9 }, UNCONFIRMED],
+    [{ type: "unfinished", reason: "deadline", mayHappenUntil: 9 }, UNCONFIRMED],
   ];
-  for (const [result, text] of cases) t.same(describe(result), { isDone: false, text });
-  t.match(describe(executed([250], ["someNewCode"])).text, /support the reason "some new code"\.$/);
+  for (const [details, text] of cases) t.same(await describe(details), { isDone: false, text });
+  t.match((await describe(executed("someNewCode", []))).text, /support the reason "some new code"\.$/);
   const refused = new ClientError(advice, { type: "executed", reason: "accountOwes", advice });
   t.same(await doneOf(Promise.reject(refused)), { isDone: false, text: wordsOf("accountOwes") });
 });

@@ -2,6 +2,7 @@
 
 import type { Catalog, MarketInfo } from "../../../../client/catalog.ts";
 import { priceText } from "../../../../client/dashboard/units.ts";
+import { isReduction } from "../../../../client/markets/reduction.ts";
 import { percentText } from "../../../markets/panel/numbers.ts";
 import type { StoredContract } from "../../client/views.ts";
 import type { Step } from "../tasks.ts";
@@ -34,7 +35,9 @@ export const middleOf = (bid: number | null | undefined, ask: number | null | un
 
 /** `reference` is the mark, or the middle of a spot market's book; 0 if there is none. Undefined if the order needs no question. */
 export function questionOf(market: MarketInfo, steps: readonly Step[], reference: number): string | undefined {
-  const order = steps.find((step) => step.type === "place")?.order;
+  const { old, next } = steps.find((step) => step.type === "amend")?.change ?? {};
+  const amended = old && next && next.trigger === undefined && !isReduction(old, next) ? next : undefined;
+  const order = steps.find((step) => step.type === "place")?.order ?? amended;
   return order && farTextOf(market, order, { name: market.isContract ? "mark" : "market price", ticks: reference });
 }
 

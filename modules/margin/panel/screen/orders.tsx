@@ -87,7 +87,8 @@ function ofTrigger({ contracts }: OrdersProps, trigger: Trigger, market: MarketI
     condition: `Mark ${(kind === "stop") === (side === "sell") ? "≤" : "≥"} ${priceText(market, triggerPrice)}`,
     placedMs: null,
     cancelling: [{ type: "cancelTrigger", trigger }],
-    stepsOf: ([price, size]) => (mark === undefined ? undefined : amendingTriggerOf(market, trigger, { price, size }, mark)),
+    stepsOf: ([price, size], latest) =>
+      mark === undefined ? undefined : amendingTriggerOf(market, trigger, { price, size }, mark, latest),
   };
 }
 

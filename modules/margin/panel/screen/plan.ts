@@ -10,11 +10,11 @@ import { cashText, grainsIn, signed, smallFundsIn } from "../../../markets/panel
 import { type Estimate, estimateOf } from "../../../markets/panel/order_words.ts";
 import type { ShownBook } from "../../../markets/panel/responses.ts";
 import { accountMarginAfter, leverageMaxOf, lotsMaxOf, lotsOf, type MarginState, previewPosition } from "../../client/preview.ts";
-import { bracketOf, termsFor } from "../../client/terms.ts";
+import { bracketOf, freeTriggerIds, termsFor } from "../../client/terms.ts";
 import type { StoredContract } from "../../client/views.ts";
 import { ratesAt } from "../../wire/fee_tiers.ts";
 import type { Step } from "../tasks.ts";
-import { checkedTriggerOf, freeTriggerIds } from "./changes.ts";
+import { checkedTriggerOf } from "./changes.ts";
 import { farTextOf, haltOf, middleOf, questionOf } from "./checks.ts";
 import { holdingOf, type Own, positionOf } from "./own.ts";
 
@@ -272,7 +272,7 @@ function stopPlanOf(entry: Entry, setting: Perpetual): Plan {
   requireReducible(entry, setting);
   const terms = { kind: "stop", side, size, reduceOnly, triggerPrice: entry.trigger, limit: entry.stopLimit.trim() || undefined } as const;
   const rests = entry.stopRests && terms.limit !== undefined;
-  const trigger = { ...checkedTriggerOf(market, terms, contract.mark), rests, id: freeTriggerIds(own?.health)[0] };
+  const trigger = { ...checkedTriggerOf(market, terms, contract.mark), rests, id: freeTriggerIds(own?.health?.triggers)[0] };
   const value = BigInt(trigger.size) * BigInt(trigger.triggerPrice) * BigInt(market.tickValue);
   const fee = smallFundsIn(market.quote, formatGrains(market.quote, (value * BigInt(contract.takerPpm)) / 1_000_000n));
   const rows: Plan["rows"] = [

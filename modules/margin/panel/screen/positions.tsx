@@ -6,6 +6,7 @@ import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import { grainsIn, percentText, priceIn, signed, toneOf, uncut } from "../../../markets/panel/numbers.ts";
+import { coveredLotsOf } from "../../client/order_terms.ts";
 import { entryPriceOf, type StoredContract } from "../../client/views.ts";
 import type { Pocket, Sent, Trigger } from "../tasks.ts";
 import { protectingOf, protectionOf } from "./changes.ts";
@@ -85,7 +86,7 @@ export function Positions({ screen, own, proofs, contracts, activity, edit }: Po
 /** Triggers for less than the position say so, since the rest has no protection. */
 function protectionText(market: MarketInfo, health: Health, position: Position, kind: Trigger["kind"]): string {
   const triggers = protectionOf(health, position, kind);
-  const isPart = triggers.reduce((sum, { size }) => sum + size, 0) < Math.abs(position.size);
+  const isPart = triggers.reduce((sum, each) => sum + coveredLotsOf(each), 0) < Math.abs(position.size);
   return triggers[0] === undefined ? "–" : `${priceText(market, triggers[0].triggerPrice)}${isPart ? " (part)" : ""}`;
 }
 
