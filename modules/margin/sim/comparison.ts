@@ -19,6 +19,7 @@ import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
 import { Outcomes } from "./outcomes/index.ts";
+import { randomAmendments } from "./random_amendments.ts";
 import { randomDelisting } from "./random_delistings.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
@@ -95,11 +96,14 @@ export function compareMargin(given: {
   return run;
 }
 
-/** Of five seeds, one keeps version 1 of margin, two raise it in the middle of the run, and two begin with the latest. */
+/** Of five seeds, one keeps version 1 of margin, two raise it twice during the run, and two begin with the latest. */
 const VERSIONS = ["first", "raised", "latest", "raised", "latest"] as const;
 
 /** These seeds also change ticks and name settlement prices, and have a lot that is small enough to grow. */
 const hasDelistings = (seed: number): boolean => seed % 10 === 4;
+
+/** These seeds also amend triggers, one of them before and after its version allows it. */
+const hasAmendments = (seed: number): boolean => seed % 10 === 7 || seed % 10 === 8;
 
 function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
@@ -146,7 +150,8 @@ class ComparedRun {
   readonly #stream: Stream;
   readonly #prices: RandomPrices;
   readonly #later: LaterRun | undefined;
-  readonly #raisingBlock: number | undefined;
+  readonly #raisingBlocks: readonly number[];
+  readonly #amendments: Stream | undefined;
   readonly #hasDelistings: boolean;
   #gapMs = 1_000;
   blocks = 0;
@@ -158,7 +163,8 @@ class ComparedRun {
     this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
     this.#later = later;
     this.#hasDelistings = hasDelistings(seed);
-    this.#raisingBlock = VERSIONS[seed % 5] === "raised" ? 50 + (seed % 23) : undefined;
+    this.#raisingBlocks = VERSIONS[seed % 5] === "raised" ? [50 + (seed % 23), 75 + (seed % 31)] : [];
+    this.#amendments = hasAmendments(seed) ? createStream(seed, "margin amendments") : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     const { reached } = this.#testOracle;
     const reach = (name: string): void => void reached.set(name, (reached.get(name) ?? 0) + 1);
@@ -182,10 +188,11 @@ class ComparedRun {
     const aheadMs = afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000));
     const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
     const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
-    const raising = this.blocks === this.#raisingBlock ? [chain.raising()] : [];
+    const raising = this.#raisingBlocks.includes(this.blocks) ? [chain.raising()] : [];
+    const amendments = this.#amendments === undefined ? [] : randomAmendments(this.#amendments, this.#testOracle.store);
     const delistings =
       this.#hasDelistings && this.blocks > 0 && stream.chance(0.25) ? [randomDelisting(stream, this.#testOracle.store)] : [];
-    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...delistings, ...reports, ...raising] });
+    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...amendments, ...delistings, ...reports, ...raising] });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
     const difference =

@@ -56,6 +56,13 @@ function* useAccounts({ actors: [owner] }: ScriptContext): Script {
     slotsOf(margin, "cancelTrigger", named),
   );
   yield send(owner, slotsOf(margin, "moveExits", { subaccount: 0, market, entryId: 1, newEntryId: 2 }));
+  yield* waitFor((ledger) => (marginOf(ledger)?.api.version ?? 0) > 2);
+  yield send(
+    owner,
+    slotsOf(margin, "placeTrigger", stop),
+    slotsOf(margin, "amendTrigger", { ...stop, ...NO_TRIGGER_OPTIONS, openSize: 5, size: 6, coveredMin: 0 }),
+    slotsOf(margin, "cancelTriggers", { subaccount: 0, market, fromId: 1, toId: 1 }),
+  );
 }
 
 const hasVersion2 = (ledger: Ledger): boolean => (marginOf(ledger)?.api.version ?? 0) > 1;

@@ -152,8 +152,10 @@ function traderOperations({ stream, opened, market, mark }: View, { account: own
   } as const;
   // Every version accepts the encoding of version 1.
   const placing = callForVersion({ name: "placeTriggerOrder", input: { ...NO_TRIGGER_OPTIONS, ...stop } }, 1);
+  // X340: it changes the new stop, or the one that already has this id. Before version 3 it fails alone.
+  const amendment = { ...NO_TRIGGER_OPTIONS, ...stop, persists: !stop.rests, openSize: stop.size, size: 40, coveredMin: 0 };
   return stream.pick([
-    slotsOf(margin, placing.name, placing.input),
+    [...slotsOf(margin, placing.name, placing.input), ...slotsOf(margin, "amendTrigger", amendment)],
     slotsOf(margin, "withdraw", { subaccount, grains: 50 * UNIT }),
     [encodeMarketOperation({ ...order, subaccount, size: 200, isReduceOnly: true })],
   ]);

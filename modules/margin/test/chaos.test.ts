@@ -7,23 +7,30 @@ import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { readPriceFile } from "../../oracles/node/price_file.ts";
 import { pointAt } from "../../oracles/prices/price_table.ts";
+import { eventsOf } from "../sim/tables.ts";
 
 t.setTimeout(180_000);
 
-/** Returns the violation, the versions of the active modules at the end, and margin's totals. */
+/** Returns the violation, the versions of the active modules at the end, margin's totals, and how triggers changed. */
 function run(scenario) {
   const ledgers = [];
+  const changes = new Set();
   const observed = (module) => ({
     ...module,
     createTestOracle(context) {
       ledgers.push(context.ledger);
-      return module.createTestOracle(context);
+      const testOracle = module.createTestOracle(context);
+      function follow(block, result) {
+        for (const event of eventsOf(result)) if (event.name === "triggerUpdated") changes.add(event.change);
+        return testOracle.follow(block, result);
+      }
+      return { ...testOracle, follow };
     },
   });
   const { violation } = runScenario(scenario, { modules: modules.map((each) => (each.name === "margin" ? observed(each) : each)) });
   const active = ledgers[0].modules.active.filter(({ api }) => api.name !== "revision");
   const totals = active.at(-1).query("totals", {}).output.assets[0];
-  return { violation, active: active.map(({ api, fromHeight }) => [api.name, api.version, fromHeight > 0]), totals };
+  return { violation, active: active.map(({ api, fromHeight }) => [api.name, api.version, fromHeight > 0]), totals, changes };
 }
 
 /** POL from 21:10 UTC on, with 80 s for each second. Undefined without the vectors. */
@@ -54,7 +61,17 @@ t.test("UP11: margin_upgrade activates all four modules with one plan, and accou
     ["markets", 2, true],
     ["venue", 2, true],
     ["oracles", 2, true],
-    ["margin", 2, true],
+    ["margin", 3, true],
   ]);
   t.ok(totals.liquidated + totals.takenOver > 0);
+});
+
+t.test("X340, X343: margin_amendments reaches version 3 under restarts, and stops are amended and end", async (t) => {
+  const { violation, active, changes } = run(findScenario("margin_amendments").scenario);
+  t.equal(violation, undefined);
+  t.same(active.at(-1), ["margin", 3, true]);
+  t.same(
+    ["placed", "amended", "ended"].filter((change) => !changes.has(change)),
+    [],
+  );
 });

@@ -11,6 +11,8 @@ const SEEDS = [5, 2, 6, 0, 1, 3, 7, 8, 9];
 
 /** These seeds have revision 0. versions.test.ts has the error. */
 const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier"];
+/** exits_model.test.ts reaches these. */
+const OF_EXITS = ["moveExits", "amendTrigger", "cancelTriggers", "openSizeDiffers"];
 const OF_DELISTING = ["setTick", "settleAt", "withdrawFund", "badTick", "badPrice"];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
@@ -19,7 +21,9 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
-  ].filter((name) => !OF_DELISTING.includes(name) && !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && name !== "moveExits");
+  ].filter(
+    (name) => !OF_DELISTING.includes(name) && !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && !OF_EXITS.includes(name),
+  );
 }
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {

@@ -18,7 +18,12 @@ const LONG_OPERATIONS: ReadonlySet<number> = new Set(
   [deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger].map(({ number }) => 256 * margin.id + number),
 );
 
-const TRIGGER_ORDER = 256 * margin.id + margin.operations.placeTriggerOrder.number;
+/** Those of later versions, each with the first version that has it. */
+const LATER_OPERATIONS: ReadonlyMap<number, number> = new Map([
+  [256 * margin.id + margin.operations.placeTriggerOrder.number, 2],
+  [256 * margin.id + margin.operations.amendTrigger.number, 3],
+  [256 * margin.id + margin.operations.cancelTriggers.number, 3],
+]);
 
 /** SH15, X116: what brings a program's money back to it. */
 const TRANSFER = 256 * shards.id + shards.operations.transfer.number;
@@ -31,7 +36,8 @@ const isKindOpen = (kind: number): boolean =>
 /** What `operate` runs for these arguments. Undefined: programs may not. */
 export function operatedSlotsOf(kind: number, input: Uint8Array, changes: Changes, marginVersion: () => number): Uint8Array | undefined {
   if (kind === 0) return input.length === OPERATION_BYTES && isKindOpen(input[0] as number) ? input : undefined;
-  const isMargin = LONG_OPERATIONS.has(kind) || (kind === TRIGGER_ORDER && marginVersion() > 1);
+  const fromVersion = LATER_OPERATIONS.get(kind);
+  const isMargin = LONG_OPERATIONS.has(kind) || (fromVersion !== undefined && marginVersion() >= fromVersion);
   if (!isMargin && !(changes.keylessFundsReturn && isReturning(kind, input))) return undefined;
   return bytesOf(encodeLongOperation({ module: kind >>> 8, operation: kind & 0xff, payload: input }));
 }

@@ -11,6 +11,7 @@ import { dueAuctions, dueTriggers, unfilledOrders } from "./exits.ts";
 import { dueLiquidations, liquidationSizes } from "./liquidations.ts";
 import { Observed, type OutcomeCheck, type Perpetual, type Setting } from "./observed.ts";
 import { fundingRates, marksAndBands, midpoints } from "./prices.ts";
+import { reportedTriggers, triggersAmongFills } from "./triggers.ts";
 
 const CHECKS: Readonly<Record<string, readonly ((setting: Setting) => OutcomeCheck)[]>> = {
   X311: [accountRemovals, accountTurns],
@@ -19,6 +20,7 @@ const CHECKS: Readonly<Record<string, readonly ((setting: Setting) => OutcomeChe
   X314: [marksAndBands, fundingRates, midpoints],
   X315: [closingOrders],
   X316: [auctionPrices, failedTrades],
+  X343: [reportedTriggers, triggersAmongFills],
 };
 
 const REAL_CHAIN: Setting = { limits: MARGIN_LIMITS, marketLimits: MARKET_LIMITS, hasSpareWork: false, reach: () => undefined };
