@@ -13,6 +13,7 @@ import { revisionChoiceOf } from "../node/command/revision_option.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
+import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
 import { venueGenesisOf } from "../node/venue_file/genesis.ts";
 import type { Venue } from "../node/venue_file/venue.ts";
@@ -49,6 +50,12 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly deploy?: EngineName;
 }
 
+/** The modules of this release, and the revision if one was chosen. */
+interface KnownRules {
+  readonly modules: readonly PlannableEntry[];
+  readonly revision: number | undefined;
+}
+
 const FUNDED_UNITS = 1_000_000n;
 /** An asset with 38 decimals has no space for a million units. */
 const FUNDED_AMOUNT_MAX = 10n ** 36n;
@@ -70,7 +77,8 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const { name = founded?.venue.name ?? "sealstone" } = options;
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
-  const chain = founded === undefined ? await fromTemplate(options.template, modules) : fromVenue(founded);
+  const known = { modules, revision: chosen.revision };
+  const chain = founded === undefined ? await fromTemplate(options.template, known) : fromVenue(founded, known);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>
       createGenesis({
@@ -113,9 +121,9 @@ interface NewChain {
   readonly summary: Pick<NetworkSummary, "account" | "issuer">;
 }
 
-async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry[]): Promise<NewChain> {
+async function fromTemplate(file: string | undefined, known: KnownRules): Promise<NewChain> {
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
-  const template = withFunds(await templateOf(file, issuer.id, modules), funded.id);
+  const template = withFunds(await templateOf(file, issuer.id, known), funded.id);
   const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
   const isFunded = template.balances.some(({ account }) => account === funded.id);
   return {
@@ -131,10 +139,13 @@ async function fromTemplate(file: string | undefined, modules: readonly Plannabl
   };
 }
 
-function fromVenue({ venue, files }: FoundedVenue): NewChain {
+function fromVenue({ venue, files }: FoundedVenue, { modules, revision }: KnownRules): NewChain {
   const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
   return {
-    templateOf: (validators) => ({ application: "ledger", ...venueGenesisOf(venue, validators.map(accountOf)) }),
+    templateOf: (validators) => ({
+      application: "ledger",
+      ...withLatestVersions(venueGenesisOf(venue, validators.map(accountOf)), modules, revision),
+    }),
     files,
     summary: { account: null, issuer: null },
   };
@@ -183,13 +194,9 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
   return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
 }
 
-function templateOf(
-  file: string | undefined,
-  issuer: AccountId,
-  modules: readonly PlannableEntry[],
-): Promise<GenesisTemplate> | GenesisTemplate {
+function templateOf(file: string | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> | GenesisTemplate {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
-  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete, isLatest: true });
+  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { ...known, complete, isLatest: true });
 }
 
 /** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in their latest version.

@@ -5,6 +5,7 @@ import { usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { isHost, isLoopback } from "../../node/command/hosts.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
+import { withLatestVersions } from "../../node/config/template_modules.ts";
 import { createGenesis } from "../../node/operator/new_genesis.ts";
 import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { type Operator, readOperators, rolesOf } from "../../node/venue_file/operator_file.ts";
@@ -63,7 +64,11 @@ export async function assemble(files: readonly string[], options: FoundingOption
   const accounts = validators.map(({ ed25519PublicKey }) => ed25519PublicKey as AccountId);
   const genesis = await createGenesis({
     name: venue.name,
-    template: { application: "ledger", ...venueGenesisOf(venue, accounts), timeMs: timeMsOf(operators) },
+    template: {
+      application: "ledger",
+      ...withLatestVersions(venueGenesisOf(venue, accounts), modules, chosen.revision),
+      timeMs: timeMsOf(operators),
+    },
     validators,
     modules,
     applicationFile: options.application,

@@ -29,7 +29,7 @@ import { resolveVenue, templateAsset, templateBalances, templateMarkets, templat
 import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
-import { templateModules, withLatestVersions, withNamedModules } from "./template_modules.ts";
+import { latestAt, templateModules, withLatestVersions, withNamedModules } from "./template_modules.ts";
 import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
@@ -72,13 +72,15 @@ interface TemplateContext {
   readonly complete?: (json: unknown) => unknown;
   /** UP17: modules without a version get the latest. Otherwise the template keeps its chain id from release to release. */
   readonly isLatest?: boolean;
+  /** The chosen one, which limits the latest versions. */
+  readonly revision?: number | undefined;
 }
 
 /** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
 export async function readTemplate(
   path: string,
   warn: Warn,
-  { modules = [], complete = (json) => json, isLatest = false }: TemplateContext = {},
+  { modules = [], complete = (json) => json, isLatest = false, revision }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
   const json = await readJsonFile(path, "template", z.unknown(), warn);
   const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
@@ -93,11 +95,11 @@ export async function readTemplate(
   );
   if (!parsed.success) throw failureOf(parsed.error);
   const { modules: entries = [], ...resolved } = parsed.data;
-  const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules) : resolved;
+  const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules, revision) : resolved;
   const { chain: template, mistakes } =
     entries.length === 0
       ? { chain: plain, mistakes: [] }
-      : withNamedModules(plain, { entries, modules: await plannableOf(modules), isLatest });
+      : withNamedModules(plain, { entries, modules: await plannableOf(modules), isLatest, revision });
   if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });
   for (const { name } of entries.filter(({ version }) => version === undefined)) {
     const latest = modules.findLast(({ api }) => api.name === name)?.api;
@@ -106,7 +108,7 @@ export async function readTemplate(
     const base = baseVersionOf(latest);
     if (!isLatest && version > base)
       warn(`template ${path}: ${name} begins in version ${version}. To repeat a genesis of release 0.4.0, give it "version": ${base}.`);
-    if (version >= latest.version) continue;
+    if (version >= latestAt(latest, revision).version) continue;
     warn(`template ${path}: ${name} begins in version ${version}. Give it "version": ${latest.version}, unless the chain id must stay.`);
   }
   const { timeMs = 0 } = template;

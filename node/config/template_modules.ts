@@ -8,6 +8,7 @@ import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { encodeModules, integer, type Mistakes, type NamedModule, type PlannableModule, strict } from "./named_modules.ts";
 import { defaultParametersOf, planTermsOf } from "./plan_defaults.ts";
 import { namesOfGenesis } from "./plan_names.ts";
@@ -46,13 +47,19 @@ export function withNamedModules<C extends Chain>(
     entries,
     modules,
     isLatest,
-  }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule[]; readonly isLatest: boolean },
+    revision,
+  }: {
+    readonly entries: readonly NamedModule[];
+    readonly modules: readonly PlannableModule[];
+    readonly isLatest: boolean;
+    readonly revision?: number | undefined;
+  },
 ): { readonly chain: C; readonly mistakes: Mistakes } {
   const moduleOf = (name: string) => modules.findLast(({ api }) => api.name === name);
   const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));
   const versioned = entries.map((entry) => {
     const { api, planForm } = moduleOf(entry.name) ?? {};
-    const implied = api === undefined || isLatest ? undefined : (planForm?.templateVersion ?? baseVersionOf(api));
+    const implied = api && (isLatest ? latestAt(api, revision).version : (planForm?.templateVersion ?? baseVersionOf(api)));
     return { ...entry, version: entry.version ?? implied };
   });
   const { planned, mistakes } = encodeModules(versioned, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
@@ -82,12 +89,23 @@ export function withNamedModules<C extends Chain>(
   };
 }
 
-/** UP17: for the modules that a template's own keys bring, which name no version. */
-export function withLatestVersions<C extends Pick<Chain, "plan">>(chain: C, known: readonly { readonly api: ModuleApi }[]): C {
+/** The versions that came after release 0.5.0, each with the revision of its release. */
+const REVISIONS_OF_VERSIONS: Readonly<Record<string, number>> = { "margin 3": 3 };
+
+/** UP17: leaves out the versions of later releases, so that a chosen revision keeps its chain id, and its release can run the chain. */
+export const latestAt = (api: ModuleApi, revision = LATEST_REVISION): ModuleApi =>
+  [...(api.earlier ?? []), api].findLast(({ name, version }) => (REVISIONS_OF_VERSIONS[`${name} ${version}`] ?? 0) <= revision) ?? api;
+
+/** UP17: for the modules that a venue file or a template's own keys bring, which name no version. */
+export function withLatestVersions<C extends Pick<Chain, "plan">>(
+  chain: C,
+  known: readonly { readonly api: ModuleApi }[],
+  revision?: number,
+): C {
   if (chain.plan === undefined) return chain;
   const modules = chain.plan.modules.map((planned) => {
     const api = known.findLast((each) => each.api.id === planned.id)?.api;
-    return api?.earlier === undefined ? planned : plannedModuleOf(api, api.parameters.decode(planned.parameters, 0));
+    return api?.earlier === undefined ? planned : plannedModuleOf(latestAt(api, revision), api.parameters.decode(planned.parameters, 0));
   });
   return { ...chain, plan: { ...chain.plan, modules } };
 }

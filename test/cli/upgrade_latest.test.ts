@@ -74,3 +74,9 @@ t.test("UP15, X240: a fee tier that was announced before the raise is still the 
   const differences = await compareTiers(chain, [{ fromUnits: 500, takerPpm: 300, makerPpm: 0 }]);
   t.strictSame(unaskedOf(differences, { announcements: announced }), [299]);
 });
+
+t.test("UP16, X340: margin goes from version 1 to 3 in two plans, and the first says so", async (t) => {
+  const [first, second] = [1, 2].map((version) => upgrade.raisesOf(listOf({ revision: LATEST_REVISION, margin: version }), MODULES));
+  t.match(upgrade.cautionsOf(first, { plan: null }).at(-1), /margin will still be behind/);
+  t.match(second, [{ name: "margin", from: 2, to: 3, changes: [/^new operations: amendTrigger, cancelTriggers/] }]);
+});

@@ -374,3 +374,15 @@ t.test("VM14: no arguments of query and operate, and no caller of a view, make t
   }
   t.same([results.has("ok"), results.has("handlerFailed")], [true, false]);
 });
+
+t.test("VM11, X340, X342: a program amends and cancels its trigger", async (t) => {
+  const fixture = new ProgramsFixture();
+  const stop = { id: 1, market: BTC, side: "sell", kind: "stop", isReduceOnly: true, triggerPrice: 9_000, limit: 8_900, size: 5 };
+  const amendment = { ...stop, openSize: 5, size: 3, coveredMin: 0, rests: false, persists: true, followsPosition: false };
+  const sizes = () => fixture.query("health", { owner: ID, subaccount: 0 }).triggers.map(({ size }) => size);
+  fixture.play("bob", [OPEN_SUBACCOUNT, marginStep("deposit", { asset: USD, grains: 50 * DOLLAR })], paying(100));
+  fixture.play("bob", [marginStep("placeTrigger", stop), marginStep("amendTrigger", amendment)]);
+  t.same(sizes(), [3]);
+  fixture.play("bob", [marginStep("cancelTriggers", { market: BTC, fromId: 0, toId: 9 })]);
+  t.same(sizes(), []);
+});

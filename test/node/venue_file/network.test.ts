@@ -170,3 +170,17 @@ t.test("UP8: a template's modules that cannot start are refused with the cause, 
     t.notOk(existsSync(join(base, `net${count}`)));
   }
 });
+
+t.test("UP17: with the revision of release 0.5.0, a venue file and a template get the version of margin that it has", async (t) => {
+  const venue = join(initProject(join(base, "revisions"), await venueProject("my-venue")).directory, "venue.yaml");
+  const lines = readFileSync(new URL("../../released/templates_7a88b491.jsonl", import.meta.url), "utf8").split("\n");
+  const template = fileOf(JSON.stringify(JSON.parse(lines.find((line) => line.includes('"margin"'))).template));
+  for (const [source, revision, version] of [
+    [{ venue }, "2", 2],
+    [{ venue }, undefined, 3],
+    [{ template }, "2", 2],
+  ]) {
+    const { genesis } = await init({ ...source, revision, validators: "1" });
+    t.equal(genesis.plan.modules[namesIn(genesis).indexOf("margin")].version, version);
+  }
+});
