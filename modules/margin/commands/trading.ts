@@ -1,4 +1,4 @@
-/** `sealstone perp buy`, `sell`, `amend`, `twap`, `close`, `stop`, `take-profit`, `cancel` and `cancel-after`. */
+/** `sealstone perp buy`, `sell`, `amend`, `twap`, `close`, `stop`, `take-profit`, `amend-trigger`, `cancel` and `cancel-after`. */
 
 import { findMarket, margin, markets, type PerpetualOrderResult } from "../../../client/index.ts";
 import { clientOf } from "../../../node/cli/client.ts";
@@ -183,6 +183,22 @@ export const ORDER_COMMANDS: CommandTable = {
   "perp take-profit": trigger("takeProfit", {
     about: "close a position when the mark moves in its favour to a price",
     examples: ["perp take-profit BTC-PERP 120000 --size 0.02 --from 1"],
+  }),
+  "perp amend-trigger": send({
+    about: "change the prices or the size of a stop or take-profit order",
+    input: {
+      "<id>": { about: "the trigger's id, which `perp status` shows", parse: orderId },
+      "--price <price>": "the mark at which it fires",
+      "--limit <price>": "the worst price at which it trades; default: it moves with the price",
+      "--size <size>": "the size that is open afterwards",
+      ...OWN,
+    },
+    examples: ["perp amend-trigger 1 --price 96000 --from 1"],
+    run(client, { subaccount, id, price, limit, size }) {
+      if ((price ?? limit ?? size) === undefined) throw usageFailure("give --price, --limit or --size");
+      return client.amendTrigger({ subaccount, id, triggerPrice: price, limit, size, prove: false });
+    },
+    text: (amended) => describeTrigger(amended),
   }),
 };
 
