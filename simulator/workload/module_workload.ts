@@ -37,6 +37,8 @@ export interface WorkloadContext {
   readonly sealed: SealedWorkload | undefined;
   /** No new transaction may start from this time on. It moves forward when faults are healed early. */
   readonly endsAtUs: () => number;
+  /** CF3: for how long the scenario's clock has stood still so far. Always 0 in the simulator. */
+  readonly lateUs: () => number;
   /** CW5: needed where owners change the validator set. */
   readonly keyChangeOf?: KeyChangeOf | undefined;
   /** The listening address of a real node. Simulated nodes have none. */

@@ -88,7 +88,7 @@ function startWorkload(options: WorkloadOptions): Workload {
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
   const simulatedClient = createSimulatedClient({ validators: scenario.weights.length, byzantineValidators, stream });
   const plannedEndUs = scenario.phases.faultsMs * 1_000 + NEW_AFTER_FAULTS_US;
-  let endsAtUs = plannedEndUs;
+  let [endsAtUs, lateUs] = [plannedEndUs, 0];
   const isBusy = clients > 0 && perSecond > 0;
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
@@ -135,7 +135,7 @@ function startWorkload(options: WorkloadOptions): Workload {
   if (isBusy) schedule(stream.between(1, meanUsOf(perSecond)));
   const sealed = startSealedWorkload(options, load, () => endsAtUs);
   registerBuilders(options, load);
-  const context = { ...options, workload: load, sealed, endsAtUs: () => endsAtUs };
+  const context = { ...options, workload: load, sealed, endsAtUs: () => endsAtUs, lateUs: () => lateUs };
   const moduleWorkload = options.modules.flatMap((each) => each.startWorkload?.(context) ?? []);
   const squatter = startSquatter({ ...options, endsAtUs: context.endsAtUs });
   return withSquatter(squatter, {
@@ -161,6 +161,7 @@ function startWorkload(options: WorkloadOptions): Workload {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
     },
     postponeHeal(byUs) {
+      lateUs = byUs;
       endsAtUs = plannedEndUs + byUs;
     },
     observe(event) {

@@ -73,14 +73,15 @@ t.test("TV8: a script's commands and counts are its faults, and its workload's c
   await stage.act("kill and restart", [1], {}, {});
   stage.count("a missed moment", { count: 0, unit: "disputes" });
   await stage.concludeWorkload();
+  const faults = await stage.countFaults();
   t.same(
-    stage.faults.map(({ fault, count }) => [fault, count]),
+    faults.map(({ fault, count }) => [fault, count]),
     [
       ["kill and restart", 2],
       ["a missed moment", 0],
     ],
   );
-  t.same([stage.checks, verdictOf(stage).outcome], [[check], "inconclusive"]);
+  t.same([stage.checks, verdictOf({ checks: stage.checks, faults }).outcome], [[check], "inconclusive"]);
 });
 
 t.test("TV1, TV8: a script's failure violates the check that it names, or the usual one of its kind", async (t) => {

@@ -1,12 +1,14 @@
-/** TN37 A scenario with several clusters runs each as a scenario of its own. Their clocks start together, and a module runs the clients
+/** TN37 A scenario with several clusters runs each as a scenario of its own. They share one clock (CF3), and a module runs the clients
  *  that see more than one of them. */
 
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { Violation } from "../../simulator/checks/checker.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { Check } from "../../simulator/verdict/verdict.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import type { NetworkFiles } from "../network_files.ts";
+import { createScenarioClock, type ScenarioClock } from "./scenario_clock.ts";
 
 export type AcrossFinding = Pick<Violation, "invariant" | "kind" | "validators" | "detail">;
 
@@ -29,25 +31,38 @@ export interface AcrossContext {
   readonly signal: AbortSignal;
 }
 
-export interface AcrossClients {
-  /** Called when the clock starts. Resolves with the violations once the faults are over and the clients have their results, or after
-   *  `phases.settleMsMax`. It leaves nothing running, also if it rejects. */
-  run(): Promise<readonly AcrossFinding[]>;
+export interface AcrossResult {
+  readonly findings: readonly AcrossFinding[];
+  readonly checks: readonly Check[];
 }
 
-/** Resolves when all clusters are ready, with a function that starts the clients. Every cluster gets the same promise from it, so none
- *  ends while they still read it. Cluster 0 reports their violations. */
+export interface AcrossClients {
+  /** Called when the clock starts. Resolves once the faults are over and the clients have their results, or after `phases.settleMsMax`.
+   *  It leaves nothing running, also if it rejects. */
+  run(clock: ScenarioClock): Promise<AcrossResult>;
+}
+
+export interface Across {
+  readonly clock: ScenarioClock;
+  /** Starts the clients. It resolves in every cluster at once, so none ends while they still read it. Cluster 0 gets their results. */
+  run(): Promise<readonly AcrossResult[]>;
+}
+
+/** Resolves when all clusters are ready. The clock starts in the next turn of the event loop. */
 export async function prepareAcross(
   { group, modules }: { readonly group: ClusterGroup; readonly modules: readonly AcrossHooks[] },
-  { cluster, ...context }: Omit<AcrossContext, "clusters"> & { readonly cluster: ChaosCluster },
-): Promise<() => Promise<readonly AcrossFinding[]>> {
+  { cluster, ...context }: Omit<AcrossContext, "clusters"> & { readonly cluster: ChaosCluster; readonly healNow: AbortSignal | undefined },
+): Promise<Across> {
   const clusters = await group.gather("clusters", cluster);
   const isFirst = group.index === 0;
   const prepared = await Promise.all(modules.map((module) => (isFirst ? module.prepareChaos?.({ ...context, clusters }) : undefined)));
-  await group.gather("prepared", undefined);
-  return async () => {
-    const own = Promise.all(prepared.map((clients) => clients?.run() ?? []));
-    const [findings = []] = await Promise.all(await group.gather("findings", own));
-    return isFirst ? findings.flat() : [];
+  const [clock] = (await group.gather("clock", isFirst ? createScenarioClock(context) : undefined)) as readonly [ScenarioClock];
+  return {
+    clock,
+    async run() {
+      const own = Promise.all(prepared.flatMap((clients) => clients?.run(clock) ?? []));
+      await Promise.all(await group.gather("results", own));
+      return own;
+    },
   };
 }

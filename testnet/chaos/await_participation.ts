@@ -5,10 +5,8 @@ import type { LiveStatus } from "../control/status.ts";
 import type { Audit } from "./audit.ts";
 import type { Clients } from "./clients.ts";
 import type { ProcessPlan } from "./plan.ts";
-import { createProgressDeadline } from "./progress_deadline.ts";
+import { createProgressDeadline, LOOK_INTERVAL_MS } from "./progress_deadline.ts";
 import { sleepUntil } from "./waiting.ts";
-
-const LOOK_INTERVAL_MS = 100;
 
 export interface ParticipationParts {
   readonly audit: Pick<Audit, "exempt" | "isAwaitingParticipation">;

@@ -87,5 +87,6 @@ export async function countSeen(testnet: CountedTestnet, plan: CountedPlan, seen
 const directoriesOf = ({ files }: CountedTestnet, { scenario: { weights, builders = [] } }: CountedPlan): readonly string[] =>
   factsOf(files.directory, { validators: weights.length, builders: builders.length }).map((facts) => dirname(facts));
 
-const sumIn = (directories: readonly string[], ids: readonly number[]): number =>
+/** The effects that the nodes in these directories have counted for these faults. */
+export const sumIn = (directories: readonly string[], ids: readonly number[]): number =>
   ids.flatMap((id) => directories.map((directory) => readEffectCount(directory, id))).reduce((sum, count) => sum + count, 0);

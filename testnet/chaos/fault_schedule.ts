@@ -39,6 +39,8 @@ export interface ScheduleParts {
   readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "stays" | "missed") => void;
   /** Called as a fault begins. The fault ends only once the returned wait has resolved, even after the heal time. */
   readonly prolong?: ((fault: PlannedFault) => ((clock: Pick<ScenarioClock, "hold">) => Promise<void>) | undefined) | undefined;
+  /** The clock that several clusters share. Left out, the schedule has its own. */
+  readonly clock?: ScenarioClock | undefined;
   readonly signal: AbortSignal;
   /** Aborting this signal heals at once. */
   readonly healNow?: AbortSignal | undefined;
@@ -82,7 +84,7 @@ class Run {
   constructor(parts: ScheduleParts, missed: Map<number, Miss>) {
     this.#parts = parts;
     this.#missed = missed;
-    this.#clock = createScenarioClock(parts);
+    this.#clock = parts.clock ?? createScenarioClock(parts);
     this.#waiting = new Map(parts.faults.filter(({ when }) => when.on !== "time").map((fault) => [fault.index, fault]));
     this.#healed = this.#awaitHeal();
   }
@@ -120,7 +122,7 @@ class Run {
       await Promise.all([...timed, this.#healed]);
       await Promise.all(this.#underWay);
     } finally {
-      this.#clock.stop();
+      if (this.#parts.clock === undefined) this.#clock.stop();
     }
     for (const fault of this.#waiting.values()) this.#miss(fault, "unreached");
   }

@@ -19,7 +19,7 @@ import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { nowUs } from "../trace/now.ts";
-import { prepareAcross } from "./across.ts";
+import { type Across, prepareAcross } from "./across.ts";
 import { type Attached, attachClients } from "./attach.ts";
 import { type AttachedHistory, attachHistory } from "./attach_history.ts";
 import { describeGuilty } from "./audit.ts";
@@ -115,11 +115,10 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const status = await untilAborted(testnet.start(), ended);
     attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0 });
     const { audit, clients } = attached;
-    const runAcross =
-      across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, output, signal: ended }), ended));
+    const shared = { output, signal: ended, healNow: options.healNow };
+    const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
     output.event({ type: "started", name, validators, height: status.finalHeight });
-    const { tell, healNow } = options;
-    const chaosRun = createChaosRun(testnet, { plan, tell, ...attached, output, signal: ended, healNow, runAcross });
+    const chaosRun = createChaosRun(testnet, { plan, tell: options.tell, ...attached, ...shared, across: prepared });
     schedule = chaosRun.schedule;
     history = attachHistory(testnet, plan);
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
@@ -130,7 +129,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return {
       ...result,
-      checks: [...checks, ...served, ...probed],
+      checks: [...checks, ...served, ...probed, ...result.checks],
       speed: clients.readSpeed(),
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };
@@ -147,12 +146,12 @@ interface ChaosRunContext extends Attached {
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;
-  readonly runAcross: (() => Promise<readonly Finding[]>) | undefined;
+  readonly across: Across | undefined;
 }
 
 interface ChaosRun {
   readonly schedule: FaultSchedule;
-  run(): Promise<Omit<ProcessRunResult, "checks"> & { readonly checkedUntilUs: number }>;
+  run(): Promise<ProcessRunResult & { readonly checkedUntilUs: number }>;
 }
 
 function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
@@ -183,6 +182,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const schedule = createFaultSchedule({
     faults: plan.faults,
     healMs: plan.healMs,
+    clock: context.across?.clock,
     overtimeMs: Math.min(Math.max(plan.healMs, OVERTIME_MS_MIN), plan.settleMsMax),
     signal,
     healNow,
@@ -207,8 +207,9 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     };
     const watcher = watch(testnet, { recovery, onBroken, ...context });
     clients.start();
-    const across = context.runAcross?.().catch((error: unknown) => [crashOf(messageOf(error))]);
-    const reported = tell === undefined ? [] : await describeScenario(tell, stageOf(testnet, output, signal));
+    const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
+    const stage = stageOf(testnet, output, signal);
+    const reported = tell === undefined ? [] : await describeScenario(tell, stage);
     if (tell === undefined) await schedule.run();
     stopChecking();
     audit.reportHeal();
@@ -232,7 +233,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       checkedUntilUs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
-      faults: await injector.count(schedule.missed),
+      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults())],
+      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks)],
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
@@ -241,7 +243,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const concluded = await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS));
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
-      findings: [...reported, ...ofAcross, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
+      findings: [...reported, ...ofAcross.flatMap(({ findings }) => findings), ...watched, ...crashes, ...stands, ...waiting, ...concluded],
       ...figures,
       finalHeight,
       transactionsFinal,

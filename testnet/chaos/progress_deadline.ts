@@ -1,29 +1,37 @@
-/** CF6 A deadline that follows progress: it passes after a time without any, and after three times that time at the latest. */
+/** CF6 A deadline that follows progress: it passes after a time without any, and after three times that time at the latest. Its clock
+ *  runs slower while the validators respond slowly (CF9). */
+
+import { createPacedClock } from "./paced_clock.ts";
 
 export interface ProgressDeadline {
-  /** A measure above all earlier ones is progress. */
+  /** Call it after each poll. A measure above all earlier ones is progress. */
   observe(measure: number): void;
   readonly isOver: boolean;
-  /** By `performance.now()`. */
+  /** By `performance.now()`, if the validators go on responding as they have. */
   readonly untilMs: number;
 }
 
+/** The pause between two polls. */
+export const LOOK_INTERVAL_MS = 100;
 const EXTENSION_MAX = 3;
 
 export function createProgressDeadline(stillMsMax: number, nowMs: () => number = () => performance.now()): ProgressDeadline {
-  const latestMs = nowMs() + EXTENSION_MAX * stillMsMax;
-  let untilMs = nowMs() + stillMsMax;
+  const paced = createPacedClock(LOOK_INTERVAL_MS);
+  const startMs = nowMs();
+  let pacedMs = paced(startMs);
+  let dueMs = stillMsMax;
   let best: number | undefined;
   return {
     observe(measure) {
-      if (best !== undefined && measure > best) untilMs = Math.min(latestMs, nowMs() + stillMsMax);
+      pacedMs = paced(nowMs());
+      if (best !== undefined && measure > best) dueMs = Math.min(EXTENSION_MAX * stillMsMax, pacedMs + stillMsMax);
       best = Math.max(best ?? measure, measure);
     },
     get isOver() {
-      return nowMs() >= untilMs;
+      return pacedMs >= dueMs;
     },
     get untilMs() {
-      return untilMs;
+      return startMs + dueMs * (pacedMs === 0 ? 1 : (nowMs() - startMs) / pacedMs);
     },
   };
 }

@@ -3,10 +3,8 @@
 
 import type { LiveStatus } from "../control/status.ts";
 import type { ProcessPlan } from "./plan.ts";
-import { createProgressDeadline } from "./progress_deadline.ts";
+import { createProgressDeadline, LOOK_INTERVAL_MS } from "./progress_deadline.ts";
 import { sleepUntil } from "./waiting.ts";
-
-const LOOK_INTERVAL_MS = 100;
 
 export interface SettlingParts {
   readonly isSettled: () => boolean;

@@ -85,6 +85,7 @@ export function createConnections(nowMs: () => number, topology?: RegionsTopolog
     },
     heal() {
       const labels = [...stalls.keys()];
+      for (const label of labels) counts.set(label, count(label));
       stalls.clear();
       reportStalls();
       return labels;

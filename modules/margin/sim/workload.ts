@@ -63,12 +63,13 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
   const openers = clientsOf(context, margin, { ...options, neverExpires: true });
   const { stream } = clients;
   const opened: Id[] = [];
+  /** CF3: by the scenario's clock, so that prices keep their place among the faults. */
   let beganUs: number | undefined;
   /** The contract of each feed. */
   let markets: readonly number[] = [];
 
   function markAt(feed: number, atUs: number): number {
-    const second = Math.floor(Math.max(0, atUs - (beganUs ?? atUs)) / 1_000_000);
+    const second = Math.floor(Math.max(0, atUs - context.lateUs() - (beganUs ?? atUs)) / 1_000_000);
     const path = scenario.modules?.prices ?? PATH;
     const factor = (path[path === PATH ? second % PATH.length : Math.min(second, path.length - 1)] as number) / (path[0] as number);
     return Math.round(FIRST_MARK * (feed === 1 ? factor : 1 / factor));
@@ -93,7 +94,7 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
       if (found.length < FEEDS.length) return clients.at(outcome.atUs + PAUSE_US.retry, (nowUs) => begin(index, nowUs));
       markets = found;
       const starting = beganUs === undefined ? [index, ...[...actors.keys()].slice(MAKERS)] : [index];
-      beganUs ??= outcome.atUs;
+      beganUs ??= outcome.atUs - context.lateUs();
       for (const each of starting) clients.at(outcome.atUs + 1, (nowUs) => act(each, nowUs));
     });
   }

@@ -17,23 +17,33 @@ t.test("CF6: createProgressDeadline: only a new high extends it, and only up to 
   t.same(steps, [100, 100, 180, 180, 180, 300, 300]);
 });
 
-/** Each look takes 400 ms of a `settleMsMax` of 1 s, and the chain gains a block. Resolves with the time at which the wait ended. */
+t.test("CF9: createProgressDeadline: slow polls extend it, at most fivefold", async (t) => {
+  const overAtMs = (pollMs: number): number => {
+    let nowMs = 0;
+    const deadline = createProgressDeadline(1_200, () => nowMs);
+    for (; !deadline.isOver; deadline.observe(0)) nowMs += pollMs;
+    return deadline.untilMs;
+  };
+  t.same([100, 360, 2_000].map(overAtMs), [1_200, 3_600, 6_000]);
+});
+
+/** Each look takes 100 ms of a `settleMsMax` of 250 ms, and the chain gains a block. Resolves with the time at which the wait ended. */
 async function settledAtMs(t: Test, heightAt: (look: number) => number, exempt: readonly number[] = []): Promise<number> {
   let looks = -1;
-  const restore = t.capture(performance, "now", () => 400 * Math.max(0, looks)).restore;
+  const restore = t.capture(performance, "now", () => 100 * Math.max(0, looks)).restore;
   async function look() {
     looks++;
     return { finalHeight: 50 + looks, validators: [{ validator: 0, state: "up", finalHeight: heightAt(looks) }] };
   }
-  await settle({ settleMsMax: 1_000, chaos: { exempt } }, { isSettled: () => true, look, signal: new AbortController().signal });
+  await settle({ settleMsMax: 250, chaos: { exempt } }, { isSettled: () => true, look, signal: new AbortController().signal });
   restore();
-  return 400 * looks;
+  return 100 * looks;
 }
 
 t.test("CF6: settle: waits for a validator that catches up, and not for one that is stuck or exempt", async (t) => {
-  t.equal(await settledAtMs(t, (look) => 10 * look), 2_000);
-  t.equal(await settledAtMs(t, () => 10), 1_200);
-  t.equal(await settledAtMs(t, () => 10, [0]), 400);
+  t.equal(await settledAtMs(t, (look) => 10 * look), 500);
+  t.equal(await settledAtMs(t, () => 10), 300);
+  t.equal(await settledAtMs(t, () => 10, [0]), 100);
 });
 
 t.test("CF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {

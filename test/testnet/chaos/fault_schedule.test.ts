@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { createFaultSchedule, type ScheduleParts } from "../../../testnet/chaos/fault_schedule.ts";
 import type { PlannedFault } from "../../../testnet/chaos/plan.ts";
+import { createScenarioClock } from "../../../testnet/chaos/scenario_clock.ts";
 
 const at = (atMs: number) => ({ on: "time", atMs }) as const;
 const HEIGHT = { on: "height", height: 5 } as const;
@@ -38,6 +39,14 @@ t.test("createFaultSchedule: a fault begins at its time, and ends at the heal at
   const { schedule, told } = scheduleOf([crashOf(1, { lastsMs: Number.POSITIVE_INFINITY }), crashOf(0, {})]);
   await schedule.run();
   t.same(told, ["kill 1", "kill 0", "restart 0", "restart 1"]);
+});
+
+t.test("CF3: with a shared clock, a slow restart in one cluster delays the faults of another, which outlast its heal", async (t) => {
+  const clock = createScenarioClock({ signal: new AbortController().signal });
+  const { schedule, told } = scheduleOf([crashOf(0, {})], { clock, restartMs: 100, healMs: 20 });
+  const other = scheduleOf([crashOf(1, { when: at(30) })], { clock, inject: async () => void told.push("the other cluster") });
+  await Promise.all([schedule.run(), other.schedule.run()]);
+  t.same(told, ["kill 0", "restart 0", "up 0", "the other cluster"]);
 });
 
 t.test("createFaultSchedule: a triggered fault is under way when the validator gets its response; before the run it waits", async (t) => {

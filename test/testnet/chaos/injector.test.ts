@@ -6,6 +6,7 @@ import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { verdictOf } from "../../../simulator/verdict/verdict.ts";
 import { createInjector } from "../../../testnet/chaos/injector.ts";
 import { type PlannedFault, type ProcessPlan, planProcesses } from "../../../testnet/chaos/plan.ts";
+import { stageOf } from "../../../testnet/chaos/process_scenarios/stage.ts";
 import { createEffectCounter, readEffectCount } from "../../../testnet/faults/effect_counts.ts";
 import { createConnections } from "../../../testnet/proxy/connections.ts";
 import { openMockTestnet } from "./mock_testnet.ts";
@@ -57,6 +58,21 @@ for (const written of FAULTS) {
   t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
   t.test(`CF1: ${written.type} counts its effects`, (t) => run(t, written, false));
 }
+
+for (const written of FAULTS.filter(({ type }) => ["cut", "reset", "freeze", "slowDisk"].includes(type)))
+  t.test(`TV8: ${written.type} in a script counts its effects, and without any it is inconclusive`, async (t) => {
+    for (const isBroken of [true, false]) {
+      const { testnet, work } = await openMockTestnet(t, { isBroken, isLate: false, connections });
+      const stage = stageOf(testnet, { say() {}, event() {} }, new AbortController().signal);
+      const verdict = async () => verdictOf({ checks: [], faults: await stage.countFaults() });
+      await stage.act("a fault", [], { ...planOf(written).faults[0].begin[0], label: `scripted ${written.type}` });
+      do await work();
+      while (!isBroken && (await verdict()).outcome !== "held");
+      await stage.act("heal", [], { type: "heal" });
+      const { outcome, faults } = await verdict();
+      t.same([outcome, faults.map(({ fault }) => fault)], [isBroken ? "inconclusive" : "held", ["a fault"]]);
+    }
+  });
 
 t.test("CF4: a reset waits for a connection, unless it is optional", async (t) => {
   for (const optional of [false, true]) {

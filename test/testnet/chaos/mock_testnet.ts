@@ -51,6 +51,7 @@ export async function openMockTestnet(t: Test, { isBroken, isLate, connections }
     if (isBroken) return;
     if (command.type === "fault") tell(faults.active);
     if (command.type === "connections") connections.perform(command);
+    if (command.type === "heal") connections.heal();
     if (command.type === "damage") damageStore(storeOf(directory, 1), command.damage);
     if (command.type !== "process") return;
     if (command.act === "wipe") return storeFaultsOf(directory, 1).wipe();
@@ -59,7 +60,7 @@ export async function openMockTestnet(t: Test, { isBroken, isLate, connections }
   }
 
   const testnet: InjectedTestnet = {
-    files: { directory },
+    files: { directory, validators: [{ configPath: join(directory, "v1", "config.json") }] },
     perform: (command) => perform(command as LiveCommand),
     get inForce() {
       return faults.active;

@@ -103,7 +103,7 @@ async function runScript(testnet: LiveTestnet, stage: Stage, options: MixedRelea
     checkOf({ name: "participation", count: incomplete === undefined ? validators : 0, unit: "validators", incomplete, isRequired: true }),
     ...own,
   ];
-  return { findings, checks, faults: stage.faults };
+  return { findings, checks, faults: await stage.countFaults() };
 }
 
 /** TV5. A script is short, so its blocks are executed again at its end. */

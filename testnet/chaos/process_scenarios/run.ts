@@ -11,7 +11,7 @@ import { type ProcessRunOptions, runProcesses } from "../process_run.ts";
 import { hasOwnLoad, loadedBy } from "./loading.ts";
 import { LOAD, type MixedReleasesOptions, runMixedReleases, type ScriptedResult } from "./mixed_releases.ts";
 import { planProcessScenario } from "./plan.ts";
-import type { ProcessScenario, Stage } from "./scenario.ts";
+import type { ProcessScenario } from "./scenario.ts";
 
 export async function runScripted(
   { scripted, checkout }: ProcessScenarioCase,
@@ -21,15 +21,7 @@ export async function runScripted(
   const { finality, revision, regions, seed } = options;
   const { chaos, tell } = scripted.prepare(checkout);
   const common = { onLook: undefined, ...run, validators: scripted.validators, chaos, tell, finality, revision, regions, seed };
-  if (!hasOwnLoad(scripted)) {
-    let used: Stage | undefined;
-    const told = (stage: Stage): Promise<void> => {
-      used = stage;
-      return tell(stage);
-    };
-    const result = await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell: told });
-    return { ...result, checks: [...result.checks, ...(used?.checks ?? [])], faults: [...result.faults, ...(used?.faults ?? [])] };
-  }
+  if (!hasOwnLoad(scripted)) return runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell });
   const { violation, checks } = runProbe(withChosen(scenario(scripted.name, { seed: seed ?? 1 }).build(), run), run.modules);
   if (violation !== undefined) return { findings: [violation], checks, faults: [] };
   const result = await runMixedReleases(await withOwnLoad(scripted, common, options));

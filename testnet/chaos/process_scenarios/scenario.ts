@@ -37,8 +37,8 @@ export interface ProcessScenario {
 
 export interface Stage {
   readonly files: NetworkFiles;
-  /** TV8: what the script has done to the testnet so far, and the checks that it has made. */
-  readonly faults: readonly FaultEffects[];
+  /** TV8: the effects of what the script has done so far. The testnet must still run. */
+  countFaults(): Promise<readonly FaultEffects[]>;
   readonly checks: readonly Check[];
   /** Sends commands to the testnet in order, as one fault. Returns the last response. Without commands it only announces the label. */
   act(label: string, validators: readonly number[], ...commands: readonly object[]): Promise<unknown>;

@@ -4,7 +4,8 @@ import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { CommandFailure, failureOf } from "../../../node/command/failure.ts";
 import type { Output } from "../../../node/command/output.ts";
-import { type Check, checkOf, type FaultEffects } from "../../../simulator/verdict/verdict.ts";
+import { type Check, checkOf } from "../../../simulator/verdict/verdict.ts";
+import type { LiveCommand } from "../../control/commands.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
@@ -14,6 +15,7 @@ import { createRpcClient } from "../../rpc_client.ts";
 import { violationsOf } from "../../verdict/failures.ts";
 import { awaitParticipation, watchActivity } from "../../verdict/participation.ts";
 import { sleepUntil } from "../waiting.ts";
+import { createScriptEffects } from "./effects.ts";
 import type { Stage } from "./scenario.ts";
 
 /** The longest time in which the slowest validator may stay at one height. */
@@ -46,25 +48,20 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
     output.event({ type: "fault", edge: "end", fault: label, validators });
     return result;
   };
-  const [faults, checks] = [new Map<string, FaultEffects>(), [] as Check[]];
-  const count: Stage["count"] = (fault, { count, unit }) => {
-    const known = faults.get(fault) ?? { path: `script[${faults.size}]`, fault, count: 0, unit, isOptional: false };
-    faults.set(fault, { ...known, count: known.count + count });
-  };
+  const effects = createScriptEffects(testnet);
+  const checks: Check[] = [];
   return {
     files: testnet.files,
-    get faults() {
-      return [...faults.values()];
-    },
+    countFaults: effects.count,
     checks,
-    count,
+    count: effects.add,
     check: (observation) => void checks.push(checkOf(observation)),
     act: (label, validators, ...commands) =>
       named(label, validators, async () => {
         let answer: unknown;
         for (const command of commands) {
           answer = await testnet.perform(command);
-          count(label, { count: 1, unit: "commands done" });
+          effects.addCommand(label, command as LiveCommand);
         }
         return answer;
       }),

@@ -7,7 +7,6 @@ protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 markets: { perSecond: 0 }
 modules: { perSecond: 0, genesis: [{ name: venue }, { name: bridges }] }
 workload: { clients: 1, perSecond: 2 }
-# Real processes need the time before the kill to pledge and to borrow.
 faults:
   - { type: kill, validator: 0, at: 12s, for: 9s }
   - { type: kill, validator: 1, at: 12s, for: 9s }

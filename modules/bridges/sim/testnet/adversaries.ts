@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "../../../../client/modules/client.ts";
+import type { Observation } from "../../../../simulator/verdict/verdict.ts";
 import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
 import { eventsSince } from "../../../../testnet/modules/senders.ts";
 import type { NetworkFiles } from "../../../../testnet/network_files.ts";
@@ -14,11 +15,19 @@ import { AMOUNT_MAX, PARAMETERS } from "../cast.ts";
 import { fetchRelay, forgeRelay, type Lie, liesOf, type TrueRelay } from "./false_relays.ts";
 import { type Both, balancesOf, heldOf, isSoWithin, type Link, orUndefined, type Route, SIDES } from "./link.ts";
 
+export interface Outcome {
+  readonly text: string;
+  readonly findings: readonly AcrossFinding[];
+  /** BR63: what the clients were to test. If they did not get that far, the run is inconclusive. */
+  readonly tested: Observation;
+}
+
 export const unsafe = (detail: string): AcrossFinding => ({ invariant: "conservation", kind: "safety", validators: [], detail });
 export const unfinished = (detail: string): AcrossFinding => ({ invariant: "progress", kind: "liveness", validators: [], detail });
 
 const LIE_EVERY_MS = 400;
 const FORGED_MAX = 128;
+const FORK = { name: "bridges.fork", unit: "forged payouts" };
 
 /** Resolves with the name of the relay's result. */
 async function submit({ bridge, senders, ends }: Link, side: 0 | 1, client: Client, evidence: Evidence): Promise<string | undefined> {
@@ -52,13 +61,12 @@ export function startLiar(link: Link, { clients, isDown }: { readonly clients: B
       if (lies.length > 0) await lie(side, lies[turn++ % lies.length] as Lie);
     });
   }
-  return async () => {
+  return async (): Promise<Outcome> => {
     for (const side of SIDES) for (const each of retiredOf(side, (await readRecord(link.ends[side])).epoch)) await lie(side, each);
-    const findings = [
-      ...[...taken].map((what) => unsafe(`The bridge took a relay with ${what}.`)),
-      ...(refused.size === 0 ? [unfinished("No false relay got a result.")] : []),
-    ];
-    return { text: `false relays refused: ${[...refused].map(([what, count]) => `${count} with ${what}`).join(", ")}`, findings };
+    const findings = [...taken].map((what) => unsafe(`The bridge took a relay with ${what}.`));
+    const count = [...refused.values()].reduce((sum, each) => sum + each, 0);
+    const tested = { name: "bridges.falseRelays", count, unit: "false relays with a result" };
+    return { text: `false relays refused: ${[...refused].map(([what, times]) => `${times} with ${what}`).join(", ")}`, findings, tested };
   };
 }
 
@@ -75,7 +83,7 @@ interface Theft {
 
 /** Forges payouts of the whole escrow. A relayer must freeze the bridge, and the thief must get no more than the bucket held, also when
  *  it asks for its claims after the hold. */
-export async function steal({ link, route, thief, files, withinMs, withoutRelayers }: Theft) {
+export async function steal({ link, route, thief, files, withinMs, withoutRelayers }: Theft): Promise<Outcome> {
   const [{ bridge, senders, ends }, account] = [link, thief.account as AccountId];
   const { signal } = senders[0];
   const [before] = await balancesOf(link, route, account);
@@ -91,9 +99,8 @@ export async function steal({ link, route, thief, files, withinMs, withoutRelaye
     return (await submit(link, 0, thief, await forgeRelay(relay, { forged, files }))) === "ok";
   };
   const isWorthIt = await isSoWithin(withinMs, async () => (await heldOf(link, route))[0] >= route.size + BigInt(AMOUNT_MAX), signal);
-  if (!isWorthIt) return { text: "no theft", findings: [unfinished("The escrow never exceeded the bucket, so a fork shows nothing.")] };
-  if (!(await withoutRelayers(() => isSoWithin(withinMs, forge, signal))))
-    return { text: "no theft", findings: [unfinished("Home took no forged relay.")] };
+  if (!isWorthIt) return noTheft("the escrow never exceeded the bucket, so a fork shows nothing");
+  if (!(await withoutRelayers(() => isSoWithin(withinMs, forge, signal)))) return noTheft("the source chain took no forged relay");
   const isFrozen = await isSoWithin(withinMs, async () => (await readRecord(ends[0])).frozenMs > 0, signal);
   await sleep(PARAMETERS.holdMs);
   const length = Math.min(2 * FORGED_MAX, (await readRecord(ends[0])).nextClaim - nextClaim);
@@ -110,8 +117,10 @@ export async function steal({ link, route, thief, files, withinMs, withoutRelaye
     ...(results.includes("claim") ? [] : [unfinished(`No forged payout reached the rate limit: ${text}.`)]),
     ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")]),
   ];
-  return { text, findings };
+  return { text, findings, tested: { ...FORK, count: results.length } };
 }
+
+const noTheft = (incomplete: string): Outcome => ({ text: "no theft", findings: [], tested: { ...FORK, count: 0, incomplete } });
 
 const payoutOf = ({ assets, decimals }: Route, account: AccountId): Packet => ({
   kind: "transfer",

@@ -6,9 +6,11 @@ import { openAccount, transfer } from "../../../../client/operations.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { BridgePlan, RelayerPlan } from "../../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../../simulator/trace/streams.ts";
+import { checkOf } from "../../../../simulator/verdict/verdict.ts";
 import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts";
-import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "../../../../testnet/chaos/across.ts";
+import type { AcrossClients, AcrossContext, AcrossResult, ChaosCluster } from "../../../../testnet/chaos/across.ts";
 import { ED25519 } from "../../../../testnet/chaos/chain.ts";
+import type { ScenarioClock } from "../../../../testnet/chaos/scenario_clock.ts";
 import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
 import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { oracles } from "../../../oracles/api.ts";
@@ -18,13 +20,14 @@ import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
 import { remoteAccountOf } from "../../crypto/packets.ts";
 import { encodeCallOperations } from "../../wire/packet.ts";
 import { AMOUNT_MAX, BRIDGE, type Cast, castOf, OWN_ASSET, REFILL_SECONDS, VOUCHER } from "../cast.ts";
-import { startLiar, steal, unfinished, unsafe } from "./adversaries.ts";
+import { type Outcome, startLiar, steal, unfinished, unsafe } from "./adversaries.ts";
 import * as links from "./link.ts";
 import { paymentOf } from "./payments.ts";
 import { countPledges, listVoucher, type Pledger, pledgeAndBorrow, pledgedOf } from "./pledges.ts";
 
 interface Run extends Pick<AcrossContext, "output" | "signal"> {
   readonly clusters: links.Both<ChaosCluster>;
+  readonly clock: ScenarioClock;
   readonly plan: BridgePlan;
   readonly cast: Cast;
   readonly link: links.Link;
@@ -32,15 +35,12 @@ interface Run extends Pick<AcrossContext, "output" | "signal"> {
   clientsOf(actor: Actor): links.Both<Client>;
 }
 
-interface Outcome {
-  readonly text: string;
-  readonly findings: readonly AcrossFinding[];
-}
-
 const CALL_GAS = 1_000;
 /** The time for a relay that was under way when its relayer stopped. */
 const LAST_RELAY_MS = 1_500;
 const PLEDGES = 4;
+/** The longest time for which the clock waits for the pledges. A fault at time 0 may keep them from being made. */
+const PLEDGING_MS_MAX = 120_000;
 /** The first feed of margin's reporters. */
 const FEED = 1;
 
@@ -73,17 +73,15 @@ export async function prepareBridge(context: AcrossContext): Promise<AcrossClien
   const first = startRelayer({ ends: run.clientsOf(cast.thief) });
   await links.requireSoon("the bridge has no relay", () => links.isOpen(link), context.signal).finally(() => first.stop());
   const findImbalance = await links.startBooks(link, route, holders);
-  return { run: () => runBridge(run, findImbalance) };
+  return { run: (clock) => runBridge({ ...run, clock }, findImbalance) };
 }
 
-async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promise<string | undefined>): Promise<readonly AcrossFinding[]> {
-  const { plan, cast, link, route, clusters, signal } = run;
+async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promise<string | undefined>): Promise<AcrossResult> {
+  const { plan, cast, link, route, clusters, clock, signal } = run;
   const { faultsMs, settleMsMax } = clusters[0].scenario.phases;
-  const [startMs, fromMs] = [performance.now(), Date.now()];
-  const elapsedMs = (): number => performance.now() - startMs;
-  const until = (atMs: number): Promise<void> => sleepUntil(startMs + atMs, signal);
+  const fromMs = Date.now();
   const isDown = ({ down }: RelayerPlan): boolean =>
-    down !== undefined && elapsedMs() >= down.atMs && elapsedMs() < Math.min(faultsMs, down.atMs + down.forMs);
+    down !== undefined && clock.nowMs >= down.atMs && clock.nowMs < Math.min(faultsMs, down.atMs + down.forMs);
   const relayers = new Map<number, Relayer>();
   let isHeldBack = false;
   const withoutRelayers = (work: () => Promise<boolean>): Promise<boolean> => {
@@ -111,13 +109,15 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
   const pledger = { link, route, clients: run.clientsOf(cast.pledger) };
   const stop = () => Promise.all(link.senders.map((senders) => senders.stop()));
   try {
-    startUsers(run, () => elapsedMs() < faultsMs);
+    startUsers(run, () => clock.nowMs < faultsMs);
     const theft = { link, route, thief: run.clientsOf(cast.thief)[0], files: clusters[1].testnet.files, withinMs: settleMsMax };
     const [stolen, pledged] = await Promise.all([
-      plan.forkAtMs === undefined ? undefined : until(plan.forkAtMs).then(() => steal({ ...theft, withoutRelayers })),
-      plan.mix.pledge === 0 ? undefined : runPledges(run, pledger, () => faultsMs - elapsedMs()),
+      plan.forkAtMs === undefined ? undefined : clock.until(plan.forkAtMs).then(() => steal({ ...theft, withoutRelayers })),
+      plan.mix.pledge === 0 ? undefined : runPledges(run, pledger),
       // Relayers that were down until the heal start again meanwhile.
-      until(faultsMs + 200),
+      clock
+        .until(faultsMs)
+        .then(() => links.isSoWithin(settleMsMax, async () => relayers.size + liars.length === plan.relayers.length, signal)),
     ]);
     await stop();
     const outcomes: Outcome[] = [stolen ?? [], pledged ?? []].flat();
@@ -126,7 +126,8 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
       outcomes.push(await checkBooks(run, { fromMs, check: async () => findImbalance(pledged && (await pledgedOf(pledger))) }));
     for (const conclude of liars) outcomes.push(await conclude());
     for (const { text } of outcomes) run.output.say(`bridge: ${text}`);
-    return outcomes.flatMap(({ findings }) => findings);
+    const checks = outcomes.flatMap(({ findings, tested }) => (findings.length > 0 ? [] : checkOf({ isRequired: true, ...tested })));
+    return { findings: outcomes.flatMap(({ findings }) => findings), checks };
   } finally {
     await stop().finally(() => Promise.all([...relayers.values()].map((relayer) => relayer.stop())));
   }
@@ -153,43 +154,66 @@ function startUsers({ plan, cast, link, route, clusters, clientsOf }: Run, isBus
   }
 }
 
-/** Where the scenario sets prices and kills all of the source chain, a seizure must be seen while none of the source chain's validators
- *  serves. */
-async function runPledges({ clusters: [home, peer], link, signal }: Run, pledger: Pledger, leftMs: () => number): Promise<Outcome> {
+/** BR63: where the scenario sets prices and kills all of the source chain, a seizure must be seen while none of its validators serves. The
+ *  clock then waits for the loans at its start, and for the seizure before the first restart. */
+async function runPledges(run: Run, pledger: Pledger): Promise<Outcome> {
+  const { clusters, clock, signal } = run;
+  const [{ scenario, testnet }, peer] = clusters;
+  const { faultsMs, settleMsMax } = scenario.phases;
+  const kills = scenario.faults.flatMap(({ action, when, forMs = faultsMs }) =>
+    action.type === "crash" ? { validator: action.validator, endMs: when.on === "time" ? when.atMs + forMs : faultsMs } : [],
+  );
+  const isDue =
+    peer.scenario.modules?.prices !== undefined && new Set(kills.map(({ validator }) => validator)).size === scenario.weights.length;
+  const made = new AbortController();
+  const [isInTime] = await Promise.all([
+    isDue && clock.hold(links.isSoWithin(PLEDGING_MS_MAX, async () => made.signal.aborted, signal)),
+    makeLoans(run, pledger).finally(() => made.abort()),
+  ]);
+  const isHomeDown = (): boolean => testnet.serving.length === 0;
+  let isSeen = false;
+  const look = async (): Promise<boolean> => {
+    if (isHomeDown() && (await countPledges(pledger)).seized > 0 && isHomeDown()) isSeen = true;
+    return isSeen;
+  };
+  const lastLooks = [...new Set(isDue ? kills.map(({ endMs }) => Math.min(faultsMs, endMs)) : [])].map(async (endMs) => {
+    await clock.until(endMs - 1);
+    if (isHomeDown()) await clock.hold(links.isSoWithin(settleMsMax, look, signal));
+  });
+  await Promise.all([...lastLooks, links.isSoWithin(Number.POSITIVE_INFINITY, async () => clock.nowMs >= faultsMs || look(), signal)]);
+  const { seized, released } = await countPledges(pledger);
+  const incomplete = isDue && !isSeen ? "the loans were not made before the faults" : undefined;
+  return {
+    text: `${released} pledges released in part, ${seized} seized${isSeen ? " while home was down" : ""}`,
+    findings: isInTime && !isSeen ? [unfinished("No pledge was seized while home was down.")] : [],
+    tested: { name: "bridges.pledges", count: released + seized, unit: "releases and seizures", incomplete },
+  };
+}
+
+async function makeLoans({ link, signal }: Run, pledger: Pledger): Promise<void> {
   const venue = link.ends[1].client.use(oracles);
   const hasFeed = async () => readValue(await venue.oracles.feeds({}))?.feeds.some(({ status }) => status === "valid") === true;
   await links.requireSoon("cluster 1 has no price", hasFeed, signal);
   const market = await listVoucher(pledger, { quote: OWN_ASSET, feed: FEED, unit: 1, lot: 1, tickValue: 1 });
   await pledgeAndBorrow(pledger, { market, lot: 1, count: PLEDGES });
-  const isHomeDown = (): boolean => home.testnet.serving.length === 0;
-  const isSeen = await links.isSoWithin(
-    leftMs(),
-    async () => isHomeDown() && (await countPledges(pledger)).seized > 0 && isHomeDown(),
-    signal,
-  );
-  const killed = new Set(home.scenario.faults.flatMap(({ action }) => (action.type === "crash" ? [action.validator] : [])));
-  const isDue = peer.scenario.modules?.prices !== undefined && killed.size === home.scenario.weights.length;
-  const { seized, released } = await countPledges(pledger);
-  return {
-    text: `${released} pledges released in part, ${seized} seized${isSeen ? " while home was down" : ""}`,
-    findings: isDue && !isSeen ? [unfinished("No pledge was seized while home was down.")] : [],
-  };
 }
 
 async function checkBooks(
   { link, clusters, plan, signal }: Run,
   books: { readonly fromMs: number; check(): Promise<string | undefined> },
 ): Promise<Outcome> {
+  const tested = { name: "bridges.conserved", count: 0, unit: "delivered packets", isRequired: plan.perSecond > 0 };
   if (!(await links.isSoWithin(clusters[0].scenario.phases.settleMsMax, () => links.isDrained(link), signal)))
-    return { text: "not drained", findings: [unfinished("Packets have no result, or claims are unpaid, after the faults ended.")] };
+    return { text: "not drained", findings: [unfinished("Packets have no result, or claims are unpaid, after the faults ended.")], tested };
   const [error, { delivered, refunded }, [{ epoch }]] = [
     await books.check(),
     await links.countResults(link, books.fromMs),
     await links.recordsOf(link),
   ];
-  const findings = [
-    ...(error === undefined ? [] : [unsafe(`The ends of the bridge do not add up: ${error}.`)]),
-    ...(delivered === 0 && plan.perSecond > 0 ? [unfinished("No packet was delivered.")] : []),
-  ];
-  return { text: `${delivered} packets delivered, ${refunded} refunded; home trusts the peer's epoch ${epoch}`, findings };
+  const findings = error === undefined ? [] : [unsafe(`The ends of the bridge do not add up: ${error}.`)];
+  return {
+    text: `${delivered} packets delivered, ${refunded} refunded; home trusts the peer's epoch ${epoch}`,
+    findings,
+    tested: { ...tested, count: delivered },
+  };
 }
