@@ -7,8 +7,12 @@ name: silent_list_author
 seed: 4742
 validators: 4
 protocol: { deltaMsMax: 10000 }
-sealing: { perSecond: 60, mix: { valid: 1 } }
+topology: { type: uniform, delayMs: [1, 2] }
+sealing: { perSecond: 15, mix: { valid: 1 } }
 workload: { clients: 4, perSecond: 10, mix: { transfer: 1 } }
+# Leaders 0 and 1 must fetch the others' transactions too, so a load that two cores can bear is enough.
+faults:
+  - { type: drop, from: [0, 1, 2], to: [0, 1], chance: 100%, kinds: [transactions], at: 2s }
 byzantine:
   - validator: 3
     strategy: scheduled
