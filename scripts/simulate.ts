@@ -42,8 +42,8 @@ import { describeSpeed } from "../simulator/speed/comparison.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
 import { describeUnreached } from "../simulator/trace/coverage.ts";
 import type { TraceEvent } from "../simulator/trace/events.ts";
-import { describeVerdict, withoutViolations } from "../simulator/verdict/describe.ts";
-import { type Verdict, verdictOf } from "../simulator/verdict/verdict.ts";
+import { describeVerdict, OUTCOME_WORDS, withoutViolations } from "../simulator/verdict/describe.ts";
+import { exitCodeOfVerdicts, type Verdict, verdictOf, withViolations } from "../simulator/verdict/verdict.ts";
 
 const PROGRESS_EVERY_MS = 5_000;
 
@@ -65,7 +65,7 @@ async function main(args: readonly string[]): Promise<number> {
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
-  if (options.story !== undefined) return playScriptedScenarios(options.story, options.modules, say);
+  if (options.story !== undefined) return playScriptedScenarios(options.story, options, say);
   const { costs, speed, scenario: file } = options;
   // Only this check needs the native verifiers.
   if (costs !== undefined) return (await import("../simulator/costs/command.ts")).runCosts({ ...options, costs });
@@ -110,19 +110,22 @@ async function main(args: readonly string[]): Promise<number> {
 
 type Say = (text: string) => boolean;
 
-async function playScriptedScenarios(wanted: string, modules: readonly SimulatedModule[], say: Say): Promise<number> {
+async function playScriptedScenarios(wanted: string, options: SimulateOptions, say: Say): Promise<number> {
   const catalog = [...EPOCH_CATALOG, ...FAST_CATALOG];
   const scenarios = catalog.filter(({ name }) => wanted === "all" || name === wanted);
   if (scenarios.length === 0)
     throw new CommandFailure("usage", `--story takes all or one of ${catalog.map(({ name }) => name).join(", ")}, not "${wanted}"`);
-  let exitCode: number = EXIT_CODES.ok;
+  const verdicts: Verdict[] = [];
   for (const story of scenarios) {
-    const { violation, height, simulatedMs } = await story.run(modules);
+    const { violation, height, simulatedMs, checks, faults } = await story.run(options.modules);
+    const verdict = verdictOf({ checks: withViolations(checks, violation === undefined ? [] : [violation]), faults });
+    const outcome = `${OUTCOME_WORDS[verdict.outcome]}, height ${height} after ${simulatedMs} ms`;
     say(`${story.name}: ${story.about}`);
-    say(violation === undefined ? `  passed, height ${height} after ${simulatedMs} ms` : `  ${violation.invariant}: ${violation.detail}`);
-    if (violation !== undefined) exitCode = EXIT_CODES[violation.kind];
+    say(`  ${violation === undefined ? outcome : `${violation.invariant}: ${violation.detail}`}`);
+    for (const line of describeVerdict(withoutViolations(verdict))) say(line);
+    verdicts.push(verdict);
   }
-  return exitCode;
+  return exitCodeOfVerdicts(verdicts, options);
 }
 
 function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepCase> {

@@ -29,7 +29,7 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   }
   await stopWorkload(parts);
   if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
-  await settle({
+  evidence.excused = await settle({
     loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),
     monitor,
     executed: () => monitor.agreement.transactions - otherOpenOf(parts) + monitor.sealed.executed,
@@ -55,6 +55,11 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   const finalHeight = await compare();
   await checkExecutedOnce(parts, { cluster, monitor }, finalHeight);
   await finishAudit(parts, finalHeight);
+  const { applicationFile } = context.options;
+  if (applicationFile !== undefined && parts.failure === undefined) {
+    const { probeDeterminism } = await import("./verdict/application_probe.ts");
+    evidence.checks.push(...(await probeDeterminism(applicationFile, context.modules)));
+  }
   evidence.isConcluded = true;
 }
 

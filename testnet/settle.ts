@@ -27,22 +27,22 @@ export const SETTLE_STALLED_MS = 30_000;
 export const SETTLE_MS_MAX = 180_000;
 const INTERVAL_MS = 100;
 
-/** Throws CommandFailure "liveness" when something stays unfinished, unless it may be lost. */
-export async function settle(options: SettleOptions): Promise<void> {
+/** Throws CommandFailure "liveness" when something stays unfinished, unless it may be lost. Resolves with the number of those. */
+export async function settle(options: SettleOptions): Promise<number> {
   const ending = new AbortController();
   let answeredAtMs = Number.POSITIVE_INFINITY;
   const stopping = Promise.all(options.loads.map((load) => load.stop(ending.signal))).then(() => {
     answeredAtMs = options.nowMs();
   });
   try {
-    await untilFinal(options, () => answeredAtMs);
+    return await untilFinal(options, () => answeredAtMs);
   } finally {
     ending.abort();
     await stopping;
   }
 }
 
-async function untilFinal(options: SettleOptions, answeredAtMs: () => number): Promise<void> {
+async function untilFinal(options: SettleOptions, answeredAtMs: () => number): Promise<number> {
   const { monitor, executed, heightSeen, lostMax, nowMs } = options;
   const unfinished = (): number =>
     options.loads.reduce((total, { counters }) => total + counters.submitted - counters.refused, 0) - executed();
@@ -56,12 +56,13 @@ async function untilFinal(options: SettleOptions, answeredAtMs: () => number): P
     const isOver = quietMs >= SETTLE_STALLED_MS || nowMs() - fromMs >= SETTLE_MS_MAX;
     const isQuiet = Math.min(quietMs, nowMs() - answeredAtMs()) >= SETTLE_QUIET_MS;
     if (!isQuiet && !isOver) continue;
-    if (unfinished() <= lostMax && heightSeen() > last.height) return;
+    if (unfinished() <= lostMax && heightSeen() > last.height) return unfinished();
     const sample = await monitor.sample();
     if (!isOver && !isIdle(sample, heightSeen())) continue;
     const head = `${unfinished()} submitted transactions did not become final`;
     throw new CheckFailure("everyTransactionAnswered", "liveness", [head, ...describeWaiting(sample)].join("\n  "));
   }
+  return 0;
 }
 
 /** True if no validator has anything pending and all final blocks have been seen. */

@@ -12,13 +12,16 @@ import type { SimulatedModule } from "../module_sim.ts";
 import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEvent } from "../trace/events.ts";
+import type { Verdict } from "../verdict/verdict.ts";
 import { changeOf } from "../workload/key_change.ts";
 import { createEpochChecks } from "./checks.ts";
+import { createEpochCounts } from "./counts.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";
 import { createWatch, isLiarBlamed, type Watch } from "./watch.ts";
 
-export interface EpochScenarioResult {
+/** `checks` may lack the violation. */
+export interface EpochScenarioResult extends Omit<Verdict, "outcome"> {
   readonly violation: Violation | undefined;
   readonly simulatedMs: number;
   /** Highest final height. */
@@ -67,7 +70,7 @@ export function beginEpochScenario(
   const heights = new Array<number>(plan.nodes).fill(0);
   /** Nodes that have started from a snapshot by state sync. */
   const joined = new Set<number>();
-  const watch = createWatch();
+  const [watch, counts] = [createWatch(), createEpochCounts()];
   const cluster: SimulatedCluster = createSimulatedCluster({
     fixture,
     isShuffled: false,
@@ -77,6 +80,7 @@ export function beginEpochScenario(
       ...observers,
       (event) => (isLiarBlamed(plan, event) ? undefined : check(event)),
       watch.observe,
+      counts.observe,
       (event) => {
         if (event.type === "finalized") heights[event.validator] = event.blocks.at(-1)?.header.height ?? 0;
         if (event.type === "started" && (event.restoredHeight ?? 0) > (heights[event.validator] as number)) joined.add(event.validator);
@@ -115,7 +119,7 @@ export function beginEpochScenario(
       const executing = (plan.stateSyncNodes ?? []).filter((node) => !joined.has(node));
       if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
       violation ??= watch.unmet(scheduler.nowUs);
-      return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
+      return { ...counts.read(), violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
     },
   };
 }

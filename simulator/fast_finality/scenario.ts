@@ -30,7 +30,7 @@ export interface FastScenario {
 export function playFastScenario(fast: FastScenario, modules: readonly SimulatedModule[]): EpochScenarioResult {
   let expect: (() => Expectations) | undefined;
   let unmet: Violation | undefined;
-  const { violation, simulatedMs, finalHeight } = runScenario(planOf(fast), {
+  const { violation, simulatedMs, finalHeight, checks, faults } = runScenario(planOf(fast), {
     modules,
     script(cluster) {
       const stage = new Stage(cluster);
@@ -52,7 +52,9 @@ export function playFastScenario(fast: FastScenario, modules: readonly Simulated
       };
     },
   });
-  return { violation: violation ?? unmet, simulatedMs, height: finalHeight };
+  // The strategies only mark the validators for which the script misbehaves.
+  const written = faults.filter(({ path }) => path.startsWith("faults"));
+  return { checks, faults: written, violation: violation ?? unmet, simulatedMs, height: finalHeight };
 }
 
 /** FF8: the usual end. */

@@ -3,10 +3,14 @@
 import t from "tap";
 import { FAST_CATALOG } from "../../simulator/fast_finality/catalog.ts";
 import { playFastScenario } from "../../simulator/fast_finality/scenario.ts";
+import { gapsOf } from "../../simulator/verdict/verdict.ts";
 import { modules } from "../support/simulator.ts";
 
 t.test("FF1, FF3, FF4, FF5, FF6, FF7, FF8, FF10, FF13: each situation arises, and ends as the rules say", async (t) => {
-  for (const { name, about, run } of FAST_CATALOG) t.equal((await run(modules)).violation?.detail, undefined, `${name}: ${about}`);
+  for (const { name, about, run } of FAST_CATALOG) {
+    const result = await run(modules);
+    t.same([result.violation?.detail, gapsOf(result)], [undefined, []], `${name}: ${about}`);
+  }
 });
 
 t.test("playFastScenario: a script that never begins fails, and so does one whose expectation is false", async (t) => {

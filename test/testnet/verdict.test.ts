@@ -58,6 +58,7 @@ t.test("TV1, TV2: a run's outcome and exit code follow from what it has tested",
   for (const [name, line, given, outcome, exitCode] of cases) t.has(outcomeAfter(line, given), { verdict: { outcome }, exitCode }, name);
   t.same(outcomeAfter("--json", { checks: [lost] }).failure, { code: "safety", message: "margin.conserved: 1 is missing" });
   t.same(namesOf(outcomeAfter("--validators 1 --load 0").verdict.checks, "held"), ["progress", "noCrash"], "only what applies is held");
+  t.same(namesOf(outcomeAfter("--json", { excused: 2 }).verdict.checks, "unchecked"), ["everyTransactionAnswered"], "TN3: an excused loss");
   const { verdict } = outcomeAfter("--json", { failure: new CheckFailure("stateRoots", "safety", "") });
   t.same(
     [namesOf(verdict.checks, "violated"), namesOf(verdict.checks, "unchecked")],

@@ -27,6 +27,7 @@ export const application = defineApplication({
 const BUGS = [
   ["creates money", "credit(2n + BigInt(amount))", "application", 129, /purse holds \d+ of asset \d, and its liabilities are/],
   ["always throws", 'throw new Error("broken")', "operationsSucceed", 128, /purse.deposit threw and never succeeded/],
+  ["reads the environment", "credit(1n + BigInt(amount)); if (process.env.PURSE) credit(1n)", "determinism", 129, /fresh process/],
 ] as const;
 
 for (const [what, body, name, exitCode, message] of BUGS) {

@@ -61,10 +61,7 @@ const RESPONSE_BYTES_MAX = 16 * BLOCK_BYTES_MAX;
 
 export async function startApplicationAudit(options: AuditOptions): Promise<ApplicationAudit> {
   const { files, modules, applicationFile } = options;
-  const listed = modules.flatMap(({ api, executing: { state, node } = {} }): NodeModuleEntry[] =>
-    state === undefined ? [] : [{ api, state, ...(node && { node }) }],
-  );
-  const entries = await withApplication(listed, applicationFile);
+  const entries = await withApplication(entriesOf(modules), applicationFile);
   const proofVerifiers = createVerifiers(await loadNodeParts(entries));
   const chain = chainOf(files.genesis, await readConfig(files.validators[0]?.configPath ?? ""), entries);
   const violations: NamedViolation[] = [];
@@ -85,6 +82,9 @@ export async function startApplicationAudit(options: AuditOptions): Promise<Appl
     },
   };
 }
+
+export const entriesOf = (modules: readonly TestnetModule[]): readonly NodeModuleEntry[] =>
+  modules.flatMap(({ api, executing: { state, node } = {} }) => (state === undefined ? [] : [{ api, state, ...(node && { node }) }]));
 
 interface FollowerParts {
   readonly replayer: Replayer;

@@ -12,6 +12,8 @@ export interface ClusterCounts {
   readonly starts: number;
   /** Transactions of the load. Undefined without a load. */
   readonly submitted: number | undefined;
+  /** TN3: missing transactions that a kill may explain. */
+  readonly excused?: number;
   /** Why the final checks did not run, if they did not. */
   readonly unfinished: string | undefined;
 }
@@ -23,9 +25,11 @@ export function clusterChecksOf({
   comparedBlocks,
   starts,
   submitted,
+  excused = 0,
   unfinished,
 }: ClusterCounts): readonly Check[] {
   const compared = { count: comparedBlocks, unit: "blocks to compare", isRequired: true };
+  const missing = excused === 0 ? undefined : `${excused} are missing, which a module may have sent only to the killed validator`;
   return [
     ...(validators === 1 ? [] : ["agreement", "stateRoots"].map((name) => checkOf({ name, ...compared }))),
     checkOf({
@@ -38,6 +42,6 @@ export function clusterChecksOf({
     checkOf({ name: "noCrash", count: starts, unit: "started processes" }),
     ...(submitted === undefined
       ? []
-      : [checkOf({ name: "everyTransactionAnswered", count: submitted, unit: "transactions", incomplete: unfinished })]),
+      : [checkOf({ name: "everyTransactionAnswered", count: submitted, unit: "transactions", incomplete: unfinished ?? missing })]),
   ];
 }

@@ -21,6 +21,8 @@ import type { NamedViolation } from "./failures.ts";
 export interface Evidence {
   starts: number;
   buildersKilled: number;
+  /** TN3: missing transactions that the victim of `--kill-one` may have taken with it. */
+  excused: number;
   /** The victim of `--kill-one` has voted and led a final block again. */
   hasParticipated: boolean;
   /** The user has ended the run. */
@@ -54,6 +56,7 @@ export interface RunOutcome {
 export const createEvidence = (): Evidence => ({
   starts: 0,
   buildersKilled: 0,
+  excused: 0,
   hasParticipated: false,
   isInterrupted: false,
   isConcluded: false,
@@ -85,6 +88,7 @@ function basicChecksOf({ options, monitor, counters, sealedCounters, evidence }:
     finalBlocks: comparedBlocks + height - comparedHeight,
     comparedBlocks,
     starts: evidence.starts,
+    excused: evidence.excused,
     submitted: options.load + options.sealed === 0 ? undefined : (counters?.submitted ?? 0) + (sealedCounters?.submitted ?? 0),
     unfinished: evidence.isConcluded ? undefined : "the run ended before its final checks",
   });

@@ -1,0 +1,16 @@
+/** TV5 A testnet's validators inherit one environment, so they agree on a handler that reads it. The replay in a fresh process (DB3) does
+ *  not. */
+
+import { loadChoice, withChosen } from "../../simulator/modules/choice.ts";
+import { runProbe } from "../../simulator/modules/probe.ts";
+import { scenario } from "../../simulator/scenario/build.ts";
+import type { Check } from "../../simulator/verdict/verdict.ts";
+import type { TestnetModule } from "../module_testnet.ts";
+import { entriesOf } from "./application_audit.ts";
+
+/** Call it after the measurement: it blocks the thread, and wraps the clocks of this process. */
+export async function probeDeterminism(applicationFile: string, modules: readonly TestnetModule[]): Promise<readonly Check[]> {
+  const choice = await loadChoice(entriesOf(modules), { applicationFile, moduleName: undefined });
+  const { checks } = runProbe(withChosen(scenario("probe", {}).build(), choice), choice.modules);
+  return checks.filter(({ name }) => name === "determinism");
+}
