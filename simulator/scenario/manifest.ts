@@ -270,6 +270,8 @@ export interface Workload {
   readonly burst?: { readonly atMs: number; readonly forMs: number; readonly perSecond: number };
   /** CW6: a hostile client with so many accounts, which offers so many transactions per second while its nonce windows have room. */
   readonly squatter?: { readonly accounts: number; readonly perSecond: number };
+  /** CF11: so many clients of the SDK write and read a register. Only real processes run them. */
+  readonly consistency?: { readonly clients: number };
   /** Simulated validators run the node's admission control, as real ones always do. A squatter implies it. */
   readonly admissionControl?: boolean;
   /** With the null application: each arrival is one request of so many payloads of this size. Otherwise it is one small payload. */

@@ -185,6 +185,9 @@ const workloadSchema = strict({
   squatter: strict({ accounts: integer(1, 256).default(8), perSecond: integer(1, 100_000).default(1_000) })
     .describe("A hostile client whose transfers wait for many blocks and fail. It obeys refusals.")
     .exactOptional(),
+  consistency: strict({ clients: integer(1, 16).default(4) })
+    .describe("Clients of the SDK write and read a register with failover, and their history is checked. Needs real processes.")
+    .exactOptional(),
   admissionControl: z.boolean().describe("Simulated validators run the node's admission control. A squatter implies it.").exactOptional(),
   request: strict({ count: integer(1, 64), bytes: integer(16, 1_024) })
     .describe("With the null application, each arrival is one request of so many payloads of this size.")

@@ -83,11 +83,12 @@ function matrixOf({ regions, roundTripMs }: LatencyMatrix): unknown {
   return isSame({ regions, roundTripMs }, SMALL_MATRIX) ? SMALL_MATRIX_NAME : { regions, roundTripMs };
 }
 
-function workloadOf({ clients, perSecond, burst, squatter, admissionControl, request, mix }: Workload): Plain {
+function workloadOf({ clients, perSecond, burst, squatter, consistency, admissionControl, request, mix }: Workload): Plain {
   const scalars = {
     ...without({ clients, perSecond }, { ...DEFAULT_WORKLOAD }),
     ...(burst === undefined ? {} : { burst: { ...burst } }),
     ...(squatter === undefined ? {} : { squatter: { ...squatter } }),
+    ...(consistency === undefined ? {} : { consistency: { ...consistency } }),
     ...(admissionControl === undefined ? {} : { admissionControl }),
     ...(request === undefined ? {} : { request: { ...request } }),
   };

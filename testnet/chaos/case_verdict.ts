@@ -10,11 +10,12 @@ export type CaseViolation = Omit<Finding, "invariant"> & { readonly invariant: s
 
 export interface DriverResult extends Omit<Verdict, "outcome"> {
   readonly findings: readonly CaseViolation[];
+  readonly history?: string | undefined;
 }
 
 export interface CaseVerdict {
   readonly verdict: Verdict;
-  /** The findings, or else the violated checks. */
+  /** The findings, and the violated checks that have none. */
   readonly violations: readonly CaseViolation[];
 }
 
@@ -24,7 +25,9 @@ export function caseVerdictOf(
   { operations, applications }: { readonly operations: TallySummary | undefined; readonly applications: readonly string[] },
 ): CaseVerdict {
   const checks = withViolations([...given, ...(operations === undefined ? [] : checkOperations(operations, applications))], findings);
-  const others = findings.length > 0 ? [] : checks.filter((check) => check.outcome === "violated");
+  const others = checks.flatMap((check) =>
+    check.outcome === "violated" && !findings.some(({ invariant }) => invariant === check.name) ? check : [],
+  );
   const violations = [...findings, ...others.map(({ name, kind, detail }) => ({ invariant: name, kind, validators: [], detail }))];
   return { verdict: verdictOf({ checks, faults }), violations };
 }

@@ -57,6 +57,10 @@ export function readCases(options: ChaosRunOptions, processScenarios = PROCESS_S
         .join(", ")}`,
     );
   }
+  const [first] = cases;
+  const hasOneHistory = cases.length === 1 && first?.type === "scenario" && first.scenario.workload.consistency !== undefined;
+  if (options.historyFile !== undefined && !hasOneHistory)
+    throw new CommandFailure("usage", "--history goes with one scenario that has workload.consistency, such as --scenario consistency");
   if (options.driver === "process") requirePlans(cases.filter((each) => each.type === "scenario"));
   return cases;
 }

@@ -6,12 +6,13 @@ import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { firstRevisionOf } from "../../simulator/scenario/revision.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
 import type { GivenBuilder, GivenChain } from "../network_files.ts";
+import { CONSISTENCY_GENESIS } from "./consistency/accounts.ts";
 import { firstWeightsOf } from "./present_set.ts";
 
 export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 
 export function chainOf(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): GivenChain {
-  const owned = workloadGenesis({ scenario, ed25519: ED25519, modules });
+  const owned = workloadGenesis({ scenario, ed25519: ED25519, modules: [...modules, CONSISTENCY_GENESIS] });
   const seeds = builderKeysOf(scenario);
   const builders = (scenario.builders ?? []).map(({ strategy }, index): GivenBuilder => {
     const bidsUnheld = strategy === "unheldTails";

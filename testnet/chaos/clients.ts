@@ -27,6 +27,7 @@ import { createRpcClient, type RpcClient } from "../rpc_client.ts";
 import { nowUs } from "../trace/now.ts";
 import type { TraceReader } from "../trace/trace_reader.ts";
 import { ED25519 } from "./chain.ts";
+import { type ConsistencyResult, runConsistency } from "./consistency/workload.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import { createBundleWorkload } from "./searchers.ts";
 
@@ -47,6 +48,8 @@ export interface Clients {
   readonly violation: string | undefined;
   /** UA2. Undefined unless the scenario has `expectSpeed`. */
   readSpeed(): Speed | undefined;
+  /** CF11: resolves soon after the heal. Undefined unless the scenario has that workload. */
+  concludeConsistency(): Promise<ConsistencyResult | undefined>;
   stop(): void;
 }
 
@@ -100,7 +103,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   let isHealed = false;
   let isBusy = false;
   let timer: NodeJS.Timeout | undefined;
-  const readers = createReaders(workload, options);
+  const readers = createReaders(workload, options, () => isHealed);
   let meter: SpeedMeter | undefined;
   const tell = (event: TraceEvent): void => {
     meter?.observe(event);
@@ -175,6 +178,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get violation() {
       return readers.violations[0];
     },
+    concludeConsistency: readers.consistency,
     readSpeed: () => meter?.read(),
     stop() {
       stopped.abort();
@@ -198,9 +202,9 @@ function askerOf(rpc: RpcClient, { serving }: ClientsOptions, stopped: AbortSign
   };
 }
 
-/** The modules' clients that read over the RPC. */
-function createReaders(workload: Workload, options: ClientsOptions) {
-  const { genesis, serving, tell } = options;
+/** The clients that read over the RPC: those of modules, and the consistency workload. */
+function createReaders(workload: Workload, options: ClientsOptions, isHealed: () => boolean) {
+  const { scenario, genesis, serving, tell } = options;
   const ending = new AbortController();
   const violations: string[] = [];
   const report = (violation: string): void => void (violations.length === 0 && violations.push(violation));
@@ -210,9 +214,16 @@ function createReaders(workload: Workload, options: ClientsOptions) {
     tell({ type: "answered", atUs: nowUs(), ...sent, refusal: UNREACHABLE });
   };
   const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report, noteSubmitted };
+  const onError = (error: unknown): undefined => void report(`A reader failed: ${messageOf(error)}`);
+  let consistency: Promise<ConsistencyResult | undefined> = Promise.resolve(undefined);
   return {
     violations,
-    start: () => void Promise.all(workload.readNodes(nodes)).catch((error: unknown) => report(`A reader failed: ${messageOf(error)}`)),
+    start() {
+      void Promise.all(workload.readNodes(nodes)).catch(onError);
+      if (scenario.workload.consistency !== undefined)
+        consistency = runConsistency({ ...nodes, scenario, serving, isHealed }).catch(onError);
+    },
+    consistency: () => consistency,
     stop: () => ending.abort(),
   };
 }

@@ -26,7 +26,7 @@ export async function runChaos(
   options: ChaosRunOptions & { readonly processScenarios: readonly ProcessScenario[] },
   endings: Endings,
 ): Promise<number> {
-  const { driver, junitFile, reportFile } = options;
+  const { driver, junitFile, reportFile, historyFile } = options;
   const output = createOutput({
     json: options.json,
     stdout: process.stdout,
@@ -35,7 +35,7 @@ export async function runChaos(
     ...(options.soak === undefined ? {} : { liveLineEveryMs: SOAK_LINE_EVERY_MS }),
   });
   const cases = readCases(options, options.processScenarios);
-  for (const file of [junitFile, reportFile]) if (file !== undefined) write(file, "");
+  for (const file of [junitFile, reportFile, historyFile]) if (file !== undefined) write(file, "");
   const records: RunRecord[] = [];
   const results: ScenarioResult[] = [];
   const junit: JunitCase[] = [];
@@ -48,6 +48,7 @@ export async function runChaos(
       const run = await runCase(each, options, { output, ...endings, onEnded });
       output.event({ type: "scenario", ...run.result });
       output.say(describe(run.result));
+      if (historyFile !== undefined) write(historyFile, run.history ?? "");
       return run;
     });
     results.push(result);

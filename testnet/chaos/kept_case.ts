@@ -46,11 +46,12 @@ export async function withKeptFiles(kept: KeptCase, run: (onEnded: OnEnded) => P
     }
   };
   let result: ScenarioResult | undefined;
+  let history: string | undefined;
   let isFailed = false;
   let isViolated = false;
   try {
     const ran = await run(onEnded);
-    ({ result } = ran);
+    ({ result, history } = ran);
     isFailed = !result.ok;
     isViolated = result.verdict.outcome === "violated";
     return ran;
@@ -61,7 +62,7 @@ export async function withKeptFiles(kept: KeptCase, run: (onEnded: OnEnded) => P
     throw error;
   } finally {
     if (isFailed || (kept.options.keep === true && (result ?? folder) !== undefined))
-      keep(kept, { result, isFailed, isViolated, waiting, lost });
+      keep(kept, { result, history, isFailed, isViolated, waiting, lost });
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
@@ -69,6 +70,7 @@ export async function withKeptFiles(kept: KeptCase, run: (onEnded: OnEnded) => P
 interface Ending {
   /** Undefined if the run came to no verdict. */
   readonly result: ScenarioResult | undefined;
+  readonly history: string | undefined;
   readonly isFailed: boolean;
   readonly isViolated: boolean;
   readonly waiting: readonly Waiting[];
@@ -86,7 +88,7 @@ function keep(kept: KeptCase, ending: Ending): void {
   keepRun({ name, replayCommand, isFailed, verdict: result?.verdict, keep: options.keep === true, files, shrinkCommandOf }, output);
 }
 
-function filesOf({ each, options }: KeptCase, { result, waiting, lost }: Ending): RunFiles {
+function filesOf({ each, options }: KeptCase, { result, history, waiting, lost }: Ending): RunFiles {
   if (each.type === "scenario" && options.driver === "simulated")
     return simulatedFilesOf(each.scenario, { modules: options.modules, awaitsSuspended: true });
   // With `expectSpeed` a cluster runs twice, first without the attack.
@@ -98,7 +100,7 @@ function filesOf({ each, options }: KeptCase, { result, waiting, lost }: Ending)
   const files = { sources, leftOut: [...lost, ...leftOut] };
   if (each.type === "story") return files;
   const scenario = withCounterexample(each.scenario, result?.violations.find(({ counterexample }) => counterexample !== undefined) ?? {});
-  return { ...files, texts: { [SCENARIO_FILE]: writeScenario(scenario) } };
+  return { ...files, texts: { [SCENARIO_FILE]: writeScenario(scenario), ...(history !== undefined && { "history.edn": history }) } };
 }
 
 /** The kept scenario has all that the options changed. A script or a soak test has no other form that the simulator can run. */

@@ -4,7 +4,7 @@ import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { findUnsimulated } from "../../simulator/scenario/kernel_faults.ts";
 import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readScenario } from "./cases.ts";
-import { DRIVERS, type DriverName } from "./options.ts";
+import type { DriverName } from "./options.ts";
 import { planProcesses } from "./plan.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 
@@ -44,8 +44,8 @@ export function listScenarios(
 ): readonly ListedScenario[] {
   const files = listLibrary(modules).map(({ name, purpose }): ListedScenario => {
     const scenario = readScenario(name, modules);
-    if (planProcesses(scenario, modules).ok) return { name, drivers: DRIVERS, purpose };
     const drivers = findUnsimulated(scenario) === undefined ? (["simulated"] as const) : [];
+    if (planProcesses(scenario, modules).ok) return { name, drivers: ["process", ...drivers], purpose };
     return { name, drivers, ...(planProcesses(scenario, modules, { isKernel: true }).ok && { needsKernel: true }), purpose };
   });
   return [...files, ...processScenarios.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];

@@ -17,7 +17,7 @@ import { hasModules } from "../launcher_program.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 
-export const DRIVERS = ["process", "simulated"] as const;
+const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
 export interface ChaosOptions extends KeepChoice, InconclusiveChoice, ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
@@ -37,6 +37,7 @@ export interface ChaosOptions extends KeepChoice, InconclusiveChoice, ModuleOpti
   readonly namesRuntime?: true;
   readonly junitFile: string | undefined;
   readonly reportFile: string | undefined;
+  readonly historyFile?: string;
   readonly json: boolean;
 }
 
@@ -95,6 +96,7 @@ export const CHAOS_OPTIONS = {
   ...INCONCLUSIVE_OPTION,
   keep: { type: "boolean", about: "keep the logs, stores and trace of a run that passes, as a failed run does" },
   report: { type: "string", value: "FILE.html", about: "write an HTML report with the verdict and a timeline" },
+  history: { type: "string", value: "FILE.edn", about: "write the history of a scenario with workload.consistency in Jepsen's format" },
   junit: { type: "string", value: "FILE", about: "write the results as JUnit XML" },
   json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
   help: { type: "boolean", short: "h", about: "this text" },
@@ -150,6 +152,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...(values.kernel === true && { isKernel: true as const }),
     ...(values.keep === true && { keep: true }),
     ...(values["allow-inconclusive"] === true && { allowsInconclusive: true }),
+    ...(values.history !== undefined && { historyFile: values.history }),
     junitFile: values.junit,
     reportFile: values.report,
   };

@@ -69,6 +69,8 @@ export interface ProcessRunResult {
   readonly transactionsFinal: number;
   /** CF1: the effects of the scenario's faults and strategies. */
   readonly faults: readonly FaultEffects[];
+  /** CF14: with `workload.consistency`. */
+  readonly history?: string | undefined;
   /** With `expectSpeed`. */
   readonly speed?: Speed | undefined;
 }
@@ -226,6 +228,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const waiting = findOwed(context).map(seenNow);
     const dueMs = Date.now();
     const ofAcross = (await across) ?? [];
+    const consistency = await clients.concludeConsistency();
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const crashes = [...last.ended, ...injector.failures].map(crashOf);
@@ -233,8 +236,9 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       checkedUntilUs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
-      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults())],
-      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks)],
+      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults()), ...(consistency?.faults ?? [])],
+      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks), ...(consistency?.checks ?? [])],
+      history: consistency?.history,
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };

@@ -63,6 +63,8 @@ export interface CaseRun {
   readonly result: ScenarioResult;
   /** One for each cluster. */
   readonly records: readonly RunRecord[];
+  /** CF14: with `workload.consistency`. */
+  readonly history?: string | undefined;
 }
 
 export async function runCase(each: Case, options: ChaosRunOptions, context: CaseContext): Promise<CaseRun> {
@@ -85,7 +87,7 @@ export async function runCase(each: Case, options: ChaosRunOptions, context: Cas
   const records = runs.flatMap((run) => run.records);
   // The operations are counted for all clusters together, so the first page has the verdict of all.
   const named = records.map((record, cluster) => ({ ...record, name: `${record.name}, cluster ${cluster}` }));
-  return { result, records: named.with(0, { ...(named[0] as RunRecord), verdict: result.verdict }) };
+  return { result, history: runs[0]?.history, records: named.with(0, { ...(named[0] as RunRecord), verdict: result.verdict }) };
 }
 
 interface ClusterContext extends CaseContext, Pick<ProcessRunOptions, "across"> {
@@ -151,7 +153,11 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     detail: finding.detail.replace(recorded.guilty ?? "", "").trim(),
     atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
   }));
-  return { result, records: [{ ...about, ...recorded, driver: "real processes", verdict: result.verdict, violations }] };
+  return {
+    result,
+    history: found.history,
+    records: [{ ...about, ...recorded, driver: "real processes", verdict: result.verdict, violations }],
+  };
 }
 
 /** `tally` is undefined for one of several clusters. */

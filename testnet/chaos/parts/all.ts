@@ -4,6 +4,7 @@ import { bridgePart } from "./bridge.ts";
 import { buildersPart } from "./builders.ts";
 import { byzantinePart } from "./byzantine.ts";
 import { connectionsPart } from "./connections.ts";
+import { consistencyPart } from "./consistency.ts";
 import { conspiracyPart } from "./conspiracy.ts";
 import { disksPart } from "./disks.ts";
 import { latePart } from "./late.ts";
@@ -23,6 +24,7 @@ export const PARTS: readonly ScenarioPart[] = [
   membersPart,
   modulesPart,
   workloadPart,
+  consistencyPart,
   byzantinePart,
   conspiracyPart,
   latePart,
