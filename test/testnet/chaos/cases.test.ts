@@ -40,6 +40,18 @@ t.test("readCases: scenarios and process scenarios, each with the command that r
   ]);
 });
 
+t.test("CF11, CF14: the consistency workload and --history are used or refused", async (t) => {
+  const refused = {
+    "--scenario halves --history h.edn": /--history goes with one scenario/,
+    "--scenario consistency --scenario consistency --history h.edn": /--history goes with one scenario/,
+    "--scenario consistency --driver simulated": /workload.consistency: needs chaos on real processes/,
+  };
+  for (const [line, message] of Object.entries(refused)) t.throws(() => casesOf(...line.split(" ")), message);
+  const directory = t.testdir({ "null.yaml": "{ version: 1, application: 'null', workload: { consistency: {} } }" });
+  t.throws(() => casesOf("--scenario", join(directory, "null.yaml")), /workload.consistency: needs the ledger/);
+  t.match(casesOf("--soak", "--minutes", "1", "--scenario", "consistency", "--history", "h.edn"), [{ plan: { ok: true } }]);
+});
+
 t.test("TN10, TV9: every scripted scenario loads --application and --module, or is refused", async (t) => {
   const outcomesOf = (options: { readonly applicationFile?: string; readonly moduleName?: string }) =>
     Object.groupBy(processScenarios, (scripted) => {
