@@ -113,3 +113,27 @@ t.test("copyStore: history is pruned meanwhile, the copy is whole and begins whe
   await restored.close();
   await store.close();
 });
+
+t.test("recoverBelow: the newest snapshot up to that height, else genesis, unless the first blocks are pruned", async (t) => {
+  const options = { directory: path.join(t.testdir({}), "data"), identity: IDENTITY, limits: LIMITS };
+  let [store, twin] = [await openFileStore(options), createMemoryStore({ identity: IDENTITY })];
+  for (const each of [store, twin]) {
+    for (const save of SAVES) await each.save(save);
+    for (const height of [50, 56]) await each.saveSnapshot(snapshotOf(height));
+  }
+  async function requireStart(height: number, expected: number | undefined): Promise<void> {
+    await store.close();
+    [store, twin] = [await openFileStore(options), twin.reopen()];
+    for (const each of [store, twin]) {
+      each.recoverBelow(height as Height);
+      t.strictSame([each.recovered.snapshot?.height, each.recovered.repairs], [expected, []], `up to ${height}`);
+    }
+  }
+  await requireStart(55, 50);
+  await requireStart(49, undefined);
+  await requireStart(56, 56);
+  twin.pruneTo((await store.prune(0)) as Height);
+  await requireStart(50, 50);
+  await requireStart(49, 56);
+  await store.close();
+});

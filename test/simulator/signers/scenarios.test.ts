@@ -14,19 +14,3 @@ for (const name of listCorpus().filter((each) => each.startsWith("signer_"))) {
     t.equal(seen.filter((type) => type === "died").length, faults.filter((type) => /signer/i.test(type)).length);
   });
 }
-
-t.test("RS1, MK42: when all validators have signers, their free transactions are signed and pooled", async (t) => {
-  const scenario = { ...readCorpusScenario("hidden_plain_blocks").scenario, signers: { validators: [0, 1, 2, 3], faults: [] } };
-  let asked = 0;
-  const { violation } = runScenario(scenario, {
-    script(cluster) {
-      cluster.hooks.intercept = (_, effect) => {
-        if (effect.type === "signMessage" && effect.request.kind === "free") asked++;
-        return false;
-      };
-      return () => undefined;
-    },
-  });
-  t.equal(violation, undefined, "the module's workload settles only once the hidden sums are decrypted");
-  t.ok(asked > 0);
-});

@@ -15,7 +15,7 @@ import { createFixture } from "../../../support/simulator.ts";
 const FILE = { version: 1, application: "null", protocol: { heartbeatMs: 20 }, signers: { validators: [0] } };
 
 /** Runs without the second node. `alter` gives the grant that node 0 sees, or undefined for none. */
-function run(forMs: number, alter: (grant: Grant) => Grant | undefined) {
+function run(forMs: number, alter: (grant: Grant) => Grant | undefined, nodes = [0, 1, 2, 3]) {
   const parsed = parseScenario(FILE);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.mistakes));
   const events: TraceEvent[] = [];
@@ -33,7 +33,7 @@ function run(forMs: number, alter: (grant: Grant) => Grant | undefined) {
     return grant === undefined ? { type: "leaseLost" } : { ...input, grant };
   };
   cluster.hooks.intercept = (node, effect) => node === 0 && effects.push(effect) < 0;
-  for (const node of [0, 1, 2, 3]) cluster.startValidator(node);
+  for (const node of nodes) cluster.startValidator(node);
   cluster.scheduler.run(forMs * 1_000, () => false);
   const saved = events.flatMap((event) => (event.type === "saved" && event.validator === 0 ? [event.durable] : []));
   const votes = effects.flatMap((effect) => (effect.type === "signVote" ? [effect.ballot] : []));
@@ -84,4 +84,14 @@ t.test("RS10: a forged entry certificate in a grant is not believed, and not pas
   const { effects, status } = run(800, (grant) => ({ ...grant, records: [{ ...emptySafetyRecord(0, 2), admittedBy }] }));
   t.equal(status.lease, "active");
   t.notOk(effects.some((effect) => Object.values(effect).includes(admittedBy)));
+});
+
+t.test("RS10: a recorded vote for a block that this node lacks is not sent again, and peers are asked for the block", async (t) => {
+  const votedHash = "ab".repeat(32);
+  const records = [{ ...emptySafetyRecord(0, 1), votedHash, votedHeight: 1 }];
+  // Without validator 3, the view cannot end before the grant comes.
+  const { effects, votes, status } = run(1_500, (grant) => ({ ...grant, records }), [0, 1, 2]);
+  t.notOk(votes.some(({ blockHash }) => blockHash === votedHash));
+  t.ok(effects.some(({ type, request }) => type === "request" && request.hash === votedHash));
+  t.ok(status.finalHeight > 0, "the view is given up, and the chain goes on");
 });

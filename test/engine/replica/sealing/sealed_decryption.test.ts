@@ -136,3 +136,25 @@ t.test("SL5: blocks are served by somebody who has not opened them, they are ope
   t.ok(bare > 0);
   t.same(disagreements(cluster.nodes), []);
 });
+
+t.test("a validator that sends shares for a position that the block lacks is penalized, and the others decrypt", async (t) => {
+  const cluster = createSealedCluster({ count: 4, seed: 1 });
+  cluster.generateKey();
+  const honest = cluster.nodes.slice(0, 3);
+  const { receive } = cluster.simulated.hooks;
+  cluster.simulated.hooks.receive = (node, input) => {
+    if (input.message?.type !== "shares" || input.from.validator !== 3) return receive(node, input);
+    return {
+      ...input,
+      message: { ...input.message, shares: input.message.shares.map((share) => ({ ...share, position: share.position + 100 })) },
+    };
+  };
+  const hashes = load(cluster, 5);
+  const isDone = ({ finalized }: ClusterNode): boolean =>
+    hashes.every((hash) => finalized.some(({ receipts }) => receipts.some((receipt) => receipt.hash === hash)));
+  t.ok(cluster.run({ forMs: 2_000, until: () => honest.every(isDone) }));
+  const penalties = honest.flatMap(({ effects }) => effects.filter(({ type }) => type === "penalize"));
+  t.ok(penalties.length > 0);
+  for (const penalty of penalties)
+    t.same(penalty, { type: "penalize", sender: cluster.senderOf(cluster.nodes[3]), reason: "invalidOpening" });
+});
