@@ -17,3 +17,9 @@ for (const [rule, name] of [
     t.ok(result.speed.ratios.blocks < 0.9, "the attack has an effect");
   });
 }
+
+t.test("LT8: withheld_from_distant costs no honest leader a tenth of its share", async (t) => {
+  const result = runScenario(readCorpusScenario("withheld_from_distant").scenario);
+  t.same([result.violation, missedFaults(result)], [undefined, []]);
+  t.ok(result.speed.leader.ratio > 0.9);
+});
