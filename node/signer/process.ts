@@ -5,6 +5,7 @@ import { EXIT_CODES } from "../command/failure.ts";
 import { isForPeople } from "../command/result.ts";
 import { closeUnaskedDebugger } from "../command/signals.ts";
 import { readPassphrase } from "../config/passphrase.ts";
+import { tuneHeap } from "../operator/heap.ts";
 import { createLogStream } from "../operator/log_stream.ts";
 import { readSignerConfig } from "./config.ts";
 import type { SignerLog } from "./server.ts";
@@ -33,6 +34,8 @@ export async function runSigner(
     const config = await readSignerConfig(options.folder, (message) => log("warn", message));
     const passphrase = await readPassphrase(config.passphraseEnv, options.passphraseFile);
     const { address, failure, close } = await startSigner({ ...options, config, passphrase, log });
+    // SP9: every block passes through buffers here (RS19), beside a small heap.
+    tuneHeap();
     const signalled = new Promise<undefined>((resolve) => {
       for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolve(undefined));
     });
