@@ -70,7 +70,7 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
 
-export interface ChaosRun extends SignersChoice, Pick<ClusterOptions, "hosts"> {
+export interface ChaosRun extends SignersChoice, Pick<ClusterOptions, "hosts" | "amendGenesis"> {
   /** The timing of the chain that the testnet creates. */
   readonly timing: ChainTiming;
   /** Replaces the testnet's own chain, and has accounts for a scenario's clients. The testnet then sends no load itself. */
@@ -387,6 +387,7 @@ function processOptionsOf(options: LiveOptions, directory: string) {
     devName: isDevChain === true ? name : undefined,
     mixesThreads: options.chaos !== undefined,
     hosts: options.chaos?.hosts,
+    ...(options.chaos?.amendGenesis && { amendGenesis: options.chaos.amendGenesis }),
     ...(options.chaos && clusterPartsOf(options.chaos, directory)),
   };
 }

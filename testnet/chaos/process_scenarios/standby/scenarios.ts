@@ -69,4 +69,23 @@ export const STANDBY_SCENARIOS: readonly ProcessScenario[] = [
       tell: async (stage) => (await import("./site_loss.ts")).loseSite(stage),
     }),
   },
+  {
+    name: "standby_after_epoch_end",
+    purpose: "All active nodes end a sealed epoch and die for good. The standbys decrypt its last blocks together, and enter the next one.",
+    simulatedAs: "signer_lost_after_epoch",
+    validators: 4,
+    takesCheckout: false,
+    traffic: {},
+    // RS20: the handover of the sealing key alone takes half of the 64 views.
+    load: 1,
+    prepare: () => ({
+      chaos: {
+        signers: { hasStandby: true },
+        breaksConnections: true,
+        watches: [],
+        amendGenesis: async (genesis) => (await import("./epoch_loss.ts")).withMembers(genesis),
+      },
+      tell: async (stage) => (await import("./epoch_loss.ts")).loseSiteAfterEpoch(stage),
+    }),
+  },
 ];

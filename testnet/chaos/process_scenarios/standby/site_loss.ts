@@ -13,7 +13,8 @@ import { createWitness } from "./witness.ts";
 const UNSEEN_BLOCKS = 8;
 const BLOCKS_AFTER = 4;
 
-export async function loseSite(stage: Stage): Promise<void> {
+/** `meanwhile` runs while the standbys are down. */
+export async function loseSite(stage: Stage, meanwhile?: () => Promise<void>): Promise<void> {
   await stage.goOn();
   await until("every validator has an active node and a ready standby", async () => {
     const areReady = (await pairsOf(stage)).map(async ([active, standby]) => {
@@ -26,6 +27,7 @@ export async function loseSite(stage: Stage): Promise<void> {
   const witness = createWitness({ own, others: others.flat() });
   await actOnAll(stage, "kill standby");
   const { finalHeight: seenHeight } = await stage.status();
+  await meanwhile?.();
   await until("the active nodes go on", async () => (await stage.status()).finalHeight >= seenHeight + UNSEEN_BLOCKS);
   const agreement = createAgreementCheck(2);
   agreement.beginAfter(seenHeight);
@@ -48,7 +50,7 @@ export async function loseSite(stage: Stage): Promise<void> {
 const pairsOf = async (stage: Stage): Promise<readonly (readonly SignerNodeRow[])[]> =>
   (await stage.status()).signers?.map(({ nodes }) => nodes) ?? [];
 
-async function activeUrlOf(stage: Stage): Promise<string> {
+export async function activeUrlOf(stage: Stage): Promise<string> {
   const url = (await pairsOf(stage))[0]?.[0]?.rpc;
   assert(typeof url === "string", "the active node of validator 0 runs");
   return url;

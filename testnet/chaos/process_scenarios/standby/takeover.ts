@@ -76,7 +76,7 @@ export async function awaitTakeover({ stage, witness, standby }: Round, sinceUs:
 }
 
 /** Resolves with why it failed, or undefined. */
-async function sendSealed(stage: Stage): Promise<string | undefined> {
+export async function sendSealed(stage: Stage): Promise<string | undefined> {
   const sender = stage.files.accounts.at(-1);
   const url = (await stage.status()).validators[1]?.rpc;
   assert(sender !== undefined && typeof url === "string", "the testnet has an idle account, and validator 1 is never stopped");
