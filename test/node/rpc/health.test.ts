@@ -4,6 +4,7 @@ import t from "tap";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { whyNotFinalOf } from "../../../node/rpc/diagnostics/why_not_final.ts";
+import { createNodeCore } from "../../../node/rpc/node_core.ts";
 import { whyStalled } from "../../../node/rpc/routes/health.ts";
 import { beat, createHeartbeat, watchHeartbeat } from "../../../node/threads/heartbeat.ts";
 import { appOf, fakeCore, hex } from "./fake_core.ts";
@@ -73,4 +74,16 @@ t.test("TH12: GET /health, 503 once the main thread has missed its heartbeats fo
   t.same(await health(), [503, { status: "hung", reason: "the main thread has not run for 10 s; its disk may hang" }]);
   onMain();
   t.same(await health(), [200, { status: "alive" }]);
+});
+
+t.test("CL43: a node is late once its last block is older than the heartbeat and 2 s", async (t) => {
+  t.intercept(Date, "now", { value: () => HOUR_MS });
+  const engine = coreOf({ waitingFor: "timeouts", heartbeatMs: 1_000, executedAtMs: 0 });
+  const parts = { config: { rpc: {} }, modules: { hosted: [] }, history: {}, meters: {} };
+  const progressAfter = (ageMs: number) =>
+    createNodeCore(engine, { ...parts, application: { application: { height: 7 }, blockTimeMs: () => HOUR_MS - ageMs } }).progress();
+  t.strictSame([3_000, 3_001].map(progressAfter), [
+    { height: 7, isLate: false },
+    { height: 7, isLate: true },
+  ]);
 });
