@@ -84,8 +84,8 @@ export function createTransactions(session: Session): Transactions {
     if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
     const result = await resultOf(session, followed, { ...how, signal });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
-    // CL43: this node may have given a false height or nonce for the draft.
-    if (result.reason !== "aborted") leave(session.nodes, preferred);
+    // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
+    if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError") leave(session.nodes, preferred);
     return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 

@@ -94,6 +94,22 @@ t.test("CL43: a transaction goes on to the next node when its holder becomes lat
   t.equal(first.faults.held.length, 1);
 });
 
+t.test("CL43: a client leaves a node at which a transaction has timed out, and not because its caller gave up", async (t) => {
+  const { first, second, fetch } = await openPair(t);
+  await second.clientOf(1).margin.buy(BID);
+  first.faults.held = [];
+  for (const [name, bids] of [
+    ["AbortError", 0],
+    ["TimeoutError", 1],
+  ]) {
+    const [bot, ending] = [botOf(fetch), new AbortController()];
+    const onSigned = () => ending.abort(new DOMException("", name));
+    await t.rejects(bot.send(CANCEL_ALL, { ...OPEN, onSigned, signal: ending.signal }), { reason: "aborted" });
+    first.fixture.run();
+    t.equal(await bidsOf(bot), bids, name);
+  }
+});
+
 t.test("CL43: a gateway passes on the height of a current node, also to pages", async (t) => {
   const { first, second, fetch } = await openPair(t);
   first.faults.progress = { isLate: true, height: 1 };
