@@ -49,6 +49,8 @@ export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, Keep
 export type ParsedSimulateOptions = { readonly type: "help" } | { readonly type: "run"; readonly options: SimulateOptions };
 
 const SEED_MAX = 2 ** 32 - 1;
+/** Each seed of `--clients` has its own period of simulated time (CT1), and order ids must hold its microseconds. */
+export const CLIENT_SEED_MAX = 1_000_000;
 const SWEEP_LENGTH = { name: "--minutes", plainUnit: "m", minMs: 1, maxMs: 7 * 86_400_000 } as const;
 const SEEDS_DEFAULT = 100;
 
@@ -67,6 +69,10 @@ export const SIMULATE_OPTIONS = {
   combined: { type: "boolean", about: "use seeds with random sets of modules, often all, beside ledgers that are restored from snapshots" },
   "no-consensus": { type: "boolean", about: "with --combined: run each chain on one ledger, without validators and faults" },
   "every-operation": { type: "boolean", about: "with --combined: fail unless every operation of every module succeeds once" },
+  clients: {
+    type: "boolean",
+    about: "run the SDK, the site's ticket, CCXT and the gateways against real nodes, and check what they report",
+  },
   costs: { type: "boolean", about: "check that gas covers each operation's time, and that no table is cheap to fill" },
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
@@ -91,6 +97,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
   examples: [
     "sealstone simulate --seeds 1000                     # a failure prints its replay command",
     "sealstone simulate --seed 7 --report run.html       # one run as a page",
+    "sealstone simulate --clients --seeds 20             # is a client told what the chain did?",
     "sealstone simulate --scenario my.yaml --shrink",
     "sealstone simulate --search --minutes 5 > worst.yaml",
     "sealstone simulate --profit --minutes 5             # a trader searches for gains at others' cost",
@@ -105,6 +112,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
 export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOptions {
   const values = readOptions(args, SIMULATE_OPTIONS);
   if (values.help === true) return { type: "help" };
+  checkClients(values);
   const costs = costsOf(values);
   const profit = profitOptionsOf(values);
   const speed = (costs ?? profit) === undefined ? speedOptionsOf(values) : undefined;
@@ -128,6 +136,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
   const [first, last] = seedsOf(values.seed, values.seeds ?? (profit && "3"));
+  if (values.clients === true && last > CLIENT_SEED_MAX) throw usage(`--clients has seeds up to ${CLIENT_SEED_MAX}`);
   return {
     type: "run",
     options: {
@@ -164,6 +173,12 @@ function costsOf(values: { readonly costs?: boolean | undefined; readonly revisi
   const other = Object.keys(values).find((name) => !["costs", "revision", "module", "application", "json"].includes(name));
   if (other !== undefined) throw usage(`--costs chooses its own runs, so it does not go with --${other}`);
   return { revision: integerOf(values.revision, { name: "--revision", min: 0, max: LATEST_REVISION, fallback: LATEST_REVISION }) };
+}
+
+function checkClients(values: Readonly<Record<string, unknown>>): void {
+  const allowed = ["clients", "seed", "seeds", "minutes", "keep", "keep-going", "allow-inconclusive", "junit", "json"];
+  const other = Object.keys(values).find((name) => !allowed.includes(name));
+  if (values.clients === true && other !== undefined) throw usage(`--clients chooses its own runs, so it does not go with --${other}`);
 }
 
 function checkStory(values: Readonly<Record<string, unknown>>): void {

@@ -52,6 +52,8 @@ async function checkCommand(project: Project, node: string): Promise<void> {
   assert(existsSync(join(root, "dist", "client", "dashboard", "built_site", "index.html")), "the package has the built site");
   const command = join(root, "dist", "scripts", "sealstone.js");
   await project.run(node, [command, "testnet", "--duration", "3", "--load", "20"]);
+  // The ticket is compiled only for this, and the stand-ins are found by the names of compiled files.
+  await project.run(node, [command, "simulate", "--clients", "--seed", "2"]);
   // This loads all that a running signer imports.
   await project.run(node, [command, "signer", "--help"]);
   requirePeersFolder(project.folder, await project.run(node, [command, "install", "--json"], tmpdir()));

@@ -1,0 +1,252 @@
+/** A bot that trades through one front end, and notes what it is told. It draws routines that race with fills and with the mark. */
+
+import type { Stream } from "../../simulator/trace/streams.ts";
+import { assert } from "../../types/assert.ts";
+import type { Side } from "../../types/markets/markets.ts";
+import { type AccountRecord, describeOpen } from "./chain_record.ts";
+import {
+  type FrontEnd,
+  isTrigger,
+  numberOfPrice,
+  type Order,
+  type OrderKind,
+  PRICE_STEP,
+  type Terms,
+  type Told,
+  type View,
+} from "./front_end.ts";
+import { type Market, SPREAD_STEPS } from "./market.ts";
+import type { Routine } from "./plan.ts";
+import { type Program, programs, sleep } from "./runtime/clock.ts";
+import type { World } from "./world.ts";
+
+export interface Moment {
+  readonly ms: number;
+  /** The chain's. */
+  readonly height: number;
+}
+
+export interface Call {
+  readonly type: "place" | "amend" | "cancel" | "cancelAll" | "status";
+  readonly order?: Order;
+  /** Of an amendment. */
+  readonly terms?: Terms;
+  readonly start: Moment;
+  /** Undefined while it is under way. */
+  told?: Told & Moment;
+}
+
+export interface Look extends View {
+  readonly start: Moment;
+  readonly end: Moment;
+}
+
+export interface BotOptions {
+  readonly world: World;
+  readonly market: Market;
+  readonly record: AccountRecord;
+  readonly program: Program;
+  readonly frontEnd: FrontEnd;
+  /** All that its key has signed. */
+  readonly signatures: readonly { readonly ms: number; readonly bytes: Uint8Array }[];
+}
+
+const ROUTINES_AT_ONCE = 3;
+/** More than the SDK reserves nonces for. */
+const FLOOD = { rounds: 5, orders: 60 };
+
+export class Bot {
+  readonly options: BotOptions;
+  readonly orders: Order[] = [];
+  readonly calls: Call[] = [];
+  readonly looks: Look[] = [];
+  readonly #random: Stream;
+  readonly #frontEnd: FrontEnd;
+  #endMs = 0;
+
+  constructor(options: BotOptions) {
+    this.options = options;
+    this.#frontEnd = options.frontEnd;
+    this.#random = options.world.randomOf(`bot/${options.record.name}`);
+  }
+
+  /** Begins calls for this long. */
+  trade(ms: number): void {
+    const { routines } = this.options.world.plan;
+    this.#endMs = performance.now() + ms;
+    const repeat = async (act: () => Promise<unknown>): Promise<void> => {
+      // A call that hangs must not end the load.
+      while (await this.#pause(400)) await Promise.race([act(), sleep(4_000)]);
+    };
+    if (routines.includes("flood")) void this.#flood();
+    else for (let count = 0; count < ROUTINES_AT_ONCE; count++) void repeat(() => this.#perform(this.#random.pick(routines)));
+    void repeat(() => Promise.all([this.look(), sleep(500)]));
+  }
+
+  /** Places and cancels three orders at once. Resolves with what went wrong, if anything did. */
+  async probe(): Promise<string | undefined> {
+    const probes = [1, 2, 3].map(async () => {
+      const order = this.#newOrder("postOnly", "buy", -2 * SPREAD_STEPS);
+      const placed = await this.#place(order);
+      const told = placed.type === "done" ? await this.#cancel(order) : placed;
+      return told.type === "done" ? [] : `order ${order.number}: ${describeTold(told)}`;
+    });
+    return (await Promise.all(probes)).flat()[0];
+  }
+
+  async look(): Promise<Look | string | undefined> {
+    const start = this.#now();
+    const view = await programs.run(this.options.program, () => this.#frontEnd.view?.());
+    if (typeof view !== "object") return view;
+    const look = { ...view, start, end: this.#now() };
+    this.looks.push(look);
+    this.#log(`is shown position ${view.positionLots ?? "none"}, and ${describeOpen(view.orders)}`);
+    return look;
+  }
+
+  async status(order: Order): Promise<Told | undefined> {
+    const { status } = this.#frontEnd;
+    return status && (await this.#call({ type: "status", order }, () => status(order)));
+  }
+
+  #perform(routine: Routine): Promise<unknown> {
+    const random = this.#random;
+    const has = (kind: OrderKind): boolean => !this.options.world.plan.isSpot && this.#frontEnd.kinds.includes(kind);
+    if (routine === "bracket" && has("stop") && this.#frontEnd.hasBrackets === true) return this.#bracket();
+    if ((routine === "stop" || routine === "stopLimit") && has(routine))
+      return this.#manage(this.#newOrder(routine, "sell", -random.between(1, 3)));
+    if (routine === "close" && has("close")) return this.#close();
+    if (routine === "take") return this.#manage(this.#newOrder("limit", "buy", SPREAD_STEPS));
+    if (routine === "cancelAll") return this.#cancelAll();
+    return this.#manage(this.#newQuote());
+  }
+
+  /** Places the order, changes it a few times, and mostly cancels it. */
+  async #manage(order: Order): Promise<void> {
+    const random = this.#random;
+    let told = await this.#place(order);
+    if (told.type === "undecided") await this.status(order);
+    if (told.type !== "done") return;
+    for (let count = random.between(0, 3); count > 0 && told.type !== "ended" && (await this.#pause(500)); count--) {
+      if (!isTrigger(order) && random.chance(0.5)) void this.#fill(order, random.between(1, 3));
+      if (this.#frontEnd.isGateway === true && random.chance(0.3)) void this.#amend(order);
+      told = (await (random.chance(0.8) ? this.#amend(order) : this.status(order))) ?? told;
+    }
+    if (random.chance(0.8) && (await this.#pause(isTrigger(order) ? 1_500 : 50))) await this.#cancel(order);
+  }
+
+  async #bracket(): Promise<void> {
+    const random = this.#random;
+    const lots = random.between(5, 9);
+    const stop = this.#newOrder("stop", "sell", -random.pick([3, 12, 12]), { lots });
+    const exits = [stop, ...(random.chance(0.6) ? [this.#newOrder("takeProfit", "sell", random.between(2, 4), { lots })] : [])];
+    const entry = this.#newOrder("limit", "buy", 1, { lots, exits });
+    if ((await this.#place(entry)).type !== "done") return;
+    await this.#fill(entry, random.pick([2, 3, lots]));
+    for (let count = random.between(2, 4); count > 0 && (await this.#pause(900)); count--) {
+      if (random.chance(0.2)) void this.#fill(entry, 1);
+      await this.look();
+      await this.#amend(random.pick([stop, stop, entry, ...exits]));
+    }
+    if (await this.#pause(500)) await this.#cancel(random.pick([entry, entry, stop]));
+  }
+
+  async #close(): Promise<void> {
+    const { record, market } = this.options;
+    const lots = record.positionLots.at(-1) ?? 0;
+    if (lots <= 0) return this.#manage(this.#newOrder("limit", "buy", SPREAD_STEPS));
+    const order = this.#newOrder("close", "sell", 1, { lots });
+    await market.bid(order);
+    if (await this.#pause(50)) await this.#manage(order);
+  }
+
+  /** It often races with an order that is on its way. */
+  async #cancelAll(): Promise<void> {
+    const { cancelAll } = this.#frontEnd;
+    void this.#place(this.#newQuote());
+    if (cancelAll !== undefined && (await this.#pause(1_000))) await this.#call({ type: "cancelAll" }, cancelAll);
+  }
+
+  /** Sends hundreds of orders into a fault, and a few after it. */
+  async #flood(): Promise<void> {
+    const { wireFaults } = this.options.world;
+    const send = (length: number) => Promise.all(Array.from({ length }, () => this.#place(this.#newQuote())));
+    while (wireFaults.size === 0) await sleep(50);
+    for (let round = 0; round < FLOOD.rounds && wireFaults.size > 0; round++) await send(FLOOD.orders);
+    while (wireFaults.size > 0) await sleep(50);
+    await send(10);
+  }
+
+  #place(order: Order): Promise<Told> {
+    return this.#call({ type: "place", order }, () => this.#frontEnd.place(order));
+  }
+
+  #cancel(order: Order): Promise<Told> {
+    return this.#call({ type: "cancel", order }, () => this.#frontEnd.cancel(order));
+  }
+
+  async #amend(order: Order): Promise<Told | undefined> {
+    const { amend } = this.#frontEnd;
+    if (amend === undefined || performance.now() >= this.#endMs) return undefined;
+    const price = this.#priceOf(order) + PRICE_STEP * this.#random.pick([-2, -1, 0, 0, 1]);
+    const terms = { price, lots: this.#random.between(2, 9) };
+    return await this.#call({ type: "amend", order, terms }, () => amend(order, terms));
+  }
+
+  async #fill(order: Order, lots: number): Promise<void> {
+    await sleep(this.#random.between(0, 300));
+    await this.options.market.fill({ side: order.side, price: this.#priceOf(order), lots });
+  }
+
+  #priceOf(order: Order): number {
+    return (this.calls.findLast((call) => call.order === order && call.terms && call.told?.type === "done")?.terms ?? order).price;
+  }
+
+  #newQuote(): Order {
+    const side = this.#random.pick(["buy", "buy", "sell"] as const);
+    const steps = this.#random.between(1, 4) * (side === "buy" ? -1 : 1);
+    return this.#newOrder(this.#random.pick(["limit", "postOnly"]), side, steps);
+  }
+
+  #newOrder(kind: OrderKind, side: Side, stepsAbove: number, more: Partial<Order> = {}): Order {
+    const number = this.orders.length + 1;
+    const price = this.options.market.price + stepsAbove * PRICE_STEP + number;
+    assert(numberOfPrice(price) === number, "a bot has fewer orders than a step has prices");
+    const order = { number, kind, side, price, lots: this.#random.between(4, 9), exits: [], ...more };
+    this.orders.push(order);
+    return order;
+  }
+
+  async #call(asked: Omit<Call, "start">, act: () => Promise<Told>): Promise<Told> {
+    const call: Call = { ...asked, start: this.#now() };
+    const { type, order, terms } = call;
+    const subject = order === undefined ? "all orders" : `order ${order.number}`;
+    const placed = type === "place" && order !== undefined ? [order, ...order.exits] : [];
+    const details = terms
+      ? [` to ${terms.lots} at ${terms.price}`]
+      : placed.map((each) => ` ${each.kind} ${each.side} ${each.lots} at ${each.price}`);
+    this.calls.push(call);
+    this.#log(`${subject}: calls ${type}${details.join(",")}`);
+    const told = await programs.run(this.options.program, act);
+    call.told = { ...told, ...this.#now() };
+    this.#log(`${subject}: ${type} says ${describeTold(told)}`);
+    return told;
+  }
+
+  /** Resolves with whether the bot still trades. */
+  async #pause(msMax: number): Promise<boolean> {
+    await sleep(this.#random.between(0, msMax));
+    return performance.now() < this.#endMs;
+  }
+
+  #now(): Moment {
+    return { ms: performance.now(), height: this.options.world.chain.height };
+  }
+
+  #log(line: string): void {
+    this.options.world.log(`${this.options.record.name} ${line}`);
+  }
+}
+
+export const describeTold = ({ type, text, filledLots }: Told): string =>
+  `${type}${filledLots === undefined ? "" : ` with ${filledLots} filled`}${text === undefined ? "" : ` (${text})`}`;

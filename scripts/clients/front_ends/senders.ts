@@ -1,0 +1,46 @@
+/** Programs that only send operations, and read nothing: one on `createClient`, and one on `createTrader`. */
+
+import { cancelAllOrders, cancelOrder, placeOrder } from "../../../client/market_operations.ts";
+import { createClient } from "../../../client/modules/client.ts";
+import { createRpc } from "../../../client/rpc.ts";
+import { createTrader } from "../../../client/trader.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { type Access, type FrontEnd, PLAIN_KINDS, type Told } from "../front_end.ts";
+import { refusalOf, toldOf } from "./outcomes.ts";
+
+/** In blocks. It is short, so that transactions expire within a run. */
+const EXPIRES_AFTER = 12;
+
+export function openSender(access: Access): FrontEnd {
+  const client = createClient(access.options);
+  const how = { prove: false, sealed: false, expiresAfter: EXPIRES_AFTER };
+  return frontEndOf(access, (operation) => toldOf(client.send([operation], how), { retries: 0 }));
+}
+
+export function openTrader(access: Access): FrontEnd {
+  const { url, orderLinks, ...options } = access.options;
+  const rpc = createRpc({ baseUrl: url[0] as string, deadlineMs: 5_000, orderLinks });
+  const trader = createTrader({ ...options, rpc, joinOrders: access.random.chance(0.3) });
+  return frontEndOf(access, async (operation) => {
+    const result = await trader.send([operation]);
+    if (result.type === "notSent") return refusalOf(result.reason);
+    if (result.type !== "executed") return { type: result.mayHappenUntil === "never" ? "refused" : "undecided", text: result.type };
+    const { code, codeName, operationCodeNames } = result.status;
+    return code === 0 ? { type: "done" } : refusalOf(operationCodeNames[0] ?? codeName);
+  });
+}
+
+function frontEndOf(access: Access, send: (operation: Operation) => Promise<Told>): FrontEnd {
+  const { subaccount } = access;
+  const marketsOf = new Map<number, number>();
+  return {
+    kinds: PLAIN_KINDS,
+    place({ number: id, kind, side, price, lots: size }) {
+      const { market, tick } = access.market();
+      marketsOf.set(id, market);
+      return send(placeOrder({ market, subaccount, id, side, size, price: price / tick, mode: kind === "postOnly" ? kind : "limit" }));
+    },
+    cancel: ({ number: id }) => send(cancelOrder({ market: marketsOf.get(id) as number, subaccount, id })),
+    cancelAll: () => send(cancelAllOrders({ subaccount })),
+  };
+}

@@ -1,0 +1,171 @@
+/** The chain of one run, and the ways to it: validators v0…, the full nodes a and b, a load balancer and `createGateway`. */
+
+import { join } from "node:path";
+import { createGateway } from "../../client/gateway.ts";
+import { type Account, accountFromSeed } from "../../client/keys.ts";
+import { type Client, createClient } from "../../client/modules/client.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { margin } from "../../modules/margin/api.ts";
+import { writeGenesis } from "../../node/config/genesis_file.ts";
+import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
+import { parseVenue } from "../../node/venue_file/read.ts";
+import { createStream, type Stream } from "../../simulator/trace/streams.ts";
+import { assert } from "../../types/assert.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { type ChainId, Epoch, TimestampMs } from "../../types/ids.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
+import { AccountRecord, ChainRecord } from "./chain_record.ts";
+import { type Cluster, PROPOSE_DELAY_MS, SimulatedNode, VENUE_MODULES } from "./nodes.ts";
+import type { Plan } from "./plan.ts";
+import { newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
+import { installWire, type Routing, urlOf } from "./runtime/wire.ts";
+
+/** The Hyperliquid gateway's agents, by their subaccounts. */
+export const AGENTS = ["spot-agent", "perp-agent"] as const;
+
+const HOSTS = { one: ["a"], two: ["a", "b"], balancer: ["balancer"], edge: ["edge"] };
+
+export class World implements Cluster {
+  readonly plan: Plan;
+  readonly folder: string;
+  readonly nodes: readonly SimulatedNode[];
+  readonly fullNodes: readonly SimulatedNode[];
+  /** In the order of the plan's front ends. */
+  readonly records: readonly AccountRecord[];
+  readonly chain: ChainRecord;
+  readonly hasStateSync: boolean;
+  /** Where the bots trade. */
+  readonly subaccount: number;
+  readonly urls: readonly string[];
+  /** Each line has the time in seconds, and the chain's height. */
+  readonly trace: string[] = [];
+  /** Exceptions that nothing has caught, and programs that have ended by themselves. */
+  readonly failures: string[] = [];
+  readonly wireFaults = new Set<Routing["faultOf"]>();
+  readonly gateways: { restart(): void; stop(): void }[] = [];
+  chainId = "" as ChainId;
+  readonly #accounts = new Map<string, Account>();
+
+  constructor(plan: Plan, folder: string) {
+    this.plan = plan;
+    this.folder = folder;
+    this.hasStateSync = plan.faults.includes("stateSync");
+    this.subaccount = plan.isSpot ? 0 : 1;
+    this.urls = HOSTS[plan.route].map(urlOf);
+    this.records = plan.frontEnds.map((name) => {
+      const agents = name === "hyperliquid" ? AGENTS.map((agent) => this.accountOf(agent).id) : [];
+      return new AccountRecord(name, [this.accountOf(name).id, ...agents]);
+    });
+    this.chain = new ChainRecord({ accounts: this.records, subaccount: this.subaccount, log: (line) => this.log(line) });
+    this.fullNodes = (plan.route === "one" ? ["a"] : ["a", "b"]).map((name) => new SimulatedNode(this, { name, isValidator: false }));
+    const validators = Array.from({ length: plan.validators }, (_, at) => new SimulatedNode(this, { name: `v${at}`, isValidator: true }));
+    this.nodes = [...validators, ...this.fullNodes];
+  }
+
+  async start(): Promise<void> {
+    const genesis = await this.#genesis();
+    this.chainId = chainIdOf(genesis);
+    await writeGenesis(join(this.folder, "genesis.json"), genesis);
+    const [random, edge] = [this.randomOf("wire"), newProgram("edge", { isExposed: true })];
+    installWire({
+      random,
+      serverOf: (host) => (host === "edge" ? edge : this.#serverOf(host, random)),
+      faultOf: (server, message) =>
+        [...this.wireFaults].reduce<ReturnType<Routing["faultOf"]>>((found, next) => found ?? next(server, message), undefined),
+      log: (line) => this.log(line),
+    });
+    const options = {
+      chainId: this.chainId,
+      nodes: HOSTS.two.map(urlOf),
+      modules: [...margin.earlier, margin],
+      orderLinks: false,
+      feed: false,
+    };
+    if (this.plan.route === "edge") edge.listener = programs.run(edge, () => createGateway(options));
+    for (const node of this.nodes) await node.start();
+  }
+
+  async stop(): Promise<void> {
+    for (const gateway of this.gateways) gateway.stop();
+    await Promise.all(this.nodes.map((node) => node.stop()));
+  }
+
+  async fullNodesCatchUp(): Promise<void> {
+    const { height } = this.chain;
+    while (this.fullNodes.some((node) => node.height < height)) await sleep(20);
+  }
+
+  log(line: string): void {
+    this.trace.push(`${(performance.now() / 1_000).toFixed(3)} #${this.chain.height} ${line}`);
+  }
+
+  fail(detail: string): void {
+    this.log(`failure: ${detail.split("\n")[0]}`);
+    this.failures.push(detail);
+  }
+
+  randomOf(name: string): Stream {
+    return createStream(this.plan.seed, `clients/${name}`);
+  }
+
+  /** The SDK remembers nonces by account, so no two seeds share one. */
+  seedOf(name: string): Uint8Array {
+    return sha256(new TextEncoder().encode(`${this.plan.seed} ${name}`));
+  }
+
+  accountOf(name: string): Account {
+    const account = this.#accounts.get(name) ?? accountFromSeed(this.seedOf(name));
+    assert(account !== undefined, "a hash is a seed");
+    this.#accounts.set(name, account);
+    return account;
+  }
+
+  /** A client at a validator, which meets no fault of the wire. */
+  clientOf(name: string): Client {
+    return createClient({ chainId: this.chainId, url: urlOf("v0"), account: this.accountOf(name) });
+  }
+
+  /** The load balancer picks any node that listens, for each request. */
+  #serverOf(host: string, random: Stream): Program {
+    const named = host === "balancer" ? this.fullNodes : this.nodes.filter(({ name }) => name === host);
+    assert(named.length > 0, `${host} is a host of this run`);
+    const listening = named.filter(({ program }) => program.listener !== undefined);
+    return random.pick(listening.length > 0 ? listening : named).program;
+  }
+
+  async #genesis(): Promise<Genesis> {
+    const accountOf = (name: string) => this.accountOf(name).id;
+    const venue = await parseVenue(venueFileOf(this.plan), { modules: VENUE_MODULES, file: "venue.yaml", accountOf });
+    const { plan, parameters, ...rest } = venueGenesisOf(venue, []);
+    assert(plan !== undefined, "a venue has modules");
+    const entry = plannedModuleOf(margin.earlier.find(({ version }) => version === this.plan.marginVersion) ?? margin);
+    const genesis: Genesis = {
+      ...rest,
+      name: "clients",
+      application: "ledger",
+      timeMs: TimestampMs.of(Date.now()),
+      epoch: Epoch.of(0),
+      validators: this.nodes.filter(({ isValidator }) => isValidator).map((node) => node.asValidator()),
+      parameters: { ...parameters, deltaMsMin: 2 * PROPOSE_DELAY_MS },
+      plan: { ...plan, modules: plan.modules.map((each) => (each.id === entry.id ? { ...entry, parameters: each.parameters } : each)) },
+    };
+    return withRevision(genesis, LATEST_REVISION);
+  }
+}
+
+const SPOT = "spot: { markets: { BTC/USD: { tick: 1, lot: 0.0001 } } }";
+const PERPETUAL = `feeds: { sourcesMin: 1, prices: { BTC/USD: { decimals: 1, sources: { kraken: BTC/USD } } } }
+perpetuals: { contracts: { BTC/USD: { tick: 1, lot: 0.0001, initialMargin: 10% } } }`;
+
+function venueFileOf({ validators, frontEnds, isSpot, faults }: Plan): string {
+  const accounts = [...frontEnds, ...(frontEnds.includes("hyperliquid") ? AGENTS : []), "maker", "taker"];
+  return `validators: ${validators}
+assets: { USD: { decimals: 6 }, BTC: { decimals: 6 } }
+accounts: { ${accounts.map((name) => `${name}: { balances: [9000000 USD, 100 BTC] }`).join(", ")} }
+keys: { signers: [maker], delay: 0s }
+fees: { ${faults.includes("risingFees") ? "gasPerSecond: 400" : ""} }
+${isSpot ? SPOT : PERPETUAL}
+`;
+}
