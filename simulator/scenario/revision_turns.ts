@@ -2,9 +2,12 @@
 
 import { LATEST_REVISION, REVISIONS } from "../../types/revisions.ts";
 
-/** Even turns have revision 0. Odd turns cycle from the latest down to 1: with three revisions, 0, 2, 0, 1, 0, 2. So a new revision
- *  keeps the first turns at both ends, where tests and planted bugs expect them. */
-export const revisionOfTurn = (turn: number): number => (turn % 2 === 0 ? 0 : LATEST_REVISION - (Math.floor(turn / 2) % LATEST_REVISION));
+/** Each four turns have revision 0, the latest, 0, and one in between. That one begins at 1 and rises every eight turns. So a new
+ *  revision leaves the first turns where tests and planted bugs expect them. */
+export function revisionOfTurn(turn: number): number {
+  if (turn % 2 === 0) return 0;
+  return turn % 4 === 1 ? LATEST_REVISION : 1 + (Math.floor(turn / 8) % (LATEST_REVISION - 1));
+}
 
 /** The first turn of each revision between 0 and the latest. */
-export const MIDDLE_TURNS: readonly number[] = REVISIONS.slice(1, -1).map((revision) => 2 * (LATEST_REVISION - revision) + 1);
+export const MIDDLE_TURNS: readonly number[] = REVISIONS.slice(1, -1).map((revision) => 8 * (revision - 1) + 3);
