@@ -46,8 +46,16 @@ const LABELS = { perSecond: "orders/s", medianMs: "median, ms", p99Ms: "p99, ms"
 /** Each with the ratio to commit 192e7369 that it should keep. */
 const COMPARED: readonly (readonly [step: string, field: keyof typeof LABELS, target: string])[] = [
   ["HTTP", "perSecond", "≥ 2.5"],
+  ["links, no tables", "perSecond", "≥ 8"],
   ["links", "perSecond", "≥ 12"],
   ["links, 8 a turn", "perSecond", "≥ 50"],
+  ["transfers in batches", "perSecond", "≥ 1.35"],
+  ["link at 20/s", "medianMs", "≤ 0.75"],
+  ["link at 200/s", "medianMs", "≤ 0.4"],
+  ["link at 200/s", "p99Ms", "≤ 0.5"],
+  ["buy() at 5/s", "medianMs", "≤ 0.5"],
+  ["buy() when idle", "medianMs", "≤ 0.2"],
+  ["buy()", "perSecond", "≥ 5"],
 ];
 
 export const ORDERS_ROW: Row<StepResults> = {
