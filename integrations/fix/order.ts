@@ -1,7 +1,7 @@
 /** What the gateway keeps with an order, and the fields that describe the order in reports. */
 
 import { formatPrice, formatSize, type MarketTerms } from "../../client/catalog.ts";
-import { type Order as AnyOrder, type Request as AnyRequest, openLotsOf, type Refusal } from "../orders/order.ts";
+import { type Order as AnyOrder, type Request as AnyRequest, HISTORY_GAP, openLotsOf, type Refusal } from "../orders/order.ts";
 import { type Fields, formatTime, type Message } from "./message.ts";
 
 export interface Data {
@@ -15,7 +15,7 @@ export type Order = AnyOrder<Data>;
 export type Request = AnyRequest<Data>;
 
 /** OrdStatus (39). */
-const STATUS = { open: "0", partial: "1", filled: "2", canceled: "4", rejected: "8", pending: "A", expired: "C" } as const;
+const STATUS = { open: "0", partial: "1", filled: "2", unknown: "3", canceled: "4", rejected: "8", pending: "A", expired: "C" } as const;
 
 const statusOf = (order: Order | undefined): string =>
   STATUS[order?.state === "open" && order.filledLots > 0 ? "partial" : (order?.state ?? "rejected")];
@@ -25,6 +25,7 @@ export const isMarketOrder = ({ data }: Order): boolean => data.fields.OrdType =
 /** ExecType (150). */
 export const EXEC_TYPES = {
   new: "0",
+  doneForDay: "3",
   canceled: "4",
   replaced: "5",
   rejected: "8",
@@ -65,6 +66,7 @@ export function describeOrder(order: Order | undefined, fields: Fields = order?.
   const { id, size, price } = order.placement;
   return {
     ...asked,
+    ...(order.mayLackFills && { Text: `${HISTORY_GAP.reason}: ${HISTORY_GAP.text}` }),
     SecondaryOrderID: String(id),
     OrderQty: formatSize(units, size),
     Price: isMarketOrder(order) ? undefined : formatPrice(units, price),

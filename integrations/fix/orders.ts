@@ -81,9 +81,12 @@ export class OrderMessages {
         return report("trade", fillFieldsOf(order.data.units as MarketTerms, update.fill));
       case "ended": {
         const { why, request } = update;
+        // FX16: "canceled" would say that CumQty is all that has traded.
+        if (why === "historyGap") return report("doneForDay", {});
         const text =
           why === "cancelled" && order.mustCancel ? "It was cancelled on disconnect." : GONE_TEXTS[why as keyof typeof GONE_TEXTS];
-        if (request === undefined) return report(order.state === "expired" ? "expired" : "canceled", { Text: `${why}: ${text}` });
+        const Text = [describeOrder(order).Text ?? [], `${why}: ${text}`].flat().join(" ");
+        if (request === undefined) return report(order.state === "expired" ? "expired" : "canceled", { Text });
         const { fields } = order.data;
         order.data = { ...order.data, fields: { ...fields, ClOrdID: request.clientId } };
         return report("canceled", { OrigClOrdID: fields.ClOrdID });

@@ -42,6 +42,8 @@ export async function prepare(venue: Venue, order: Order, request: Request): Pro
   if (book?.[terms.side === "buy" ? "asks" : "bids"].length === 0) throw notSent("other", "The book is empty on the other side.");
   const lots = asInput(() => parseSize(market, size));
   const { filledLots } = order;
+  // FX16: OrderQty includes what is filled, so the missing lots could trade twice.
+  if (order.mayLackFills) throw notSent("historyGap", "The order's filled size is not known. Cancel it, and place a new one.");
   if (lots <= filledLots) throw notSent("other", `OrderQty must exceed what is filled, ${formatSize(market, filledLots)}.`);
   const rest = { side: terms.side, size: formatSize(market, lots - filledLots), price, book };
   const { ticks } = asInput(() => previewOrder(termsFor(market, { reduceOnly: terms.isReduceOnly }), rest));

@@ -11,7 +11,7 @@ import { findOrder, latestReplaced, replacedWithOid } from "./order_versions.ts"
 import { type ShownOrder, type StatusView, shownOf, statusViewsOf } from "./order_views.ts";
 
 /** An open order or a waiting trigger that the gateway has not placed. */
-export interface ForeignOrder extends OrderName {
+interface ForeignOrder extends OrderName {
   readonly market: number;
 }
 
@@ -21,7 +21,10 @@ const FOREIGN_TRIGGERS_MAX = 100;
 /** Triggers have ids of their own on the chain. Those of other programs get this added, which no order's id reaches. */
 const FOREIGN_TRIGGER_FIRST = 2 ** 53 - TRIGGER_ID_MAX;
 
-export const oidOf = ({ id, isTrigger }: OrderName): number => (isTrigger ? FOREIGN_TRIGGER_FIRST + id : id);
+const oidOf = ({ id, isTrigger }: OrderName): number => (isTrigger ? FOREIGN_TRIGGER_FIRST + id : id);
+
+export const nameOfOid = (oid: number): Omit<OrderName, "account"> =>
+  oid >= FOREIGN_TRIGGER_FIRST ? { isTrigger: true, id: oid - FOREIGN_TRIGGER_FIRST } : { isTrigger: false, id: oid };
 
 /** The newest first, like the history. */
 export async function openOrders(context: Context): Promise<readonly StatusView[]> {
@@ -45,7 +48,8 @@ export async function historicalOrders(context: Context): Promise<readonly Statu
     return chainId !== undefined && isOrderOfOthers(context, chainId);
   });
   const own = [...store.latestOrders(ORDERS_SHOWN_MAX).flatMap(shownOf), ...latestReplaced(store, ORDERS_SHOWN_MAX)];
-  const all = [...own, ...open, ...foreign.map(shownOfFound), ...forced];
+  // HG20: a client that knows only Hyperliquid's statuses would refuse the whole list.
+  const all = [...own.filter(({ state }) => state !== "unknown"), ...open, ...foreign.map(shownOfFound), ...forced];
   const openings = context.version === 2 ? all.filter(({ state }) => state === "filled").map(openingOf) : [];
   return (await viewsOf(context, [...all, ...openings])).slice(0, ORDERS_SHOWN_MAX);
 }
@@ -60,7 +64,7 @@ export async function orderStatus(context: Context, oid: number | string) {
   return order === undefined ? { status: "unknownOid" } : { status: "order", order };
 }
 
-export async function listForeign(context: Context): Promise<readonly ForeignOrder[]> {
+async function listForeign(context: Context): Promise<readonly ForeignOrder[]> {
   const { chain, manager, owner, subaccounts } = context;
   const ownTriggers = () =>
     [...manager.orders.triggers].flatMap(({ placement, request }) => [placement?.id, request?.signed?.placement.id]);
@@ -82,7 +86,7 @@ export async function listForeign(context: Context): Promise<readonly ForeignOrd
 }
 
 /** Quotes and the orders of liquidations are left out, since they reuse their ids. */
-const isOrderOfOthers = ({ manager }: Context, chainId: number): boolean =>
+export const isOrderOfOthers = ({ manager }: Context, chainId: number): boolean =>
   ["order", "trigger"].includes(originOfOrderId(chainId)) && manager.orders.ofChainId(chainId) === undefined;
 
 /** The gateway knows the order of a fired trigger only once it has applied that block. */
@@ -116,9 +120,9 @@ async function findShown(context: Context, oid: number | string): Promise<readon
 
 async function findOther(context: Context, oid: number): Promise<readonly ShownOrder[]> {
   const { lookup, owner, subaccounts } = context;
-  const isTrigger = oid >= FOREIGN_TRIGGER_FIRST;
+  const { isTrigger, id } = nameOfOid(oid);
   for (const number of isTrigger ? [subaccounts.perp] : Object.values(subaccounts)) {
-    const found = await lookup.find({ account: { owner, number }, isTrigger, id: isTrigger ? oid - FOREIGN_TRIGGER_FIRST : oid });
+    const found = await lookup.find({ account: { owner, number }, isTrigger, id });
     if (found !== undefined) return [{ ...shownOfFound(found), id: oid }];
   }
   return (await readForced(context)).filter(({ id }) => id === oid);

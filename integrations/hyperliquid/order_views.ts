@@ -15,6 +15,9 @@ export interface ShownOrder extends Pick<Order<unknown>, "id" | "clientId" | "st
 /** A reduce-only trigger of this size closes whatever the position is when it fires. Clients give and see 0. */
 export const WHOLE_POSITION = 2 ** 32 - 1;
 
+/** The chain takes the fills of a sibling off that size. */
+const isWholePosition = ({ trigger, size }: Terms): boolean => trigger !== undefined && size > WHOLE_POSITION / 2;
+
 const TIMES_IN_FORCE = { limit: "Gtc", postOnly: "Alo", immediateOrCancel: "Ioc", fillOrKill: "Ioc" } as const;
 const CANCELS: Readonly<Record<string, string>> = {
   silence: "scheduledCancel",
@@ -37,7 +40,7 @@ export function shownOf(order: Order<Data>): readonly ShownOrder[] {
   if (terms === undefined) return [];
   const { clientId, state, why, updatedMs, data } = order;
   const { timeMs: createdMs = order.createdMs, filledLots: earlier = 0 } = data.since ?? {};
-  const size = terms.size === WHOLE_POSITION ? terms.size : terms.size - earlier;
+  const size = isWholePosition(terms) ? terms.size : terms.size - earlier;
   const filledLots = order.filledLots - earlier;
   return [{ id: data.oid ?? order.id, clientId, state, why, filledLots, createdMs, updatedMs, terms: { ...terms, size } }];
 }
@@ -63,7 +66,7 @@ export function shortViewOf(order: StatusView["order"], version: ApiVersion): ob
 
 function orderViewOf(market: Listed, { id, clientId, terms, filledLots, createdMs }: ShownOrder) {
   const { side, price, mode, trigger } = terms;
-  const isPositionTpsl = trigger !== undefined && terms.size === WHOLE_POSITION;
+  const isPositionTpsl = isWholePosition(terms);
   const size = isPositionTpsl ? filledLots : terms.size;
   const triggerPx = priceOf(market, trigger?.price ?? 0);
   const isBelow = (trigger?.kind === "stop") === (side === "sell");
@@ -92,7 +95,7 @@ function orderViewOf(market: Listed, { id, clientId, terms, filledLots, createdM
 function statusOf({ isContract }: Listed, order: ShownOrder): string {
   const { state, why = "", terms, filledLots } = order;
   if (isLive(order)) return terms.firedId === undefined && !terms.hasFired ? "open" : "triggered";
-  if (state === "filled") return "filled";
+  if (state === "filled" || state === "unknown") return state;
   // HG12: this reason also ends a spot order whose rest is too small, and a reduce-only order with nothing to reduce.
   if (why === "money") return isContract && !terms.isReduceOnly ? "marginCanceled" : "canceled";
   if (state !== "rejected")

@@ -190,10 +190,17 @@ function orderUpdates({ events, listing, manager, version }: Context): Stream {
   const viewsOf = (orders: readonly ShownOrder[]) =>
     statusViewsOf(listing, orders).map((each) => ({ ...each, order: shortViewOf(each.order, version) }));
   return async ({ send, signal }) => {
-    const onOrders = (updates: readonly ShownOrder[]): unknown => updates.length > 0 && send("orderUpdates", viewsOf(updates));
+    const { promise: ended, resolve, reject } = Promise.withResolvers<unknown>();
+    function onOrders(updates: readonly ShownOrder[]): void {
+      const known = updates.filter(({ state }) => state !== "unknown");
+      if (known.length > 0) send("orderUpdates", viewsOf(known));
+      // HG20: no status of Hyperliquid's would be true, so the client gets a new snapshot.
+      if (known.length < updates.length) reject(new Error("an order has ended in blocks that no node has"));
+    }
     send("orderUpdates", viewsOf([...manager.orders.live.values()].filter(({ state }) => state === "open").flatMap(shownOf)));
     events.on("orders", onOrders);
-    signal.addEventListener("abort", () => events.off("orders", onOrders));
+    signal.addEventListener("abort", resolve);
+    await ended.finally(() => events.off("orders", onOrders));
   };
 }
 

@@ -1,7 +1,7 @@
 /** The actions that place, change and cancel orders. Each gives one status for each entry, after the block's matching (HG8). */
 
 import { ClientError } from "../../client/modules/errors.ts";
-import { isLive, type Order, type Refusal, termsOf } from "../orders/order.ts";
+import { HISTORY_GAP, isLive, type Order, type Refusal, termsOf } from "../orders/order.ts";
 import type { Submitted } from "../orders/orders.ts";
 import { cancelOperationOf, type Rules, type Terms } from "../orders/terms.ts";
 import type { ActionOf, WireOrder } from "./actions.ts";
@@ -10,7 +10,7 @@ import type { MarginState } from "./leverage.ts";
 import type { Listed } from "./listing.ts";
 import { averageOf, priceOf, sizeOf } from "./numbers.ts";
 import { ERRORS, errorTextOf, withAsset } from "./order_errors.ts";
-import { type ForeignOrder, listForeign, oidOf } from "./order_info.ts";
+import { isOrderOfOthers, nameOfOid } from "./order_info.ts";
 import { termsOfWire } from "./order_terms.ts";
 import { findOrder, keepLateOid } from "./order_versions.ts";
 import { Refused } from "./requests.ts";
@@ -113,41 +113,45 @@ export async function cancel(
   names: readonly { readonly asset: number; readonly oid: number | string }[],
 ): Promise<readonly Status[]> {
   const entries = names.map(({ asset, oid }) => ({ oid, market: run.listing.ofAsset(asset) }));
-  let foreign: Promise<readonly ForeignOrder[]> | undefined;
-  const cancelling = new Map<ForeignOrder, Promise<unknown>>();
-  function cancelOnce(order: ForeignOrder): Promise<unknown> {
-    const result = cancelling.get(order) ?? cancelForeign(run, order);
-    cancelling.set(order, result);
-    return result;
-  }
-  async function resultOf(market: Listed, oid: number | string): Promise<Refusal | undefined> {
+  function resultOf({ market, oid }: (typeof entries)[number], after?: Promise<unknown>): Promise<Refusal | undefined> {
     const order = findOwn(run, market, oid);
     if (order !== undefined) return cancelOwn(run, order);
-    if (typeof oid === "string") return { reason: "orderNotFound", text: "" };
-    foreign ??= listForeign(run);
-    const inMarket = (await foreign).filter((each) => isSameCoin(run, market, each.market));
-    const found = inMarket.find((each) => oidOf(each) === oid);
-    if (found === undefined) return { reason: "orderNotFound", text: "" };
-    // X264: an entry ends with its exits, whose own cancels would then fail. So the action's triggers go first.
-    const isNamed = (each: ForeignOrder): boolean =>
-      entries.some((entry) => isSameCoin(run, entry.market, each.market) && entry.oid === oidOf(each));
-    await Promise.allSettled(inMarket.filter((each) => each.isTrigger && isNamed(each)).map(cancelOnce));
-    await cancelOnce(found);
-    return undefined;
+    return Promise.resolve(after).then(() => cancelForeign(run, market, oid).catch(refusalOf));
   }
+  // X264: an entry ends with its exits, whose own cancels would then fail. So the action's triggers go first.
+  const ofTriggers = entries.map((entry) =>
+    typeof entry.oid === "number" && nameOfOid(entry.oid).isTrigger ? resultOf(entry) : undefined,
+  );
+  const triggersEnded = Promise.allSettled(ofTriggers);
   return Promise.all(
-    entries.map(async ({ market, oid }) => {
-      const refusal = await inTime(run, resultOf(market, oid).catch(refusalOf));
-      return refusal === undefined ? "success" : { error: errorTextOf(market, refusal) };
+    entries.map(async (entry, at) => {
+      const refusal = await inTime(run, ofTriggers[at] ?? resultOf(entry, triggersEnded));
+      return refusal === undefined ? "success" : { error: errorTextOf(entry.market, refusal) };
     }),
   );
 }
 
-function cancelForeign({ venueOf, signal }: Run, { id, isTrigger, account, market }: ForeignOrder): Promise<unknown> {
+/** HG13: the cancel is sent whatever a node shows, since that node may be behind. Throws ClientError. */
+async function cancelForeign(run: Run, listed: Listed, oid: number | string): Promise<Refusal | undefined> {
+  const { chain, listing, venueOf, signal } = run;
+  const name = typeof oid === "number" ? nameOfOid(oid) : undefined;
+  if (name === undefined || !(name.isTrigger ? listed.isContract : isOrderOfOthers(run, name.id)))
+    return { reason: "orderNotFound", text: "" };
+  const { id, isTrigger } = name;
+  // These reads only find the market after a new tick.
+  const reading = Promise.all([isTrigger ? chain.health.within(0) : undefined, chain.catalog.within(AGES_MS.terms)]);
+  const [health] = await orLate(
+    reading.catch(() => []),
+    AGES_MS.terms,
+    [],
+  );
+  const waiting = health?.triggers.find((each) => each.id === id && isSameCoin(run, listed, each.market));
+  const { market } = waiting ?? listing.tradedAs(listed.asset);
+  const subaccount = subaccountOf(run, listed);
   // Only the id of a trigger matters to its cancel.
   const trigger = isTrigger ? ({ kind: "stop", price: 0 } as const) : undefined;
-  const operation = cancelOperationOf({ market, subaccount: account.number, id, trigger });
-  return venueOf(account.number).send([operation], { prove: false, urgent: true, signal });
+  await venueOf(subaccount).send([cancelOperationOf({ market, subaccount, id, trigger })], { prove: false, urgent: true, signal });
+  return undefined;
 }
 
 /** A cancel waits for a change that is under way, however long that takes, since the client wants the order gone. */
@@ -197,10 +201,12 @@ function isSameCoin({ listing }: Context, market: Listed, number: number | undef
 }
 
 /** HG7: a cloid is free again once its order has ended without a trade. */
+const holdsCloid = (order: Order<Data>): boolean => isLive(order) || order.filledLots > 0 || order.mayLackFills === true;
+
 function askedOf({ manager, store, sentMs }: Run, { c }: WireOrder, terms: Terms) {
   const clientId = c?.toLowerCase();
   const holder = clientId === undefined ? undefined : manager.orders.named(clientId);
-  if (holder !== undefined && !isLive(holder) && holder.filledLots === 0) store.forgetName(clientId as string);
+  if (holder !== undefined && !holdsCloid(holder)) store.forgetName(clientId as string);
   return { terms, clientId, data: {}, sentMs };
 }
 
@@ -243,7 +249,7 @@ function judge(
   if (margin === undefined || !market.isContract) return terms;
   // HG7: the first order may have used the margin or the position, and any other error would say that it was never placed.
   const holder = wire.c && replaced === undefined ? findOrder(context, wire.c) : undefined;
-  if (holder !== undefined && (isLive(holder) || holder.filledLots > 0)) return errorTextOf(market, { reason: "duplicate", text: "" });
+  if (holder !== undefined && holdsCloid(holder)) return errorTextOf(market, { reason: "duplicate", text: "" });
   const live = context.manager.orders.live.values();
   if (!terms.isReduceOnly) return context.leverages.covers(margin, terms, { live, replaced }) ? terms : withAsset(market, ERRORS.margin);
   if (terms.trigger === undefined || hasEntry) return terms;
@@ -264,11 +270,13 @@ async function statusOf(
   const refusal = await inTime(run, result);
   const ids = { oid, ...(order.clientId !== undefined && { cloid: order.clientId }) };
   const terms = termsOf(order);
-  if (refusal === LATE) {
+  // HG20: as for an undecided order, an error would make the bot send it again.
+  const isUndecided = order.state === "unknown" && refusal === HISTORY_GAP;
+  if (refusal === LATE || isUndecided) {
     keepLateOid(run.store, order, oid);
     await run.store.committed();
   } else if (refusal !== undefined) return { error: errorTextOf(market, refusal, { terms }) };
-  if (isLive(order) || terms?.trigger !== undefined) return { resting: ids };
+  if (isUndecided || isLive(order) || terms?.trigger !== undefined) return { resting: ids };
   const count = order.filledLots - before.filledLots;
   if (count > 0)
     return {

@@ -1,15 +1,17 @@
-/** Applies the chain's events to the orders, a block at a time (OM2), and the ends of triggers from the node's index (OM6). */
+/** Applies the chain's events to a gateway's orders, a block at a time (OM2). Where no node has them, the state stands in (OM14). */
 
 import { pause } from "../../client/events.ts";
+import type { RpcFailure } from "../../client/http.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import { ClientError } from "../../client/modules/errors.ts";
-import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
-import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import type { Order } from "./order.ts";
+import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { Orders } from "./orders.ts";
+import { PolledTriggers, TRIGGER_EVENTS_VERSION } from "./polled_triggers.ts";
+import { type Comparison, readComparisons } from "./reconcile.ts";
 import { type Gone, type ReductionEnd, reductionEndOf } from "./reductions.ts";
+import { INDEX_PAUSE_MS, readUntilAnswered } from "./retry.ts";
 import type { OrderStore } from "./store.ts";
-import { isWaitingTrigger, type TriggerTerms } from "./terms.ts";
+import { applyTriggerChange, noteTriggerChange } from "./trigger_changes.ts";
 import type { Venue } from "./venue.ts";
 
 export interface FollowerOptions<Data> {
@@ -23,36 +25,76 @@ export interface FollowerOptions<Data> {
   readonly signal: AbortSignal;
 }
 
+type OrderEvent = MarketChange | TriggerChange;
+
 /** Reading so many blocks again after a crash is cheaper than a sync for each. */
 const UNSAVED_BLOCKS_MAX = 256;
-/** A trigger that ends without firing has no event on the order link. */
-const TRIGGER_POLL_MS = 1_000;
-/** The index is a moment behind its block. */
-const INDEX_PAUSE_MS = 10;
 /** With pauses that double, so many reads take about 2.5 s. */
 const FILL_READS_MAX = 8;
+const REOPEN_MS = 5_000;
+const BOOK_EVENTS = ["fill", "rested", "gone"] as const;
 
 export class Follower<Data> {
-  readonly #options: FollowerOptions<Data>;
-  /** The last block that is applied. */
+  /** The last block after which the orders were those of the chain. */
   height: number;
+  /** Undefined once triggers are followed by their events (OM15). */
+  polled: PolledTriggers<Data> | undefined;
+  readonly #options: FollowerOptions<Data>;
   #nextBlock = Promise.withResolvers<void>();
-  /** The last block whose events are applied. `height` follows once the ends of its triggers are too. */
+  /** The last block whose events are applied, or skipped. */
   #eventsHeight = 0;
-  #isFailureLogged = false;
+  #hasTriggerEvents = false;
+  /** Those that wait for their block. Undefined unless the state is being compared. */
+  #comparisons: Comparison[] | undefined;
 
   constructor(options: FollowerOptions<Data>) {
     this.#options = options;
     this.height = options.store.counters.height;
   }
 
+  /** The version that requests may use. Only events show the result of an amendment. */
+  get marginVersion(): number {
+    return this.polled === undefined ? TRIGGER_EVENTS_VERSION : Math.min(this.polled.marginVersion, TRIGGER_EVENTS_VERSION - 1);
+  }
+
   /** Reads on from the last stored block. It ends only by throwing, or when `signal` aborts. */
-  async follow(): Promise<void> {
-    const { venue, store, fail, signal } = this.#options;
-    this.height = store.counters.height;
-    this.#eventsHeight = this.height;
-    this.#pollTriggers().catch(fail);
-    let events: MarketChange[] = [];
+  async follow(marginVersion: number): Promise<void> {
+    const { store, orders, fail, signal } = this.#options;
+    const { counters } = store;
+    this.height = orders.isRebuilding ? 0 : counters.height;
+    this.#eventsHeight = counters.height;
+    if (marginVersion >= TRIGGER_EVENTS_VERSION && orders.triggers.size === 0) counters.hasTriggerEvents = true;
+    if (!counters.hasTriggerEvents)
+      this.polled = new PolledTriggers({ ...this.#options, eventsHeight: () => this.#eventsHeight }, marginVersion);
+    const upgrade = new AbortController();
+    if (this.polled === undefined || marginVersion >= TRIGGER_EVENTS_VERSION) upgrade.abort();
+    else this.polled.pollUntilUpgrade().then(() => upgrade.abort(), fail);
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      this.#hasTriggerEvents = upgrade.signal.aborted;
+      if (orders.isRebuilding || (this.#hasTriggerEvents && this.polled !== undefined)) {
+        this.#comparisons = await readUntilAnswered("the state of the orders", () => this.#readState(), this.#options);
+        await this.#endBlock();
+      }
+      try {
+        await this.#stream(this.#hasTriggerEvents ? signal : AbortSignal.any([signal, upgrade.signal]));
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+        const firstHeight = firstHeightOf(error);
+        if (firstHeight > this.#eventsHeight + 1) this.#skipTo(firstHeight - 1);
+        else if (isFirst) throw error;
+        // The SDK waits out a node or its proxy only for a stream that has worked, and this one continues such a stream.
+        else await this.#pauseAfter(error);
+      }
+    }
+  }
+
+  async reach(height: number): Promise<void> {
+    while (this.height < height || this.#options.orders.isRebuilding) await this.#nextBlock.promise;
+  }
+
+  async #stream(signal: AbortSignal): Promise<void> {
+    const { venue, fail } = this.#options;
+    let events: OrderEvent[] = [];
     let applying = Promise.resolve();
     const onHeight = (height: number): void => {
       const own = events;
@@ -60,60 +102,89 @@ export class Follower<Data> {
       applying = applying.then(() => this.#applyBlock(height, own));
       applying.catch(fail);
     };
-    const types = ["fill", "rested", "gone"] as const;
-    for await (const event of venue.watch({ from: this.height + 1, account: venue.owner, types, onHeight, signal })) {
-      // While a block waits for the index, no further events are read.
-      await applying;
-      if (event.type === "fill" || event.type === "rested" || event.type === "gone") events.push(event);
-    }
-  }
-
-  async reach(height: number): Promise<void> {
-    while (this.height < height) await this.#nextBlock.promise;
-  }
-
-  /** Applies the ends of triggers, at least those up to this height. It waits out a node that does not answer. */
-  async readTriggers(height: number, { readsWaiting = false } = {}): Promise<void> {
-    const { orders, log, signal } = this.#options;
-    for (let pauseMs = INDEX_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, TRIGGER_POLL_MS)) {
-      try {
-        const bySubaccount = Map.groupBy(
-          orders.triggers,
-          (order) => (order.placement ?? order.request?.signed?.placement)?.subaccount ?? 0,
-        );
-        const needed = readsWaiting ? Math.max(height, await this.#readWaiting(bySubaccount)) : height;
-        const heights = await Promise.all([...bySubaccount].map(([subaccount, own]) => this.#readEnds(subaccount, own)));
-        this.#isFailureLogged = false;
-        if (heights.every((toHeight) => toHeight >= needed)) return;
-      } catch (error) {
-        if (!(error instanceof ClientError)) throw error;
-        if (!this.#isFailureLogged) log(`the history of triggers cannot be read, and is asked for again: ${error.message}`);
-        this.#isFailureLogged = true;
+    // A node of an earlier release refuses the type.
+    const types = this.#hasTriggerEvents ? ([...BOOK_EVENTS, "trigger"] as const) : BOOK_EVENTS;
+    try {
+      for await (const event of venue.watch({ from: this.#eventsHeight + 1, account: venue.owner, types, onHeight, signal })) {
+        // While a block waits for the index, no further events are read.
+        await applying;
+        if (event.type === "fill" || event.type === "rested" || event.type === "gone") events.push(event);
+        else if (event.type === "trigger" && event.owner === venue.owner) events.push(event);
       }
-      await pause(pauseMs, signal);
-      signal.throwIfAborted();
+    } finally {
+      await applying;
     }
   }
 
-  async #applyBlock(height: number, events: readonly MarketChange[]): Promise<void> {
+  /** Undefined if the node is still before the upgrade that another one has shown. */
+  async #readState(): Promise<Comparison[] | undefined> {
+    const { venue, orders } = this.#options;
+    const { version, height } = await venue.marginVersion();
+    if (this.#hasTriggerEvents && version < TRIGGER_EVENTS_VERSION) return undefined;
+    return readComparisons(venue, orders, Math.max(this.#eventsHeight, height));
+  }
+
+  #pauseAfter({ message }: ClientError): Promise<void> {
+    this.#options.log(`the events are asked for again: ${message}`);
+    return pause(REOPEN_MS, this.#options.signal);
+  }
+
+  /** OM14: `height` is the last block that no node has. */
+  #skipTo(height: number): void {
+    const { store, orders, commit, log } = this.#options;
+    const gap = `no node has the events of blocks ${this.#eventsHeight + 1} to ${height}`;
+    log(`warning: ${gap}, so their fills are not reported; ${orders.live.size} orders are compared with the chain's state`);
+    commit(() => Object.assign(store.counters, { height, gapHeight: height, isRebuilding: true }));
+    this.#eventsHeight = height;
+  }
+
+  async #applyBlock(height: number, events: readonly OrderEvent[]): Promise<void> {
     const { store, orders, commit, signal } = this.#options;
     if (signal.aborted) return;
-    const isUnknown = ({ id }: { readonly id: number }): boolean => originOfOrderId(id) === "trigger" && orders.ofChainId(id) === undefined;
-    const steps = orders.triggers.size > 0 ? events.flatMap((event) => orders.stepsOf(event)) : [];
-    if (steps.some(isUnknown)) await this.readTriggers(height, { readsWaiting: true });
+    const steps = events.flatMap((event) => (event.type === "trigger" ? [] : orders.stepsOf(event)));
+    const polled = orders.triggers.size > 0 ? this.polled : undefined;
+    if (polled !== undefined) await polled.beforeBlock(height, steps);
     const reductionEnds = new Map<MarketChange, ReductionEnd | undefined>();
     for (const event of events)
       if (event.type === "gone" && event.why === "money") reductionEnds.set(event, await this.#reductionEndOf(event));
     if ((events.length > 0 && orders.live.size > 0) || height >= store.counters.height + UNSAVED_BLOCKS_MAX)
       commit(() => {
-        orders.applyBlock(events, reductionEnds);
+        orders.acceptPlaced(steps);
+        for (const event of events) if (event.type === "trigger") noteTriggerChange(orders, event);
+        polled?.noteAttempts(steps);
+        for (const event of events) {
+          if (event.type === "trigger") applyTriggerChange(orders, event);
+          else orders.applyEvent(event, reductionEnds.get(event));
+        }
         store.counters.height = height;
       });
     this.#eventsHeight = height;
-    if (steps.some(({ id }) => orders.persistentOf(id) !== undefined)) await this.readTriggers(height);
-    this.height = height;
+    if (polled !== undefined) await polled.afterBlock(height, steps);
+    await this.#endBlock();
+  }
+
+  async #endBlock(): Promise<void> {
+    if (this.#comparisons !== undefined) await this.#compare(this.#comparisons);
+    if (this.#options.orders.isRebuilding) return;
+    this.height = this.#eventsHeight;
     this.#nextBlock.resolve();
     this.#nextBlock = Promise.withResolvers();
+  }
+
+  /** A state is compared at its own height, or a fill before it would count twice. */
+  async #compare(waiting: Comparison[]): Promise<void> {
+    const { store, commit } = this.#options;
+    const height = this.#eventsHeight;
+    if ((waiting[0]?.height ?? 0) > height) return;
+    await this.polled?.read(height);
+    commit(() => {
+      while (waiting[0] !== undefined && waiting[0].height <= height) waiting.shift()?.apply();
+      store.counters.height = height;
+      if (waiting.length > 0) return;
+      Object.assign(store.counters, { isRebuilding: false, hasTriggerEvents: this.#hasTriggerEvents });
+      this.#comparisons = undefined;
+      if (this.#hasTriggerEvents) this.polled = undefined;
+    });
   }
 
   /** OM10. Undefined for any other order, and if the node's history does not tell in time. */
@@ -131,79 +202,12 @@ export class Follower<Data> {
     }
     return undefined;
   }
+}
 
-  async #pollTriggers(): Promise<void> {
-    const { signal } = this.#options;
-    while (!signal.aborted) {
-      await this.readTriggers(0, { readsWaiting: true });
-      await pause(TRIGGER_POLL_MS, signal);
-    }
-  }
-
-  /** OM11: notes the ids under which the persistent triggers trade, and the triggers that have moved. Returns a height
-   *  by which those that it misses have ended. */
-  async #readWaiting(bySubaccount: ReadonlyMap<number, readonly Order<Data>[]>): Promise<number> {
-    const { venue } = this.#options;
-    let isMissing = false;
-    for (const [subaccount, own] of bySubaccount) {
-      const versions = own.flatMap((order) =>
-        [order.placement, order.request?.signed?.placement].flatMap((each) => (each?.persists ? { order, id: each.id } : [])),
-      );
-      const waiting = await venue.waitingTriggers(subaccount);
-      for (const order of own)
-        this.#noteMove(
-          order,
-          waiting.find(({ id }) => id === order.placement?.id),
-        );
-      for (const { order, id } of versions) {
-        const orderId = waiting.find((each) => each.id === id)?.orderId;
-        if (orderId === undefined) isMissing = true;
-        else this.#noteOrderId(order, orderId);
-      }
-    }
-    return isMissing ? venue.height() : 0;
-  }
-
-  #noteMove(order: Order<Data>, terms: TriggerTerms | undefined): void {
-    const { orders, commit } = this.#options;
-    if (terms !== undefined && terms.market > (order.placement?.market ?? terms.market))
-      commit(() => orders.applyTriggerMove(order, terms));
-  }
-
-  #noteOrderId(order: Order<Data>, orderId: number): void {
-    const { store, orders, commit, signal } = this.#options;
-    signal.throwIfAborted();
-    if (orders.ofChainId(orderId) === undefined) commit(() => store.noteChainId(orderId, order));
-  }
-
-  /** Returns the height up to which the index is read. */
-  async #readEnds(subaccount: number, own: readonly Order<Data>[]): Promise<number> {
-    const { venue, commit } = this.#options;
-    const asked = own.map((order) => ({ order, placement: order.placement }));
-    const aboveHeight = Math.min(...own.map(({ waitedHeight, request }) => waitedHeight ?? request?.signed?.height ?? 0));
-    const { ends, toHeight } = await venue.endedTriggers(subaccount, aboveHeight);
-    for (const { order, placement } of asked) {
-      const endOf = (version: typeof placement) =>
-        version && isWaitingTrigger(version) ? ends.find(({ id, market }) => id === version.id && market >= version.market) : undefined;
-      const signed = order.request?.signed?.placement;
-      const [ofSigned, ofAccepted] = [endOf(signed), endOf(order.placement)];
-      if (ofAccepted?.terms) this.#noteMove(order, { ...ofAccepted.terms, market: ofAccepted.market });
-      for (const each of [ofSigned, ofAccepted]) if (each?.terms?.persists && each.orderId !== null) this.#noteOrderId(order, each.orderId);
-      // OM5: while a replacement is under way, a cancel may be its first half.
-      const isReplaced = signed !== undefined && ofAccepted?.why === "cancelled";
-      const end = ofSigned ?? (isReplaced ? undefined : ofAccepted);
-      if (end !== undefined) commit(() => this.#applyEnd(order, end, { isSigned: end === ofSigned }));
-      else if (signed === undefined && order.placement === placement) order.waitedHeight = Math.max(order.waitedHeight ?? 0, toHeight);
-    }
-    return toHeight;
-  }
-
-  #applyEnd(order: Order<Data>, end: EndedTrigger, { isSigned }: { readonly isSigned: boolean }): void {
-    const { orders } = this.#options;
-    if (!orders.triggers.has(order)) return;
-    if (isSigned) orders.accept(order, end.terms?.placedMs ?? end.timeMs);
-    // OM11, OM12: its own fills and those of its sibling come first.
-    const followsFills = order.placement?.persists || (order.placement?.entryId !== undefined && end.why !== "fired");
-    if (!followsFills || end.height <= this.#eventsHeight) orders.applyTriggerEnd(order, end);
-  }
+/** The first block of a node that has refused earlier events, and 0 for any other error. */
+function firstHeightOf(error: ClientError): number {
+  const failure = error.cause as RpcFailure | undefined;
+  if (failure?.type !== "refused") return 0;
+  // A node whose history of events begins after its blocks names that height only in its message.
+  return failure.history?.oldestHeight ?? Number(/^this node knows \w+ from height (\d+) on/.exec(failure.message)?.[1] ?? 0);
 }

@@ -54,7 +54,7 @@ export class Lookup {
   /** Undefined if neither this program nor the node knows it. `minHeight` is a block that has changed it. */
   async find(name: OrderName, minHeight = 0): Promise<Found | undefined> {
     const isNamed = ({ id, isTrigger }: OrderName): boolean => id === name.id && isTrigger === name.isTrigger;
-    const [pending] = await this.sent.settle(name.account, isNamed, { client: this.client, waitMs: this.#settleMs });
+    const [pending] = await this.sent.settle(name.account, isNamed, this.#settleMs);
     if (pending !== undefined) return { terms: pending, state: "pending" };
     const known = this.sent.known(name);
     if (known?.rejection !== undefined) return { terms: known, state: "rejected", why: known.rejection };
@@ -67,7 +67,7 @@ export class Lookup {
     wanted: { readonly hasTriggers: boolean; readonly isWanted: (order: Pick<KnownOrder, "market" | "isTrigger">) => boolean },
   ): Promise<readonly Found[]> {
     const { hasTriggers, isWanted } = wanted;
-    const pending = await this.sent.settle(account, isWanted, { client: this.client, waitMs: this.#settleMs });
+    const pending = await this.sent.settle(account, isWanted, this.#settleMs);
     // The triggers are read first, so that one which fires in between is in both responses, and never in neither.
     const health = hasTriggers ? await this.health(account) : undefined;
     const held = await this.#margin.subaccount(account);

@@ -4,15 +4,15 @@
 import { pause } from "../../client/events.ts";
 import { cancelAfter } from "../../client/market_operations.ts";
 import { notSent } from "../../client/markets/orders.ts";
-import { ClientError } from "../../client/modules/errors.ts";
+import type { ClientError } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { type FeeReserve, isClosing } from "./fee_reserve.ts";
 import { Follower } from "./follower.ts";
-import { isLive, type Order, type Refusal, type Request } from "./order.ts";
+import { HISTORY_GAP, isLive, type Order, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
-import { outcomeOf } from "./outcome.ts";
+import { type Outcome, outcomeOf } from "./outcome.ts";
 import { type Plan, plansOf } from "./plans.ts";
 import { cancelOperationOf, isWaitingTrigger, type Operations, type Placement, sealingOf, type Terms } from "./terms.ts";
 import type { Venue } from "./venue.ts";
@@ -45,6 +45,12 @@ const RETRY_MS = 1_000;
 /** Each cancel that fails costs a fee. */
 const CANCEL_RETRY_MS = 5_000;
 
+/** An order that has ended has no request left to refuse, so this one is still open. */
+const TRIGGER_CHANGED: Refusal = {
+  reason: "triggerChanged",
+  text: "The trigger has fired, or a new tick has moved it. Ask for its status.",
+};
+
 /** An order, and the version of it that a cancel names. */
 interface Cancel<Data> {
   readonly order: Order<Data>;
@@ -59,7 +65,6 @@ interface Placing<Data> {
 export class OrderManager<Data> {
   readonly orders: Orders<Data>;
   readonly #options: ManagerOptions<Data>;
-  #marginVersion = 1;
   readonly #follower: Follower<Data>;
   /** By the order's id. */
   readonly #placing = new Set<number>();
@@ -74,7 +79,13 @@ export class OrderManager<Data> {
 
   constructor(options: ManagerOptions<Data>) {
     this.#options = options;
-    this.orders = new Orders({ ...options, owner: options.venue.owner, onDue: () => this.#advanceSoon() });
+    const onUpdate: typeof options.onUpdate = (update) => {
+      const { id, clientId = "no client id", state, mayLackFills } = update.order;
+      if (mayLackFills && (update.type === "ended" || update.type === "restated"))
+        options.log(`warning: order ${id} (${clientId}) is ${state === "unknown" ? "not open" : state}. ${HISTORY_GAP.text}`);
+      options.onUpdate(update);
+    };
+    this.orders = new Orders({ ...options, onUpdate, owner: options.venue.owner, onDue: () => this.#advanceSoon() });
     const fail = (error: unknown): void => this.#fail(error);
     this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => this.#commitEvents(change) });
     const { live, due, triggers } = this.orders;
@@ -97,11 +108,10 @@ export class OrderManager<Data> {
     const { venue, store } = this.#options;
     // OM8: the rules are remembered, so that no order waits for them.
     const [height, rules] = await Promise.all([venue.height(), venue.rules()]);
-    this.#marginVersion = rules.marginVersion ?? 1;
     // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
     if (this.orders.live.size === 0) await this.#commit(() => Object.assign(store.counters, { height }));
     this.#startHeight = height;
-    this.#follower.follow().catch((error) => this.#fail(error));
+    this.#follower.follow(rules.marginVersion ?? 1).catch((error) => this.#fail(error));
     this.#advanceSoon();
   }
 
@@ -220,35 +230,25 @@ export class OrderManager<Data> {
       return this.#venueOf(placement).resume(fromHex(bytes), { prove: false, signal: this.#options.signal });
     };
     // OM1: what was signed once is never signed again.
-    const refusal = await this.#resultOf(first.signed === undefined ? this.#signAndSend(all) : resume(), resume);
-    const isPlaced = refusal === undefined || (refusal.reason !== "triggerExists" && (await this.#hasPlacedTrigger(all)));
-    const open = all.filter(({ order, request }) => order.request === request);
-    if (open.length === 0) return;
+    const outcome = await this.#outcomeOf(first.signed === undefined ? this.#signAndSend(all) : resume(), resume);
+    const refusal = refusalOf(outcome);
+    const unanswered = () => all.filter(({ order, request }) => order.request === request);
+    const signed = unanswered().flatMap(({ request }) => request.signed?.placement ?? []);
+    // OM14: without the events, neither a success nor a lost result says what has become of the order.
+    const { gapHeight = 0 } = this.#options.store.counters;
+    const firstHeight = outcome.type === "executed" ? outcome.height : (first.signed?.height ?? 0) + 1;
+    const isInGap = outcome.type !== "failed" && firstHeight <= gapHeight;
+    const isInDoubt = refusal !== undefined && refusal.reason !== "triggerExists";
+    const isPlaced = isInDoubt ? await this.#follower.polled?.isPlaced(signed) : refusal === undefined && !isInGap;
+    if (unanswered().length === 0) return;
     void this.#commit(() => {
-      for (const { order } of open) {
+      for (const { order, request } of unanswered()) {
         if (isPlaced) this.orders.accept(order, Date.now());
-        else this.orders.refuse(order, refusal);
+        else if (isInGap && request.type === "place") this.orders.endUnknown(order);
+        else if (isInGap || refusal === undefined) this.orders.refuse(order, HISTORY_GAP);
+        else this.orders.refuse(order, refusal.reason === "triggerNotFound" ? TRIGGER_CHANGED : refusal);
       }
     });
-  }
-
-  /** OM6: placing a trigger causes no event on the order link, and a node may have forgotten the transaction. */
-  async #hasPlacedTrigger(all: readonly Placing<Data>[]): Promise<boolean> {
-    const { venue, signal } = this.#options;
-    const trigger = all.map(({ request }) => request.signed?.placement).find((each) => each !== undefined && isWaitingTrigger(each));
-    while (trigger !== undefined) {
-      try {
-        if ((await venue.waitingTriggers(trigger.subaccount)).some(({ id }) => id === trigger.id)) return true;
-        // This accepts one that has ended already.
-        await this.#follower.readTriggers(await venue.height());
-        return false;
-      } catch (error) {
-        if (!(error instanceof ClientError)) throw error;
-      }
-      await pause(RETRY_MS, signal);
-      signal.throwIfAborted();
-    }
-    return false;
   }
 
   async #signAndSend(all: readonly Placing<Data>[]): Promise<Receipt> {
@@ -261,7 +261,7 @@ export class OrderManager<Data> {
     reserve?.noteSent(all.length);
     all.forEach(requireWanted);
     const orders = all.map(({ order }) => order);
-    const planning = { known: this.orders, canShrink, marginVersion: this.#marginVersion, nextId: () => store.nextId() };
+    const planning = { known: this.orders, canShrink, marginVersion: this.#follower.marginVersion, nextId: () => store.nextId() };
     const plans = plansOf(orders, terms, planning).map((plan, at) => ({ ...(all[at] as Placing<Data>), ...plan }));
     const { height } = this.#follower;
     const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): Promise<void> => {
@@ -286,12 +286,12 @@ export class OrderManager<Data> {
     const { order: firstOrder, placement: first } = cancels[0] as Cancel<Data>;
     if (firstOrder.mustCancel && first.entryId !== undefined && isWaitingTrigger(first)) {
       // OM12: the chain has usually ended the exit itself, and a cancel that fails costs a fee.
-      await this.#follower.readTriggers(this.#follower.height);
+      await this.#follower.polled?.read(this.#follower.height);
       if (!isLive(firstOrder)) return;
     }
     const operations = cancels.map(({ placement }) => cancelOperationOf(placement));
     const failure = await this.#sendUrgent(first.subaccount, operations);
-    if (isWaitingTrigger(first)) await this.#follower.readTriggers(this.#follower.height, { readsWaiting: failure !== undefined });
+    if (isWaitingTrigger(first)) await this.#follower.polled?.read(this.#follower.height, { readsWaiting: failure !== undefined });
     // A trigger that has fired meanwhile is cancelled again, by the id of its order. So is one that a new tick has moved.
     const isSame = ({ order, placement: { id, firedId, market } }: Cancel<Data>) =>
       order.placement?.id === id && order.placement.firedId === firedId && order.placement.market === market;
@@ -311,27 +311,31 @@ export class OrderManager<Data> {
     this.#reserveOf({ subaccount })?.noteSent(operations.length);
     const options = { prove: false, signal: this.#options.signal };
     const resume = ({ transaction }: ClientError) => venue.resume(transaction as NonNullable<typeof transaction>, options);
-    return this.#resultOf(venue.send(operations, { ...options, urgent: true }), resume);
+    return this.#outcomeOf(venue.send(operations, { ...options, urgent: true }), resume).then(refusalOf);
   }
 
   /** Waits, however long it takes, until the transaction is executed and its block applied, or can no longer be executed. */
-  async #resultOf(first: Promise<Receipt>, resume: (error: ClientError) => Promise<Receipt>): Promise<Refusal | undefined> {
+  async #outcomeOf(first: Promise<Receipt>, resume: (error: ClientError) => Promise<Receipt>): Promise<Outcome> {
     const { signal } = this.#options;
     for (let sending = first; ; ) {
       const outcome = await outcomeOf(sending);
       signal.throwIfAborted();
-      if (outcome.type === "executed") return this.#follower.reach(outcome.height).then(() => undefined);
-      const { receipt, mayHappenUntil, reason, message, type } = outcome.error;
-      // OM1: a node may have forgotten a transaction that ran while the gateway was down, but the events tell.
-      if (type !== "notSent") await this.#follower.reach(receipt?.height ?? this.#startHeight ?? 0);
-      if (outcome.type === "failed") return { reason, text: message };
-      if (this.#follower.height > Number(mayHappenUntil))
-        return { reason: "other", text: "The transaction expired before a block included it." };
+      if (outcome.type !== "undecided") {
+        // OM1: a node may have forgotten a transaction that ran while the gateway was down, but the events tell.
+        if (outcome.type !== "failed") await this.#follower.reach(outcome.height);
+        else if (outcome.error.type !== "notSent") await this.#follower.reach(outcome.error.receipt?.height ?? this.#startHeight ?? 0);
+        return outcome;
+      }
       await pause(RETRY_MS, signal);
       signal.throwIfAborted();
       sending = resume(outcome.error);
     }
   }
+}
+
+function refusalOf(outcome: Outcome): Refusal | undefined {
+  if (outcome.type === "lost") return { reason: "other", text: "The transaction has expired, and no event shows that it has succeeded." };
+  return outcome.type === "executed" ? undefined : { reason: outcome.error.reason, text: outcome.error.message };
 }
 
 /** OM7. Throws ClientError "notSent". */

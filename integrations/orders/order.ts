@@ -7,7 +7,7 @@ import type { Placement, Terms } from "./terms.ts";
 export type State = "pending" | "open" | "filled" | "canceled" | "expired" | "rejected";
 
 /** Why an order or a trigger has ended unfilled. */
-export type EndReason = GoneReason | "positionClosed" | "settled" | "displaced" | "siblingFilled";
+export type EndReason = GoneReason | "positionClosed" | "settled" | "displaced" | "siblingFilled" | "historyGap";
 
 /** What a client asks for. */
 export interface Asked<Data> {
@@ -33,7 +33,8 @@ export interface Order<Data> {
   /** These two are of the last request that succeeded, or of the first one. A cancel leaves `data` as it is. */
   clientId?: string | undefined;
   data: Data;
-  state: State;
+  /** unknown: it is not open, and no node has the blocks that say what became of it (OM14). */
+  state: State | "unknown";
   /** An `EndReason`, or the reason of a rejection. */
   why?: string | undefined;
   /** Undefined until the chain has accepted the order, but an order that is rejected keeps `rejectedTerms`. `size` includes what earlier
@@ -41,6 +42,8 @@ export interface Order<Data> {
   placement?: Placement;
   rejectedTerms?: Terms | undefined;
   filledLots: number;
+  /** OM14: it may have traded more than that, in blocks that no node has. */
+  mayLackFills?: true;
   /** The sum of ticks times lots over its fills. */
   filledValue: number;
   /** In grains of the quote asset. */
@@ -57,7 +60,7 @@ export interface Order<Data> {
   /** OM12: of an exit, the id of the other one, and whether that has filled. */
   readonly siblingId?: number;
   isSiblingFilled?: true;
-  /** OM6: of a trigger that waits, a height up to which it has not ended. */
+  /** OM15: of a trigger that waits, a height up to which it has not ended. */
   waitedHeight?: number;
 }
 
@@ -94,6 +97,14 @@ export const termsOf = (order: Order<unknown>): Terms | undefined => order.place
 
 export const openLotsOf = (order: Order<unknown>): number => (isLive(order) ? (termsOf(order)?.size ?? 0) - order.filledLots : 0);
 
+/** Undefined until it is signed. */
+export const subaccountOf = ({ placement, request }: Order<unknown>): number | undefined =>
+  (placement ?? request?.signed?.placement)?.subaccount;
+
+export const HISTORY_GAP: Refusal = {
+  reason: "historyGap",
+  text: "The order may have traded or changed in blocks that no node has. Compare your positions with the chain's.",
+};
 export const TOO_LATE: Refusal = { reason: "tooLate", text: "The order has ended." };
 
 /** OM5: an order has one request at a time. Only a cancel can wait behind its placement. */
@@ -102,3 +113,21 @@ export function whyNotAmendable(order: Order<unknown>, type: Request<unknown>["t
   const canWait = type === "cancel" && order.request?.type === "place" && order.cancelRequest === undefined;
   return order.request === undefined || canWait ? undefined : { reason: "pending", text: "An earlier request for this order is pending." };
 }
+
+export type Links = Pick<Order<unknown>, "exitIds" | "siblingId">;
+
+/** `ids` are those of an entry and its exits. */
+export function linksOf(ids: readonly number[], at: number): Links {
+  if (at === 0) return ids.length > 1 ? { exitIds: ids.slice(1) } : {};
+  return ids.length === 3 ? { siblingId: ids[3 - at] as number } : {};
+}
+
+export function requestOf<Data>(type: Request<Data>["type"], { terms, clientId, data, sentMs = Date.now() }: Asked<Data>): Request<Data> {
+  return { type, terms, clientId, data, sentMs };
+}
+
+/** Compares what the chain can change. */
+export const hasSameTerms = (left: Terms, right: Terms): boolean =>
+  (["market", "price", "size", "mode"] as const).every((key) => left[key] === right[key]) &&
+  left.trigger?.price === right.trigger?.price &&
+  !left.persists === !right.persists;

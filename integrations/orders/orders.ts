@@ -8,18 +8,23 @@ import {
   type Asked,
   type Change,
   type EndReason,
+  HISTORY_GAP,
+  hasSameTerms,
   isLive,
+  type Links,
+  linksOf,
   type Order,
   openLotsOf,
   type Refusal,
   type Request,
+  requestOf,
   TOO_LATE,
   type Update,
   whyNotAmendable,
 } from "./order.ts";
 import type { ReductionEnd } from "./reductions.ts";
 import type { OrderStore } from "./store.ts";
-import { isWaitingTrigger, type Placement, type TriggerTerms } from "./terms.ts";
+import { isWaitingTrigger, type Placement } from "./terms.ts";
 
 export interface OrdersOptions<Data> {
   readonly store: OrderStore<Data>;
@@ -39,13 +44,11 @@ export interface Submitted<Data> {
 }
 
 /** One event of the chain as it concerns one of the owner's orders. */
-interface Step {
+export interface Step {
   readonly id: number;
   readonly event: Exclude<MarketChange, { readonly type: "market" }>;
   readonly side: Side;
 }
-
-type Links = Pick<Order<unknown>, "exitIds" | "siblingId">;
 
 const DUPLICATE: Refusal = { reason: "duplicate", text: "This client id was used before." };
 
@@ -67,6 +70,11 @@ export class Orders<Data> {
     this.#options = options;
     this.#store = options.store;
     for (const order of this.#store.liveOrders()) this.#index(order);
+  }
+
+  /** OM14: events are missing, and the state is not compared yet. */
+  get isRebuilding(): boolean {
+    return this.#store.counters.isRebuilding === true;
   }
 
   get(id: number): Order<Data> | undefined {
@@ -131,21 +139,26 @@ export class Orders<Data> {
     });
   }
 
-  /** OM2: takes all of the owner's events in one block. This and the methods below are for the manager, within the store's `write`. */
-  applyBlock(events: readonly MarketChange[], reductionEnds: ReadonlyMap<MarketChange, ReductionEnd | undefined>): void {
-    const steps = events.flatMap((event) => this.stepsOf(event));
-    // OM5: an accepted order has an event in its block. The end of the order that it replaces comes earlier, and is not reported.
+  /** OM5: an accepted order has an event in its block. The end of the order that it replaces comes earlier, and is not reported. So this
+   *  runs before the block's events. It and the methods below are for the manager, within the store's `write`. */
+  acceptPlaced(steps: readonly Step[]): void {
     for (const { id, event } of steps) {
       const order = this.#byChainId.get(id);
       const signed = order?.request?.signed?.placement;
       if (order !== undefined && signed?.id === id && signed.id !== order.placement?.id) this.accept(order, event.timeMs);
     }
-    for (const step of steps) {
+  }
+
+  applyEvent(event: MarketChange, end: ReductionEnd | undefined): void {
+    for (const step of this.stepsOf(event)) {
       const persistent = this.persistentOf(step.id);
-      if (persistent !== undefined) this.#applyAttempt(persistent, step);
+      if (persistent !== undefined) {
+        // OM11: its orders come and go, so only their fills count.
+        this.applyFiring(persistent, event.timeMs);
+        this.#applyFill(persistent, step);
+      }
       const order = this.#byChainId.get(step.id);
       if (order?.placement === undefined || chainIdOf(order.placement) !== step.id) continue;
-      const end = reductionEnds.get(step.event);
       if (end === undefined) this.#apply(order, order.placement, step);
       else if (end === "filled") this.#cutToFills(order, order.placement, step.event.timeMs);
       else this.#end(order, end, step.event.timeMs);
@@ -153,7 +166,8 @@ export class Orders<Data> {
   }
 
   /** OM6: the order's accepted trigger has fired or ended. */
-  applyTriggerEnd(order: Order<Data>, { why, orderId, timeMs }: EndedTrigger): void {
+  applyTriggerEnd(order: Order<Data>, { why, orderId, timeMs }: Pick<EndedTrigger, "why" | "orderId" | "timeMs">): void {
+    if (this.isRebuilding && order.placement?.persists) order.mayLackFills = true;
     if (why !== "fired") return this.#end(order, why, timeMs);
     if (order.placement?.persists) return this.#cutToFills(order, order.placement, timeMs);
     order.placement = { ...(order.placement as Placement), firedId: orderId ?? undefined };
@@ -161,18 +175,34 @@ export class Orders<Data> {
     this.#report(order, { type: "triggered" }, timeMs);
   }
 
-  /** OM6: a new tick has moved the order's trigger to another market. */
-  applyTriggerMove(order: Order<Data>, { market, triggerPrice, limit, size }: TriggerTerms): void {
-    const before = order.placement;
-    if (before?.trigger === undefined || !isLive(order)) return;
-    order.placement = {
-      ...before,
-      market,
-      price: limit,
-      size: order.filledLots + size,
-      trigger: { ...before.trigger, price: triggerPrice },
-    };
-    this.#report(order, { type: "restated", before }, Date.now());
+  /** OM11: a persistent trigger stays one when it fires. */
+  applyFiring(order: Order<Data>, timeMs: number): void {
+    if (!order.placement?.persists || order.placement.hasFired) return;
+    order.placement = { ...order.placement, hasFired: true };
+    this.#report(order, { type: "triggered" }, timeMs);
+  }
+
+  /** The order's trigger trades under this id. */
+  noteOrderId(order: Order<Data>, orderId: number): void {
+    if (this.ofChainId(orderId) === undefined) this.#store.noteChainId(orderId, order);
+  }
+
+  /** Takes the terms that the chain has, and reports them if they differ. */
+  restate(order: Order<Data>, placement: Placement, timeMs: number): void {
+    const before = order.placement as Placement;
+    if (this.isRebuilding && placement.size < before.size) order.mayLackFills = true;
+    if (hasSameTerms(before, placement)) return;
+    order.placement = placement;
+    this.#report(order, { type: "restated", before }, timeMs);
+  }
+
+  /** OM14: the order is not open, and may have traded. Its exits stay, since they may protect a position. */
+  endUnknown(order: Order<Data>): void {
+    const { request } = order;
+    Object.assign(order, { state: "unknown", why: "historyGap", mayLackFills: true });
+    if (request?.type === "place") Object.assign(order, { placement: request.signed?.placement, data: request.data, request: undefined });
+    this.#report(order, { type: "ended", why: "historyGap", request: undefined }, Date.now());
+    if (request?.type === "place") this.#answer(request, HISTORY_GAP);
   }
 
   /** The chain has executed the order's signed request. */
@@ -245,36 +275,18 @@ export class Orders<Data> {
 
   #apply(order: Order<Data>, before: Placement, { event, side }: Step): void {
     const { timeMs } = event;
+    if (event.type === "gone" && this.isRebuilding && event.size < openLotsOf(order)) order.mayLackFills = true;
     if (event.type === "gone") return this.#end(order, event.why ?? "cancelled", timeMs);
     const party = event.type === "fill" ? event[side === "buy" ? "buyer" : "seller"] : undefined;
     // X70, X77: the chain cuts a reduce-only order to the position, and a limit to the band.
     const size = order.filledLots + event.size + (party?.left ?? 0);
     const price = event.type === "rested" ? event.price : before.price;
     const signed = order.request?.signed?.placement;
-    // OM5: an order that has shrunk rests again under its id.
-    if (event.type === "rested" && signed?.id === before.id && signed.size === size) return this.accept(order, timeMs);
-    if (size !== before.size || price !== before.price) {
-      order.placement = { ...before, size, price };
-      this.#report(order, { type: "restated", before }, timeMs);
-    }
+    // OM5: an order that has shrunk rests again under its id. A trigger that rests has fired before its amendment.
+    if (event.type === "rested" && signed?.id === before.id && signed.size === size && !isWaitingTrigger(signed))
+      return this.accept(order, timeMs);
+    this.restate(order, { ...before, size, price }, timeMs);
     this.#applyFill(order, { event, side });
-  }
-
-  /** The orders of a persistent trigger come and go, so only their fills count (OM11). */
-  #applyAttempt(order: Order<Data>, step: Step): void {
-    const { timeMs } = step.event;
-    if (order.placement === undefined) this.accept(order, timeMs);
-    if (order.placement?.persists && !order.placement.hasFired) {
-      order.placement = { ...order.placement, hasFired: true };
-      this.#report(order, { type: "triggered" }, timeMs);
-    }
-    const { request } = order;
-    // OM11: the chain does not refuse an amendment that this fill overtakes, so its whole size will be open.
-    if (step.event.type === "fill" && request?.signed !== undefined) {
-      const { placement } = request.signed;
-      request.signed = { ...request.signed, placement: { ...placement, size: placement.size + step.event.size } };
-    }
-    this.#applyFill(order, step);
   }
 
   #applyFill(order: Order<Data>, { event, side }: Omit<Step, "id">): void {
@@ -291,6 +303,8 @@ export class Orders<Data> {
 
   /** A reduce-only order that has closed its position counts as filled, with the size that it has traded (OM10). */
   #cutToFills(order: Order<Data>, before: Placement, timeMs: number): void {
+    if (this.isRebuilding && order.filledLots === 0) return this.endUnknown(order);
+    if (this.isRebuilding) order.mayLackFills = true;
     Object.assign(order, { state: "filled", placement: { ...before, size: order.filledLots } });
     this.#report(order, { type: "restated", before }, timeMs);
   }
@@ -302,7 +316,7 @@ export class Orders<Data> {
     if (request !== undefined) Object.assign(order, { clientId: request.clientId ?? order.clientId, request: undefined });
     this.#report(order, { type: "ended", why, request }, timeMs);
     if (request !== undefined) this.#waiting.get(request)?.(undefined);
-    if (order.filledLots === 0) this.abandon(this.#exitsOf(order));
+    if (order.filledLots === 0 && !order.mayLackFills) this.abandon(this.#exitsOf(order));
   }
 
   #exitsOf({ exitIds = [] }: Order<Data>): Order<Data>[] {
@@ -361,15 +375,5 @@ export class Orders<Data> {
   }
 }
 
-/** `ids` are those of an entry and its exits. */
-function linksOf(ids: readonly number[], at: number): Links {
-  if (at === 0) return ids.length > 1 ? { exitIds: ids.slice(1) } : {};
-  return ids.length === 3 ? { siblingId: ids[3 - at] as number } : {};
-}
-
 /** The id in the markets' events. A trigger that waits has none. */
 const chainIdOf = ({ id, trigger, firedId }: Placement): number | undefined => (trigger === undefined ? id : firedId);
-
-function requestOf<Data>(type: Request<Data>["type"], { terms, clientId, data, sentMs = Date.now() }: Asked<Data>): Request<Data> {
-  return { type, terms, clientId, data, sentMs };
-}

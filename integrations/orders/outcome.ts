@@ -7,6 +7,8 @@ export type Outcome =
   | { readonly type: "executed"; readonly height: number }
   /** It has had no effect, and never will. */
   | { readonly type: "failed"; readonly error: ClientError }
+  /** It has expired at `height`, and no node has the blocks that say whether it was executed. */
+  | { readonly type: "lost"; readonly error: ClientError; readonly height: number }
   /** Only the same bytes may be submitted again. */
   | { readonly type: "undecided"; readonly error: ClientError };
 
@@ -18,6 +20,7 @@ export async function outcomeOf(sending: Promise<Pick<Receipt, "height">>): Prom
     return { type: "executed", height: (await sending).height };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
+    if (error.reason === "resultLost") return { type: "lost", error, height: Number(error.mayHappenUntil) };
     return { type: isUndecided(error) ? "undecided" : "failed", error };
   }
 }

@@ -47,7 +47,7 @@ function planOf(order: Order<unknown>, terms: Terms, planning: Planning): Plan {
   // OM5: the events would show only the cancel.
   if (old !== undefined && terms.trigger !== undefined && !isWaitingTrigger(old))
     throw notSent("unsupported", "An order in the book cannot become a trigger, and stays open. Cancel it, and place the trigger.");
-  const rules = { shrinking: planning.canShrink, marginVersion: Math.min(planning.marginVersion, 2) };
+  const rules = { shrinking: planning.canShrink, marginVersion: planning.marginVersion };
   const newId = (): number => chainIdOfSerial(planning.nextId(), { isTrigger: terms.trigger !== undefined });
   const { operations, after, isInPlace } =
     old === undefined
@@ -71,7 +71,9 @@ function accountOfTrigger(old: Placement, { known }: Planning): Account {
   const trigger = { ...storedTriggerOf(old), hasFired: old.hasFired === true };
   const entry = old.entryId === undefined ? undefined : known.ofChainId(old.entryId);
   if (old.entryId === undefined || entry?.placement === undefined) return { ...EMPTY_ACCOUNT, triggers: [trigger] };
-  const lots = (entry.exitIds ?? []).reduce((left, id) => left - (known.get(id)?.filledLots ?? 0), entry.filledLots);
+  const knownLots = (entry.exitIds ?? []).reduce((left, id) => left - (known.get(id)?.filledLots ?? 0), entry.filledLots);
+  // OM14: the chain has covered the missing fills too.
+  const lots = entry.mayLackFills ? Math.max(knownLots, old.size - openLotsOf(entry)) : knownLots;
   return {
     orders: [{ ...entry.placement, id: old.entryId, size: openLotsOf(entry) }],
     triggers: [{ ...trigger, pendingSize: Math.max(0, old.size - lots) }],

@@ -3,8 +3,8 @@
 
 import { notSent } from "../../client/markets/orders.ts";
 import type { Client } from "../../client/modules/client.ts";
-import { ClientError } from "../../client/modules/errors.ts";
-import { EXPIRES_AFTER_MAX, statusAt } from "../../client/modules/relay.ts";
+import type { ClientError } from "../../client/modules/errors.ts";
+import { EXPIRES_AFTER_MAX } from "../../client/modules/relay.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { outcomeOf } from "./outcome.ts";
 import type { Operations, Terms } from "./terms.ts";
@@ -43,11 +43,6 @@ export interface Sending {
 interface Pending extends Pick<Sending, "order" | "isSameId"> {
   /** Its `retry` submits the same bytes again. */
   readonly error: ClientError;
-}
-
-interface Settling {
-  readonly client: Client;
-  readonly waitMs: number;
 }
 
 export const KNOWN_MAX = 10_000;
@@ -96,37 +91,23 @@ export class SentOrders {
   }
 
   /** Follows the pending orders of a subaccount that `isWanted` accepts for up to `waitMs`, and returns those that still have no result. */
-  async settle(account: SubaccountId, isWanted: (order: KnownOrder) => boolean, how: Settling): Promise<readonly KnownOrder[]> {
+  async settle(account: SubaccountId, isWanted: (order: KnownOrder) => boolean, waitMs: number): Promise<readonly KnownOrder[]> {
     const isOwn = ({ account: { owner, number } }: KnownOrder): boolean => owner === account.owner && number === account.number;
     const wanted = [...this.#pending.values(), ...this.#sending.values()].filter(({ order }) => isOwn(order) && isWanted(order));
-    await Promise.all(wanted.map((each) => ("error" in each ? this.#follow(each, how) : waitAtMost(each.ended, how.waitMs))));
+    await Promise.all(wanted.map((each) => ("error" in each ? this.#follow(each, waitMs) : waitAtMost(each.ended, waitMs))));
     return wanted.flatMap(({ order }) => (this.#pending.has(keyOf(order)) || this.#sending.has(keyOf(order)) ? order : []));
   }
 
-  async #follow({ order, error, isSameId }: Pending, how: Settling): Promise<void> {
+  async #follow({ order, error, isSameId }: Pending, waitMs: number): Promise<void> {
     // Like every read, this trusts the node. Waiting for a proof that never comes would hide an order that trades.
-    const outcome = await outcomeOf(error.retry({ prove: false, signal: AbortSignal.timeout(how.waitMs) }));
-    if (outcome.type === "undecided") {
-      if (!(await isResultLost(error, how))) return;
-      if (!isSameId) this.remember({ ...order, height: Math.max(0, Number(error.mayHappenUntil) - EXPIRES_AFTER_MAX) });
+    const outcome = await outcomeOf(error.retry({ prove: false, signal: AbortSignal.timeout(waitMs) }));
+    if (outcome.type === "undecided") return;
+    if (outcome.type === "lost") {
+      if (!isSameId) this.remember({ ...order, height: Math.max(0, outcome.height - EXPIRES_AFTER_MAX) });
     } else if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });
     else if (!isSameId && !["orderExists", "triggerExists"].includes(outcome.error.reason))
       this.remember({ ...order, rejection: outcome.error.message });
     this.#pending.delete(keyOf(order));
-  }
-}
-
-/** Whether the transaction has expired, and the node lacks blocks that could contain it. Only the node's state can tell then. */
-async function isResultLost({ transaction, mayHappenUntil: expiryHeight }: ClientError, { client, waitMs }: Settling): Promise<boolean> {
-  if (transaction === undefined || expiryHeight === "never") return false;
-  const options = { signal: AbortSignal.timeout(waitMs) };
-  try {
-    if ((await client.read((rpc) => rpc.status(options), options)).executedHeight <= expiryHeight) return false;
-    const status = await client.read((rpc) => statusAt(rpc, { ...transaction, expiryHeight }, options), options);
-    return status.type === "unknown" && status.dropped === undefined && status.oldestHeight !== undefined;
-  } catch (error) {
-    if (error instanceof ClientError) return false;
-    throw error;
   }
 }
 

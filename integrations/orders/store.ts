@@ -7,6 +7,11 @@ export interface Counters {
   height: number;
   /** OM3: the last number of the series. */
   lastId: number;
+  /** OM14: the last block whose events no node had, and whether the orders have yet to be compared with the state. */
+  gapHeight?: number;
+  isRebuilding?: boolean;
+  /** OM15: the triggers are no longer polled. */
+  hasTriggerEvents?: boolean;
 }
 
 export interface OrderStore<Data> {

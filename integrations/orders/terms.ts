@@ -13,9 +13,6 @@ export interface Placement extends Placed {
   readonly siblingLots?: number;
 }
 
-/** What a new tick changes of a trigger on the chain. */
-export type TriggerTerms = Readonly<Record<"market" | "triggerPrice" | "limit" | "size", number>>;
-
 /** Which of the later rules a chain has. */
 export interface Rules {
   /** What a fired trigger does not fill can rest. */

@@ -6,6 +6,7 @@ import type { BookAnswer } from "../../client/market_answers.ts";
 import { MarketsContext, orUndefined } from "../../client/markets/context.ts";
 import { featuresOf } from "../../client/markets/features.ts";
 import type { Client } from "../../client/modules/client.ts";
+import { orThrow } from "../../client/modules/errors.ts";
 import { moduleVersion } from "../../client/modules/versions.ts";
 import { noteSigned } from "../../client/nonces.ts";
 import { margin } from "../../modules/margin/api.ts";
@@ -15,8 +16,10 @@ import { assert } from "../../types/assert.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { TriggerChange } from "../../types/markets/trigger_change.ts";
+import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import type { Infer } from "../../types/schema/index.ts";
-import type { Rules, TriggerTerms } from "./terms.ts";
+import type { Rules } from "./terms.ts";
 
 /** The methods throw ClientError. */
 export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
@@ -33,14 +36,28 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks" | "mark">>;
   /** X10: undefined unless the signer is an agent now. */
   served(): Promise<SubaccountId | undefined>;
-  /** A subaccount's triggers that wait. A persistent one has the id of its orders. */
-  waitingTriggers(subaccount: number): Promise<readonly (TriggerTerms & { readonly id: number; readonly orderId?: number | undefined })[]>;
+  /** Unlike `rules`, it asks a node. The version holds after the block `height`, and is 0 without perpetuals. */
+  marginVersion(): Promise<Readonly<Record<"version" | "height", number>>>;
+  /** A subaccount's orders after the block `height`, which is at least `minHeight`. */
+  restingOrders(subaccount: number, minHeight: number): Promise<{ readonly height: number; readonly orders: readonly RestingOrder[] }>;
+  /** The same for its triggers that wait. A persistent one has the id of its orders. */
+  waitingTriggers(subaccount: number, minHeight: number): Promise<{ readonly height: number; readonly triggers: readonly TriggerState[] }>;
   /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
   endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
   /** The last changes of a position up to a time, the newest first. */
   marginFills(query: Readonly<Record<"subaccount" | "market" | "toMs", number>>): Promise<FillsPage>;
 }
 
+/** A trigger as an event or the state has it. `size` is what is open. */
+export interface TriggerState extends Pick<TriggerChange, "subaccount" | "id" | "market" | "triggerPrice" | "limit" | "size"> {
+  readonly rests?: boolean | undefined;
+  readonly persists?: boolean | undefined;
+  readonly followsPosition?: boolean | undefined;
+  readonly hasFired?: boolean | undefined;
+  readonly orderId?: number | undefined;
+}
+
+export type RestingOrder = Readonly<Record<"id" | "price" | "size", number>>;
 export type FillsPage = Infer<typeof marginFillsRoute.response>;
 
 const codes = Object.fromEntries(
@@ -66,7 +83,7 @@ export function rulesOf(context: MarketsContext): () => Promise<Rules> {
 }
 
 export async function connectVenue(client: Client): Promise<Venue> {
-  const [context, margin] = [new MarketsContext(client), new MarginContext(client)];
+  const [context, { module }] = [new MarketsContext(client), new MarginContext(client)];
   const { account } = context;
   const served = async () => (await client.read(async (rpc) => orUndefined(await rpc.agent(account))))?.serves;
   const [{ chainId }, serving] = await Promise.all([client.chain(), served(), context.readCatalog()]);
@@ -82,7 +99,21 @@ export async function connectVenue(client: Client): Promise<Venue> {
     rules: rulesOf(context),
     market: (name) => context.market(name),
     bestPrices: (market) => client.read((rpc) => rpc.book({ market, depth: 1 })),
-    waitingTriggers: async (subaccount) => (await margin.health({ owner, subaccount }))?.triggers ?? [],
+    async marginVersion() {
+      const { height, modules } = await client.read((rpc) => rpc.call(modulesRoute, {}));
+      return { height, version: modules.find(({ id, name }) => id === margin.id && name === margin.name)?.version ?? 0 };
+    },
+    async restingOrders(number, minHeight) {
+      const held = await client.read(async (rpc) => orUndefined(await rpc.subaccount({ owner, number })), { minHeight });
+      // The response for a missing subaccount has no height, so a later one stands in.
+      return held ?? { height: (await client.read((rpc) => rpc.status(), { minHeight })).executedHeight, orders: [] };
+    },
+    async waitingTriggers(subaccount, minHeight) {
+      const { height, value } = orThrow(await module.health({ owner, subaccount }, { minHeight }), {
+        what: "The triggers could not be read",
+      });
+      return { height, triggers: value?.triggers.map((trigger) => ({ ...trigger, subaccount })) ?? [] };
+    },
     async endedTriggers(subaccount, aboveHeight) {
       const ends: EndedTrigger[] = [];
       const read = (before?: string) =>

@@ -1,7 +1,9 @@
 /** CL41: the programs beside a chain, as processes. They start before their node, on a chain with members that is eleven days old. */
 
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
@@ -68,11 +70,11 @@ const dated = (days: number) => ({ epoch, validatorSetHash, timeMs: now() - days
 const flagOf = (days: number) => Object.values(dated(days)).join(":");
 
 /** Returns a function that waits for a text in the program's output. */
-function startProgram(t, words: readonly string[]) {
-  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--node", url]);
+function startProgram(t, words: readonly string[], node = url) {
+  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--node", node]);
   // A planted bug must be in the program's own process, which then runs from the sources.
   const preload = OWN_RUNTIME === "deno" ? ["run", "-A", "--preload", PRELOAD] : ["--import", PRELOAD];
-  const args = process.env[MUTANT_VARIABLE] ? [...preload, "scripts/programs/sealstone.ts", ...words, "--node", url] : line.args;
+  const args = process.env[MUTANT_VARIABLE] ? [...preload, "scripts/programs/sealstone.ts", ...words, "--node", node] : line.args;
   const child = spawn(line.command, args, {
     cwd: PROJECT_ROOT,
     env: { ...process.env, ...line.env },
@@ -124,13 +126,16 @@ t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, a
   await peer.venue.bridges.open({ name: "link", peer: venue }, { sealed: false });
   await node.stop();
 
+  // The gateways' first node never works.
+  await using broken = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  await once(broken, "listening");
   const gateways = new Map([[bot, ["hyperliquid", "serve"]]]);
   if (findPeerFolder("jspurefix") !== undefined) gateways.set(fix.data, ["fix", ...trader, "--chain", chainId, "--port", "0"]);
   const storedIn = (data: string) => readFileSync(join(data, "checkpoint.txt"), "utf8");
   const started = [...gateways].map(([data, words]) => ({
     data,
     before: storedIn(data),
-    prints: startProgram(t, [...words, "--data", data]),
+    prints: startProgram(t, [...words, "--data", data, "--other-node", url], `127.0.0.1:${broken.address().port}`),
   }));
   const key = join(directory, "reporter-1", "account.seed");
   const reporter = startProgram(t, ["feed", "report", join(folder, "sources.json"), "--seed-file", key, "--chain", chainId]);

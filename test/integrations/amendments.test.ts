@@ -128,6 +128,6 @@ for (let version = 1; version <= margin.version; version++)
     await t.test("CCXT", { skip: skipWithout("ccxt") }, async (t) => runCases(t, await openCcxt(), { version, resizesExits: false }));
     await t.test("the gateways", async (t) => {
       const gateway = await openGateway(t, version);
-      await runCases(t, gateway, { version: Math.min(version, 2), resizesExits: false }).finally(gateway.crash);
+      await runCases(t, gateway, { version, resizesExits: false }).finally(gateway.crash);
     });
   });

@@ -94,3 +94,19 @@ t.test("FX5: a replacement that only lowers OrderQty keeps its place", async (t)
   venue.run({ open: [[BOB, takes(1, "sell", 100, 60)]] });
   t.hasStrict(await client.read(), { ClOrdID: "b", ExecType: "F", OrdStatus: "2" });
 });
+
+t.test("FX16: after a gap, an order is restated or done for day, and no fill is made up", async (t) => {
+  const { served, client, venue } = await withOrder(t, { cancelOnDisconnect: false });
+  await client.ask("D", { ...LIMIT, ClOrdID: "b" });
+  await served.restart(() => {
+    venue.run({ open: [[BOB, takes(1, "sell", 100, 130)]] });
+    venue.oldestHeight = venue.fixture.ledger.height + 1;
+  });
+  const next = await served.logon();
+  const unfilled = { CumQty: "0.00", Text: /^historyGap/ };
+  t.match(await next.read(), { ...unfilled, ClOrdID: "a", ExecType: "3", OrdStatus: "3", LeavesQty: "0.00" });
+  t.match(await next.read(), { ...unfilled, ClOrdID: "b", ExecType: "D", LeavesQty: "0.70" });
+  t.match(await next.ask("G", { ...LIMIT, OrigClOrdID: "b", ClOrdID: "c", Price: "99" }), { type: "9", Text: /not known/ });
+  t.match(await next.ask("F", { ...LIMIT, OrigClOrdID: "b", ClOrdID: "d" }), { ...unfilled, ExecType: "4" });
+  t.same(venue.openOrders, []);
+});

@@ -9,6 +9,7 @@ import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { CASH, COIN, MarketFixture, marketGenesis, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
+import { notFound, pruned } from "../../../node/rpc/http/errors.ts";
 import { ALICE } from "../../ledger/ledger_fixture.ts";
 
 export async function until(read) {
@@ -19,7 +20,15 @@ export async function until(read) {
   }
 }
 
+/** What `watch` throws if the node's blocks, or only its events, begin at this height. */
+export function gapError(oldestHeight: number, lacks = "blocks") {
+  const failure =
+    lacks === "blocks" ? pruned(1, { oldestHeight, peers: [] }) : notFound(`this node knows markets from height ${oldestHeight} on`, "");
+  return new ClientError("The event stream ended", { type: "read", reason: "unanswered", cause: { ...failure, type: "refused" } });
+}
+
 export class LedgerVenue {
+  oldestHeight = 1;
   chainId = "test";
   signer = ALICE;
   owner = ALICE;
@@ -66,6 +75,8 @@ export class LedgerVenue {
   }
 
   height = async () => this.fixture.ledger.height;
+  marginVersion = async () => ({ version: 0, height: this.fixture.ledger.height });
+  restingOrders = async () => ({ height: this.fixture.ledger.height, orders: this.openOrders });
   timeMs = async () => this.fixture.timeMs;
   served = async () => this.fixture.markets.agent(this.signer)?.serves;
   subaccount = async (number) => {
@@ -104,6 +115,7 @@ export class LedgerVenue {
   }
 
   async *watch({ from, onHeight, signal }) {
+    if (from < this.oldestHeight) throw gapError(this.oldestHeight);
     for (let at = 0; ; at++) {
       await until(() => this.#events[at] ?? signal.aborted);
       if (signal.aborted) return;

@@ -6,11 +6,11 @@ import { secp256k1PublicKeyOf } from "../../../crypto/secp256k1.ts";
 import { configurationsOf } from "../../../integrations/hyperliquid/configurations.ts";
 import { startGateway } from "../../../integrations/hyperliquid/gateway.ts";
 import { BTC, USD } from "../../../modules/margin/test/margin_fixture.ts";
-import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { marketsOf } from "../../../modules/markets/state/index.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { FAST, openVenue, seedOf } from "../ccxt/local_venue.ts";
-import { until } from "../fix/ledger_venue.ts";
+import { gapError, until } from "../fix/ledger_venue.ts";
+import { orderEventsOf } from "../orders/margin_venue.ts";
 import { botOf, cloidOf, limit, orderAction } from "./bot.ts";
 
 t.setTimeout(240_000);
@@ -18,18 +18,20 @@ t.setTimeout(240_000);
 const OPEN = { sealed: false, ...FAST };
 
 /** That node stores no blocks, so the events of the subaccount come from the ledger. */
-function watchOf(ledger, subaccount) {
+function watchOf(ledger, subaccount, faults) {
   const { execute } = ledger;
   const events = new Map();
   const nameOf = (slot) => (marketsOf(ledger).subaccount(subaccount).slot === slot ? subaccount : undefined);
   ledger.execute = (block) => {
     const result = execute(block);
-    events.set(block.height, streamedEvents({ ...block, events: result.events?.bytes ?? new Uint8Array() }, nameOf).map(typedEventJson));
+    events.set(block.height, orderEventsOf(block, result, nameOf));
     return result;
   };
   return async function* ({ from, onHeight, signal }) {
     for (let height = from; !signal.aborted; height++) {
-      yield* await until(() => (signal.aborted ? [] : events.get(height)));
+      const own = await until(() => (signal.aborted ? [] : !faults.isStreamCut && events.get(height)));
+      if (height < faults.oldestHeight) throw gapError(faults.oldestHeight);
+      yield* own;
       onHeight(height);
     }
   };
@@ -51,16 +53,17 @@ async function openGateway(t: Test) {
     port: 0,
     owner,
     subaccounts: { spot: 0, perp: 1 },
-    clients: { spot, perp: { ...perp, watch: watchOf(fixture.ledger, { owner, number: 1 }) } },
+    clients: { spot, perp: { ...perp, watch: watchOf(fixture.ledger, { owner, number: 1 }, faults) } },
     quote: USD,
     publicKey: secp256k1PublicKeyOf(fromHex(botKey)),
     waitMs: 120_000,
-    log: t.comment,
+    log: (line) => t.comment(line),
   });
+  gateway.failed.catch((error) => t.threw(error));
   const bot = botOf(configurationsOf({ botKey, port: gateway.port }).sdk);
   const trade = (side: string, size: string, price: string) => other.margin[side]({ market: "BTC-PERP", size, price, ...OPEN });
   const position = async () => Number((await bot.info("clearinghouseState")).assetPositions[0]?.position.szi ?? 0);
-  return { fixture, faults, bot, trade, position, [Symbol.dispose]: gateway.stop };
+  return { fixture, faults, trader, bot, trade, position, [Symbol.dispose]: gateway.stop };
 }
 
 t.test("HG7: a repeated cloid is a duplicate, also if its order has used up the margin", async (t) => {
@@ -108,4 +111,35 @@ t.test("OM12: a stop that is cut to what its entry has filled still fires", asyn
   await trade("buy", "5", "99.1");
   fixture.second({ [BTC]: 9_850 });
   t.equal(await position(), 0);
+});
+
+t.test("HG20: a running gateway goes on after a gap, and calls no order cancelled or filled", async (t) => {
+  using gateway = await openGateway(t);
+  const { bot, faults, fixture, trade } = gateway;
+  const first = limit(1, 99, "Alo", { c: cloidOf(1) });
+  await bot.order(first);
+  const { oid } = (await bot.order(limit(3, 98, "Alo"))).resting;
+  using socket = await bot.subscribe({ type: "orderUpdates" });
+  await socket.next("orderUpdates");
+  faults.isStreamCut = true;
+  await trade("sell", "2", "98");
+  Object.assign(faults, { isStreamCut: false, oldestHeight: fixture.ledger.height + 1 });
+  await until(() => socket.socket.readyState === WebSocket.CLOSED);
+  t.match(await bot.info("orderStatus", { oid: cloidOf(1) }), { order: { status: "unknown" } });
+  t.same(
+    (await bot.info("historicalOrders")).map(({ order, status }) => [order.oid, Number(order.sz), status]),
+    [[oid, 2, "open"]],
+  );
+  t.match(await bot.order(first), { error: /^Duplicate cloid/ });
+  t.same(await bot.act({ type: "cancel", cancels: [{ a: 0, o: oid }] }), ["success"]);
+});
+
+t.test("HG13: the chain decides the cancel of another program's order, which a stale node does not show", async (t) => {
+  using gateway = await openGateway(t);
+  const { bot, faults, trader } = gateway;
+  await trader.margin.buy({ market: "BTC-PERP", size: "1", price: "98", id: 7, ...OPEN });
+  faults.rewrite = (text) => JSON.stringify({ ...JSON.parse(text), orders: [] });
+  const cancel = () => bot.act({ type: "cancel", cancels: [{ a: 0, o: 7 }] });
+  t.same(await cancel(), ["success"]);
+  t.match(await cancel(), [{ error: /^Order was never placed/ }]);
 });

@@ -1,9 +1,11 @@
 /** Persistent stops and brackets through the order layer, on the real ledger. The marks begin at 10,000 ticks. */
 
 import t from "tap";
-import { BTC, op, order } from "../../../modules/margin/test/margin_fixture.ts";
+import { BTC, nextMarginOf, op, order } from "../../../modules/margin/test/margin_fixture.ts";
 import { until } from "../fix/ledger_venue.ts";
 import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
+
+t.setTimeout(240_000);
 
 const EXIT = { ...BUY, side: "sell", mode: "immediateOrCancel", isReduceOnly: true };
 const STOP = { terms: { ...EXIT, price: 9_700, trigger: { kind: "stop", price: 9_800 } }, data: "stop" };
@@ -16,10 +18,15 @@ const triggerPricesOf = (fixture) => Array.from(fixture.health("alice").triggers
 const bid = (size: number, price: number) => ["carol", order("buy", size, price, { mode: "postOnly" })] as const;
 
 /** Alice is long 100 lots. */
-async function startLong(t, version = 2) {
+async function startLong(t, version: number) {
   const venue = new MarginVenue(t, { version, revision: version });
   venue.fixture.trade("alice", "bob", 100);
   return { venue, fixture: venue.fixture, ...(await startManager(t, venue)) };
+}
+
+/** Version 2 is polled, and version 3 has events. */
+function testVersions(title: string, run): void {
+  for (const version of [2, 3]) t.test(`${title}, on version ${version}`, (t) => run(t, version));
 }
 
 async function placeBracket(orders) {
@@ -29,8 +36,8 @@ async function placeBracket(orders) {
 }
 
 for (const size of [100, 2 ** 32 - 1])
-  t.test(`OM11: a stop of ${size} lots stays open through a gap and a restart, and adds up its fills`, async (t) => {
-    const { venue, fixture, manager, orders, updates, store, crash } = await startLong(t);
+  testVersions(`OM11: a stop of ${size} lots stays open through a gap and a restart, and adds up its fills`, async (t, version) => {
+    const { venue, fixture, manager, orders, updates, store, crash } = await startLong(t, version);
     const { order: stop, result } = orders.place({ ...STOP, terms: { ...STOP.terms, size } });
     await result;
     fixture.second({ [BTC]: 9_750 }, [bid(30, 9_750)]);
@@ -48,8 +55,8 @@ for (const size of [100, 2 ** 32 - 1])
     next.crash();
   });
 
-t.test("OM11: a stop that has fired is still cancelled as a trigger", async (t) => {
-  const { fixture, orders, crash } = await startLong(t);
+testVersions("OM11: a stop that has fired is still cancelled as a trigger", async (t, version) => {
+  const { fixture, orders, crash } = await startLong(t, version);
   const { order: stop, result } = orders.place(STOP);
   await result;
   fixture.second({ [BTC]: 9_750 }, [bid(30, 9_750)]);
@@ -58,7 +65,7 @@ t.test("OM11: a stop that has fired is still cancelled as a trigger", async (t) 
   crash();
 });
 
-for (const version of [1, 2])
+for (const version of [1, 2, 3])
   t.test(`OM12, X265: on version ${version}, an amended bracket's take-profit ends its stop`, async (t) => {
     const { venue, fixture, orders, crash } = await startLong(t, version);
     const [entry, stop, profit] = await placeBracket(orders);
@@ -72,8 +79,8 @@ for (const version of [1, 2])
     crash();
   });
 
-t.test("OM12: the chain ends the exits of an unfilled entry", async (t) => {
-  const { venue, fixture, orders, crash } = await startLong(t);
+testVersions("OM12: the chain ends the exits of an unfilled entry", async (t, version) => {
+  const { venue, fixture, orders, crash } = await startLong(t, version);
   const [entry] = await placeBracket(orders);
   orders.cancel(entry, { data: "" });
   await until(() => orders.live.size === 0);
@@ -81,8 +88,8 @@ t.test("OM12: the chain ends the exits of an unfilled entry", async (t) => {
   crash();
 });
 
-t.test("OM10, X260, X261: a close passes a ladder of eight, which ends with the position", async (t) => {
-  const { fixture, orders, crash } = await startLong(t);
+testVersions("OM10, X260, X261: a close passes a ladder of eight, which ends with the position", async (t, version) => {
+  const { fixture, orders, crash } = await startLong(t, version);
   const ladder = Array.from({ length: 8 }, () => orders.place({ terms: { ...EXIT, mode: "limit", price: 10_500, size: 10 }, data: "" }));
   await Promise.all(ladder.map(({ result }) => result));
   fixture.must(bid(100, 9_900));
@@ -94,8 +101,8 @@ t.test("OM10, X260, X261: a close passes a ladder of eight, which ends with the 
   crash();
 });
 
-t.test("OM3: a stop is moved although other programs have numbered their triggers on from its id", async (t) => {
-  const { fixture, orders, crash } = await startLong(t);
+testVersions("OM3: a stop is moved although other programs have numbered their triggers on from its id", async (t, version) => {
+  const { fixture, orders, crash } = await startLong(t, version);
   t.teardown(crash);
   const { order: stop, result } = orders.place(STOP);
   await result;
@@ -104,8 +111,8 @@ t.test("OM3: a stop is moved although other programs have numbered their trigger
   t.same(triggerPricesOf(fixture), [9_000, 9_000, 9_900]);
 });
 
-t.test("OM6: another program's trigger with the same id is not taken for the gateway's", async (t) => {
-  const { venue, fixture, orders, crash } = await startLong(t);
+testVersions("OM6: another program's trigger with the same id is not taken for the gateway's", async (t, version) => {
+  const { venue, fixture, orders, crash } = await startLong(t, version);
   t.teardown(crash);
   venue.isPaused = true;
   const { order: stop, result } = orders.place(STOP);
@@ -116,8 +123,8 @@ t.test("OM6: another program's trigger with the same id is not taken for the gat
 });
 
 for (const kind of ["a resting order", "a stop-limit that has fired"])
-  t.test(`OM5: ${kind} stays open when it cannot become a stop`, async (t) => {
-    const { fixture, manager, orders, crash } = await startLong(t);
+  testVersions(`OM5: ${kind} stays open when it cannot become a stop`, async (t, version) => {
+    const { fixture, manager, orders, crash } = await startLong(t, version);
     t.teardown(crash);
     const trigger = kind === "a resting order" ? undefined : { kind: "stop", price: 9_990 };
     const { order: exit, result } = orders.place({ terms: { ...EXIT, mode: "limit", price: 9_990, trigger }, data: "" });
@@ -128,8 +135,8 @@ for (const kind of ["a resting order", "a stop-limit that has fired"])
     t.same([await orders.cancel(exit, { data: "" }).result, triggerPricesOf(fixture)], [undefined, []]);
   });
 
-t.test("OM6: a cancel reaches a stop that a new tick has just moved", async (t) => {
-  const { fixture, orders, crash } = await startLong(t);
+testVersions("OM6: a cancel reaches a stop that a new tick has just moved", async (t, version) => {
+  const { fixture, orders, crash } = await startLong(t, version);
   t.teardown(crash);
   const { order: stop, result } = orders.place(STOP);
   await result;
@@ -138,7 +145,7 @@ t.test("OM6: a cancel reaches a stop that a new tick has just moved", async (t) 
   t.same([await orders.cancel(stop, { data: "" }).result, triggerPricesOf(fixture)], [undefined, []]);
 });
 
-for (const version of [1, 2])
+for (const version of [1, 2, 3])
   t.test(`OM12: on version ${version}, a stop that was resized after a partial take-profit protects the rest`, async (t) => {
     const { fixture, manager, orders, crash } = await startLong(t, version);
     t.teardown(crash);
@@ -155,8 +162,8 @@ for (const version of [1, 2])
     t.same([stop.state, triggerPricesOf(fixture)], ["open", [9_800]]);
   });
 
-t.test("OM11: a stop whose amendment a fill overtakes is open for as long as the chain has it", async (t) => {
-  const { venue, fixture, manager, orders, crash } = await startLong(t);
+t.test("OM15: on version 2, a stop whose amendment a fill overtakes is open for as long as the chain has it", async (t) => {
+  const { venue, fixture, manager, orders, crash } = await startLong(t, 2);
   t.teardown(crash);
   const { order: stop, result } = orders.place({ ...MOVED, terms: { ...MOVED.terms, size: 50 } });
   await result;
@@ -171,4 +178,80 @@ t.test("OM11: a stop whose amendment a fill overtakes is open for as long as the
   await manager.reach(fixture.ledger.height);
   t.same([stop.state, stop.filledLots, stop.placement.size, fixture.health("alice").triggers[0].size], ["open", 50, 70, 20]);
   t.same([await orders.cancel(stop, { data: "" }).result, triggerPricesOf(fixture)], [undefined, []]);
+});
+
+function forbidPolling(t, venue): void {
+  for (const name of ["waitingTriggers", "endedTriggers"]) venue[name] = () => t.fail(`${name} is read`);
+}
+
+for (const cause of ["a fill", "another program's amendment"])
+  t.test(`OM6: ${cause} fails the amendment that it overtakes, and the next one keeps the id`, async (t) => {
+    const { venue, fixture, orders, crash } = await startLong(t, 3);
+    t.teardown(crash);
+    forbidPolling(t, venue);
+    const { order: stop, result } = orders.place(STOP);
+    await result;
+    const { id } = stop.placement;
+    const resize = () => orders.replace(stop, { ...STOP, terms: { ...STOP.terms, size: 50 } }).result;
+    venue.isPaused = true;
+    const overtaken = resize();
+    await until(() => venue.signed[1]?.isSubmitted);
+    const terms = { market: BTC, id, openSize: 0, size: 80, coveredMin: 0, triggerPrice: 9_800, limit: 9_700 };
+    if (cause === "a fill") fixture.second({ [BTC]: 9_750 }, [bid(20, 9_750)]);
+    else fixture.must(["alice", op("amendTrigger", { ...terms, rests: false, persists: true, followsPosition: false })]);
+    venue.isPaused = false;
+    venue.block();
+    t.same([(await overtaken)?.reason, stop.placement.size - stop.filledLots], ["openSizeDiffers", 80]);
+    t.equal(await resize(), undefined);
+    t.hasStrict(fixture.health("alice").triggers, [{ id, size: cause === "a fill" ? 30 : 50 }]);
+  });
+
+t.test("OM12: a stop shows what a partial take-profit has left of it, and stays", async (t) => {
+  const { fixture, manager, orders, crash } = await startLong(t, 3);
+  t.teardown(crash);
+  const all = orders.placeBracket({ terms: BUY, data: "entry" }, [STOP, { ...PROFIT, terms: { ...PROFIT.terms, size: 60 } }]);
+  await Promise.all(all.map(({ result }) => result));
+  const [, stop, profit] = all.map((each) => each.order);
+  fixture.must(["bob", order("sell", 100, 9_900)]);
+  for (const lots of [40, 20]) fixture.second({ [BTC]: 10_200 }, [bid(lots, 10_200)]);
+  await manager.reach(fixture.ledger.height);
+  await until(() => orders.due.size === 0);
+  t.same([profit.state, stop.state, stop.placement.size, fixture.health("alice").triggers[0]?.size], ["filled", "open", 40, 40]);
+});
+
+for (const state of ["runs", "is down"])
+  t.test(`OM15: a bracket outlives the upgrade to version 3 while its gateway ${state}`, async (t) => {
+    const { venue, fixture, ...first } = await startLong(t, 2);
+    const ids = (await placeBracket(first.orders)).map(({ id }) => id);
+    await first.store.committed();
+    if (state === "is down") first.crash();
+    fixture.must(["bob", order("sell", 100, 9_900)]);
+    fixture.second({ [BTC]: 10_200 }, [bid(40, 10_200)]);
+    fixture.second({ [BTC]: 10_000 });
+    fixture.upgrade(nextMarginOf(fixture.ledger));
+    venue.version = 3;
+    const { manager, orders, store, crash } = state === "runs" ? first : await startManager(t, venue);
+    t.teardown(crash);
+    await until(() => store.counters.hasTriggerEvents);
+    forbidPolling(t, venue);
+    const [, stop, profit] = ids.map((id) => orders.get(id));
+    const { id } = stop.placement;
+    t.equal(await orders.replace(stop, { ...MOVED, terms: { ...MOVED.terms, size: 60 } }).result, undefined);
+    fixture.second({ [BTC]: 9_850 }, [bid(500, 9_850)]);
+    await manager.reach(fixture.ledger.height);
+    t.same([stop.placement.id, stop.state, stop.filledLots, profit.why, profit.filledLots], [id, "filled", 60, "siblingFilled", 40]);
+    t.equal(fixture.sizeOf("alice"), 100);
+  });
+
+testVersions("OM6: a stop-limit that fires before its amendment is not called gone", async (t, version) => {
+  const { venue, fixture, orders, crash } = await startLong(t, version);
+  t.teardown(crash);
+  const { order: stop, result } = orders.place({ ...STOP, terms: { ...STOP.terms, mode: "limit" } });
+  await result;
+  venue.isPaused = true;
+  const amended = orders.replace(stop, MOVED);
+  await until(() => venue.signed[1]?.isSubmitted);
+  fixture.second({ [BTC]: 9_750 });
+  venue.block();
+  t.same([(await amended.result)?.reason, stop.state], ["triggerChanged", "open"]);
 });

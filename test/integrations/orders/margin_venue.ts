@@ -1,17 +1,28 @@
 /** A venue with perpetuals, on the real ledger and the node's real indexes. Alice trades. A transaction's bytes are its number. */
 
+import { once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { OrderManager } from "../../../integrations/orders/manager.ts";
 import { SqliteStore } from "../../../integrations/orders/sqlite_store.ts";
+import { triggerChangesOf, updatePayloadsOf } from "../../../modules/margin/node/trigger_log.ts";
 import { indexedFixture } from "../../../modules/margin/test/indexed_fixture.ts";
 import { BTC, idOf, TRADERS } from "../../../modules/margin/test/margin_fixture.ts";
 import { marginFillsRoute, triggerHistoryRoute } from "../../../modules/margin/wire/history_routes.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { marketsOf } from "../../../modules/markets/state/index.ts";
+import { gapError } from "../fix/ledger_venue.ts";
 
 export const BUY = { market: BTC, subaccount: 0, side: "buy", price: 9_900, size: 100, mode: "limit", isReduceOnly: false } as const;
+
+/** A block's events of markets and triggers, in the order of a stream. */
+export function orderEventsOf(block, result, nameOf) {
+  const ofMarkets = streamedEvents({ ...block, events: result.events?.bytes ?? new Uint8Array() }, nameOf).map(typedEventJson);
+  const ofTriggers = triggerChangesOf({ ...block, payloads: updatePayloadsOf(result.moduleEvents ?? []) });
+  const all = [...ofTriggers.map((fields) => ({ ...fields, type: "trigger" })), ...ofMarkets];
+  return all.sort((left, right) => (left.marketIndex ?? left.index) - (right.marketIndex ?? right.index));
+}
 
 export class MarginVenue {
   owner = idOf("alice");
@@ -20,6 +31,9 @@ export class MarginVenue {
   isPaused = false;
   /** A node that has forgotten what it executed. */
   isForgetful = false;
+  /** It lacks the blocks that could have a transaction. */
+  hasLostResults = false;
+  #gap = { height: 0, lacks: "" };
   #events = [];
   #changed = Promise.withResolvers<void>();
 
@@ -32,8 +46,7 @@ export class MarginVenue {
     const nameOf = (slot) => names.find((name) => marketsOf(ledger).subaccount(name)?.slot === slot);
     ledger.execute = (block) => {
       const result = execute(block);
-      const events = streamedEvents({ ...block, events: result.events?.bytes ?? new Uint8Array() }, nameOf);
-      this.#events.push(...events.map(typedEventJson), { type: "block", height: block.height });
+      this.#events.push(...orderEventsOf(block, result, nameOf), { type: "block", height: block.height });
       this.#changed.resolve();
       this.#changed = Promise.withResolvers();
       return result;
@@ -54,11 +67,21 @@ export class MarginVenue {
 
   height = async () => this.fixture.ledger.height;
   rules = async () => ({ restingTriggers: true, timer: true, shrinking: true, marginVersion: this.version });
-  waitingTriggers = async () => this.fixture.health("alice").triggers;
+  marginVersion = async () => ({ version: this.version, height: this.fixture.ledger.height });
+  restingOrders = async () => ({ height: this.fixture.ledger.height, orders: this.openOrders });
+  waitingTriggers = async (subaccount) => ({
+    height: this.fixture.ledger.height,
+    triggers: this.fixture.health("alice").triggers.map((trigger) => ({ ...trigger, subaccount })),
+  });
+
+  /** As after a state sync, the node has no events and no history of triggers so far. */
+  skipBlocks(lacks = "blocks"): void {
+    this.#gap = { height: this.fixture.ledger.height, lacks };
+  }
 
   async endedTriggers(subaccount, aboveHeight) {
     const { triggers, toHeight } = await this.node.get(triggerHistoryRoute, { id: this.owner, subaccount });
-    return { ends: triggers.filter(({ height }) => height > aboveHeight), toHeight };
+    return { ends: triggers.filter(({ height }) => height > Math.max(aboveHeight, this.#gap.height)), toHeight };
   }
 
   marginFills = (query) => this.node.get(marginFillsRoute, { id: this.owner, ...query });
@@ -73,6 +96,7 @@ export class MarginVenue {
   async resume(bytes) {
     const transaction = this.signed[256 * bytes[0] + bytes[1]];
     if (this.isForgetful) throw new ClientError("It has expired.", { type: "unfinished", reason: "expired" });
+    if (this.hasLostResults) throw new ClientError("", { type: "unfinished", reason: "resultLost", mayHappenUntil: this.#gap.height });
     transaction.isSubmitted = true;
     await nextTurn();
     if (!this.isPaused) this.block();
@@ -82,13 +106,16 @@ export class MarginVenue {
     return { height };
   }
 
-  async *watch({ from, onHeight, signal }) {
+  async *watch({ from, types, onHeight, signal }) {
+    if (from <= this.#gap.height) throw gapError(this.#gap.height + 1, this.#gap.lacks);
+    const aborted = once(signal, "abort");
     for (let at = 0; !signal.aborted; at++) {
-      while (at === this.#events.length) await this.#changed.promise;
+      if (at === this.#events.length) await Promise.race([this.#changed.promise, aborted]);
+      if (signal.aborted) return;
       const event = this.#events[at];
       if (event.height < from) continue;
       if (event.type === "block") onHeight(event.height);
-      else yield event;
+      else if (types.includes(event.type)) yield event;
     }
   }
 }
