@@ -1,24 +1,75 @@
-/** Cancels orders and triggers, at once or by the chain's timer. */
+/** Cancels orders and triggers, at once or by the chain's timer. CL44: a node may lag, so no read keeps a cancel from being
+ *  sent. A read after the cancel includes its block. */
 
 import { cancelAfter, cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
+import { cancelAllTriggersOf, cancelTriggerOf } from "../../modules/margin/client/planner.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import { ALL_MARKETS, type SubaccountId } from "../../types/markets/markets.ts";
+import { ALL_MARKETS, isCancellableId, type SubaccountId } from "../../types/markets/markets.ts";
 import type { Found } from "../orders/lookup.ts";
-import { type KnownOrder, withSubaccount } from "../orders/sent_orders.ts";
-import { cancelOperationOf, isWaitingTrigger, type Operations } from "../orders/terms.ts";
+import { isLive } from "../orders/order.ts";
+import { isUndecided } from "../orders/outcome.ts";
+import { type KnownOrder, type OrderName, withSubaccount } from "../orders/sent_orders.ts";
+import { cancelOperationOf, type Operations } from "../orders/terms.ts";
 import { accountOfType } from "./account.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
-import { idTextOf, isGiven } from "./order_request.ts";
-import { findNamed, listOpen, orderOf, STATUSES } from "./order_status.ts";
+import { idsNamedBy, idTextOf, isGiven } from "./order_request.ts";
+import { findNamed, listOpen, orderOf, STATUSES, triggerFilterIn } from "./order_status.ts";
+
+/** The results of a cancel that had nothing to cancel. */
+const NOTHING_OPEN = ["orderNotFound", "triggerNotFound", "subaccountNotFound", "noMarginAccount"];
 
 export async function cancelOrder(connection: Connection, id: string, symbol?: string, params: Params = {}): Promise<Structure> {
-  const found = await requireOpen(connection, await findNamed(connection, { id, symbol, params }));
-  return orderOf(connection, await cancelFound(connection, found));
+  const find = () => findNamed(connection, { id, symbol, params });
+  const seen = await find().catch(unlessUnknown);
+  if (seen?.state === "open") return orderOf(connection, await cancelFound(connection, await requireOpen(connection, seen)));
+  const terms = seen?.terms ?? (await guessNamed(connection, { id, symbol, params }));
+  const height = terms && (await cancelUnlisted(connection, terms).catch((error) => rethrow(error, seen === undefined ? [] : [seen])));
+  if (height === undefined) return orderOf(connection, await cancelFound(connection, await requireOpen(connection, await find())));
+  // The side of a guessed order stays unknown if the node cannot tell it.
+  return orderOf(connection, await afterCancel(connection, { terms: terms as KnownOrder, state: "open" }, height));
 }
+
+type Named = OrderName & Pick<KnownOrder, "market">;
+
+/** The first of the orders that the arguments may name. Undefined if the id is malformed. */
+async function guessNamed(connection: Connection, { id, symbol, params }: Parameters<typeof findNamed>[1]): Promise<Named | undefined> {
+  const [name] = idsNamedBy(id, params);
+  const market = await connection.filter(symbol);
+  const [account] = await connection.accounts(market, params);
+  const number = (market ?? connection.listing.markets[0])?.market ?? 1;
+  return name && account && { ...name, account, market: number };
+}
+
+/** The block that has cancelled it. Undefined if the chain has refused the cancel, or can have no such order. */
+async function cancelUnlisted(connection: Connection, { account, market, id, isTrigger }: Named): Promise<number | undefined> {
+  if (!isCancellableId(id)) return undefined;
+  const operation = (isTrigger ? cancelTriggerOf : cancelOperationOf)({ subaccount: account.number, market, id });
+  try {
+    return (await sendCancel(connection, [operation])).height;
+  } catch (error) {
+    if (error instanceof ClientError && (error.type === "executed" || error.reason === "moduleInactive")) return undefined;
+    throw error;
+  }
+}
+
+/** For a read before a cancel, which may fail or find nothing. */
+function unlessUnknown(error: unknown): undefined {
+  if (error instanceof ClientError ? error.type === "read" : error instanceof Refusal && error.kind === "OrderNotFound") return undefined;
+  throw error;
+}
+
+/** CL23: while an order has no result, a cancel without one is CancelPending too. */
+function rethrow(error: unknown, listed: readonly Found[]): never {
+  const pending = listed.find(({ state }) => state === "pending");
+  throw pending !== undefined && error instanceof ClientError && isUndecided(error) ? pendingRefusal(pending) : error;
+}
+
+const pendingRefusal = ({ terms }: Found): Refusal =>
+  new Refusal("CancelPending", `order ${idTextOf(terms)} has no result yet, and may still arrive. Try again.`);
 
 /** Cancels what `fetchOpenOrders` lists for the same arguments. */
 export async function cancelAllOrders(connection: Connection, symbol?: string, params: Params = {}): Promise<Structure[]> {
@@ -60,29 +111,48 @@ function requireKnown(method: string, params: Params, known: readonly string[]):
 }
 
 async function cancelAllOf(connection: Connection, account: SubaccountId, wanted: Parameters<typeof listOpen>[2]): Promise<Found[]> {
+  const { lookup } = connection;
   // X65: the order of a liquidation cannot be cancelled.
-  const isForced = ({ id }: KnownOrder): boolean => originOfOrderId(id) === "liquidation";
-  const listed = (await listOpen(connection, account, wanted)).filter(({ terms }) => !isForced(terms));
-  const isWaiting = (terms: KnownOrder): boolean => isWaitingTrigger(withSubaccount(terms));
-  const first = listed.find(({ terms, state }) => !isWaiting(terms) && state === "open");
-  const all = cancelAllOperation({ subaccount: account.number, market: wanted.market && first ? first.terms.market : ALL_MARKETS });
+  const list = async () => (await listOpen(connection, account, wanted)).filter(({ terms }) => originOfOrderId(terms.id) !== "liquidation");
+  const before = (await list().catch(unlessUnknown)) ?? [];
+  const height = await sendMassCancel(connection, account, wanted).catch((error) => rethrow(error, before));
   // An order may have been filled since it was listed, which the node says once it has indexed the block.
-  if (first !== undefined) await connection.lookup.awaitIndex(account, (await sendCancel(connection, first.terms, [all])).height);
-  const ended = listed.map(async (found): Promise<Found[]> => {
-    if (found.state === "pending") return [found];
-    try {
-      return [await (isWaiting(found.terms) ? cancelFound(connection, found) : afterCancel(connection, found, 0))];
-    } catch (error) {
-      if (error instanceof ClientError && ["triggerNotFound", "orderNotFound"].includes(error.reason)) return [];
-      throw error;
-    }
-  });
-  return (await Promise.all(ended)).flat();
+  if (height !== undefined && before.length > 0) await lookup.awaitIndex(account, height);
+  const after = new Map((await list()).map((found) => [idTextOf(found.terms), found]));
+  async function end(found: Found): Promise<Found | undefined> {
+    if (!found.terms.isTrigger && found.state === "open") return afterCancel(connection, found, 0);
+    // The lookup waits for the node's index only if it knows the trigger.
+    if (found.state === "open") lookup.sent.remember(found.terms);
+    const now = after.get(idTextOf(found.terms)) ?? (await lookup.find(found.terms));
+    return now?.state === "open" ? cancelFound(connection, now).catch(unlessNothingOpen) : now;
+  }
+  // The mass cancel has ended the orders that the first list missed, but not such triggers.
+  const listed = new Set(before.map(({ terms }) => idTextOf(terms)));
+  const missed = [...after.values()].filter(({ terms, state }) => (terms.isTrigger || state === "pending") && !listed.has(idTextOf(terms)));
+  return (await Promise.all([...before, ...missed].map(end))).flatMap((found) => found ?? []);
+}
+
+/** Of the orders, or of the triggers if only those are wanted. Returns its block, unless there was nothing to cancel. */
+async function sendMassCancel(
+  connection: Connection,
+  account: SubaccountId,
+  wanted: Parameters<typeof listOpen>[2],
+): Promise<number | undefined> {
+  const scope = { subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS };
+  const marginVersion = triggerFilterIn(wanted.params) === true ? await connection.margin.version() : undefined;
+  if (marginVersion === 0) return undefined;
+  const operation = marginVersion === undefined ? cancelAllOperation(scope) : cancelAllTriggersOf(scope, { marginVersion });
+  return (await sendCancel(connection, [operation]).catch(unlessNothingOpen))?.height;
+}
+
+function unlessNothingOpen(error: unknown): undefined {
+  if (error instanceof ClientError && NOTHING_OPEN.includes(error.reason)) return undefined;
+  throw error;
 }
 
 async function cancelFound(connection: Connection, found: Found): Promise<Found> {
   try {
-    const { height } = await sendCancel(connection, found.terms, [cancelOperationOf(withSubaccount(found.terms))]);
+    const { height } = await sendCancel(connection, [cancelOperationOf(withSubaccount(found.terms))]);
     return await afterCancel(connection, found, height);
   } catch (error) {
     return cancelFound(connection, await requireOpen(connection, await findMovedTrigger(connection, found.terms, error)));
@@ -103,13 +173,13 @@ export async function findMovedTrigger({ lookup }: Connection, terms: KnownOrder
 /** The cancel is final, so a read that fails or lags changes only how much is known of the order's trades. */
 async function afterCancel(connection: Connection, found: Found, height: number): Promise<Found> {
   const after = await connection.lookup.find(found.terms, height).catch(() => undefined);
-  return after !== undefined && after.state !== "open" ? after : { ...found, state: "canceled", why: "cancelled" };
+  return after !== undefined && !isLive(after) ? after : { ...found, state: "canceled", why: "cancelled" };
 }
 
 export async function requireOpen(connection: Connection, found: Found): Promise<Found> {
   const id = idTextOf(found.terms);
   // CL23: OrderNotFound would say that the order is gone.
-  if (found.state === "pending") throw new Refusal("CancelPending", `order ${id} has no result yet, and may still arrive. Try again.`);
+  if (found.state === "pending") throw pendingRefusal(found);
   if (found.state !== "open") throw new Refusal("OrderNotFound", `order ${id} is not open: it is ${STATUSES[found.state]}.`);
   // No operation can name a quote or a liquidation's order, nor before revision 1 that of a trigger.
   const origin = originOfOrderId(found.terms.firedId ?? found.terms.id);
@@ -118,7 +188,5 @@ export async function requireOpen(connection: Connection, found: Found): Promise
   return found;
 }
 
-async function sendCancel(connection: Connection, terms: KnownOrder, operations: Operations): Promise<Receipt> {
-  const context = await connection.contextOf(terms.market);
-  return context.send(operations, { urgent: true, prove: connection.prove });
-}
+const sendCancel = ({ markets, prove }: Connection, operations: Operations): Promise<Receipt> =>
+  markets.send(operations, { urgent: true, prove });

@@ -2,6 +2,7 @@
 
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import { parseId } from "../../client/keys.ts";
+import { URGENT } from "../../client/markets/cancel.ts";
 import { MarketsContext } from "../../client/markets/context.ts";
 import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
@@ -99,7 +100,7 @@ export class Connection {
   /** The SDK asks at most once a second. A node's failure is left to the call's own request (CL23). */
   async #hasLostSymbol({ market, symbol }: MarketInfo): Promise<boolean> {
     try {
-      return (await this.markets.market(symbol)).market !== market;
+      return (await this.markets.market(symbol, URGENT)).market !== market;
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       return error.reason === "badInput";
@@ -156,12 +157,12 @@ export class Connection {
     return this.listing.symbolOf(this.listing.currentOf(market));
   }
 
-  /** X10: an agent has one subaccount for both types. */
+  /** X10: an agent has one subaccount for both types. Cancels need this read too, so it is urgent (CL44). */
   async account(type: MarketType, params: Params): Promise<SubaccountId> {
     if (this.client.account === undefined) throw new Refusal("AuthenticationError", "needs a seed as `secret` for this call.");
     const { spotSubaccount = 0, swapSubaccount = MARGIN_SUBACCOUNT } = this.exchange.options;
     const subaccount = params.subaccount ?? (type === "spot" ? spotSubaccount : swapSubaccount);
-    const account = await this.markets.tradedFor({ subaccount: subaccount as number });
+    const account = await this.markets.tradedFor({ subaccount: subaccount as number }, URGENT);
     if (account.number === (params.subaccount ?? account.number)) return account;
     throw new Refusal("PermissionDenied", `has the key of an agent that serves subaccount ${account.number}, not ${show(subaccount)}.`);
   }

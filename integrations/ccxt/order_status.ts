@@ -107,7 +107,7 @@ export async function listOpen(
 }
 
 /** True chooses only triggers, and false none. */
-const triggerFilterIn = (params: Params): boolean | undefined =>
+export const triggerFilterIn = (params: Params): boolean | undefined =>
   flagOf((params.trigger ?? params.stop ?? undefined) as boolean | undefined, "trigger");
 
 export async function orderOf(connection: Connection, found: Found): Promise<Structure> {

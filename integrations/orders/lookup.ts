@@ -13,7 +13,7 @@ import type { SubaccountId } from "../../types/markets/markets.ts";
 import { sumAttempts } from "./attempts.ts";
 import type { State } from "./order.ts";
 import type { KnownOrder, OrderName, SentOrders } from "./sent_orders.ts";
-import { findEndEvent, findPlacedTerms, sumFiredFills, type TriggerEnd } from "./trigger_events.ts";
+import { findEndEvent, findPlacedTerms, findUpdate, sumFiredFills, type TriggerEnd } from "./trigger_events.ts";
 
 export interface Found {
   readonly terms: KnownOrder;
@@ -165,10 +165,14 @@ export class Lookup {
     if (last === undefined && why === "fired") throw notIndexed(known);
     if (last === undefined) return { terms: known, state: "canceled", why };
     const terms = { ...known, firedId: orderId };
-    const isWhole = last.filledSize === known.size && !known.followsPosition;
-    const sums = isWhole ? last : await sumAttempts(this.client, known, { orderId, fromMs, toMs: last.timeMs });
+    const all = await sumAttempts(this.client, known, { orderId, fromMs, toMs: last.timeMs });
+    const sums = last.filledSize === known.size && all.filledSize <= last.filledSize ? last : all;
     if (why === "fired") return { terms, state: "filled", outcome: { ...sums, openSize: 0 } };
-    return { terms, state: "canceled", why, outcome: { ...sums, openSize: Math.max(0, (known.size ?? 0) - sums.filledSize) } };
+    // The size of an amended trigger is what was open then, so earlier fills must not be taken from it.
+    const ending = { sequence: orderId - TRIGGERED_ORDER_ID_FIRST, change: "ended" } as const;
+    const ended = sums.filledSize > 0 && !known.followsPosition ? await findUpdate(this.#margin, known.account, ending) : undefined;
+    const openSize = ended?.size ?? Math.max(0, (known.size ?? 0) - sums.filledSize);
+    return { terms, state: "canceled", why, outcome: { ...sums, openSize } };
   }
 
   /** For a trigger that fired at `height`, whose order the node has not indexed. */

@@ -6,11 +6,13 @@ import type { Client } from "../../client/modules/client.ts";
 import { inputError, orThrow } from "../../client/modules/errors.ts";
 import type { Failure } from "../../client/modules/failures.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
+import { canAmendTriggers } from "../../modules/margin/client/earlier_chains.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { placedTermsOf } from "../../modules/margin/wire/trigger_events.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
+import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import { PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
 import type { KnownOrder } from "./sent_orders.ts";
 
@@ -59,9 +61,25 @@ export async function findPlacedTerms(
   for await (const { height, timeMs, fields } of eventsOf(context.module.events.triggerPlaced, account)) {
     const { id, sequence } = fields;
     const isMeant = "id" in end && end.sequence === undefined ? id === end.id && height < end.height : sequence === end.sequence;
-    if (isMeant) return { placedMs: timeMs, ...placedTermsOf(fields, await findOptions(context, account, sequence)) };
+    if (!isMeant) continue;
+    const amended = await findUpdate(context, account, { sequence, change: "amended" });
+    return { placedMs: timeMs, ...placedTermsOf(amended ?? fields, amended ?? (await findOptions(context, account, sequence))) };
   }
   return null;
+}
+
+/** A trigger as it was at its last change of this kind. Only a chain that can amend triggers reports their changes. */
+export async function findUpdate(
+  context: MarginContext,
+  account: SubaccountId,
+  { sequence, change }: Pick<TriggerChange, "change"> & { readonly sequence: number },
+) {
+  if (!canAmendTriggers(await context.version())) return undefined;
+  for await (const { fields } of eventsOf(context.module.events.triggerUpdated, account)) {
+    if (fields.sequence === sequence && fields.change === change) return fields;
+    if (fields.sequence <= sequence && fields.change === "placed") break;
+  }
+  return undefined;
 }
 
 async function findOptions(context: MarginContext, account: SubaccountId, sequence: number) {

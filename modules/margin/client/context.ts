@@ -130,8 +130,8 @@ export class MarginContext extends MarketsContext {
     return { owner: served.owner, subaccount: served.number };
   }
 
-  async health(id: MarginAccountId): Promise<Output<"health"> | undefined> {
-    return orThrow(await this.module.health(id), { what: "The margin account could not be read" }).value;
+  async health(id: MarginAccountId, how?: ReadOptions): Promise<Output<"health"> | undefined> {
+    return orThrow(await this.module.health(id, how), { what: "The margin account could not be read" }).value;
   }
 
   /** Throws ClientError "badInput" if the subaccount is no margin account. */

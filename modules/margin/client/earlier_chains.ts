@@ -7,6 +7,8 @@ import { BRACKET_ID_FIRST, bracketIdsOf } from "./terms.ts";
 
 export const canAmendTriggers = (version: number): boolean => version >= 3;
 
+export const canCancelAllTriggers = (version: number): boolean => version >= 3;
+
 /** Whether a trigger can persist, follow its position or be an exit. */
 export const hasTriggerOptions = (version: number): boolean => version >= 2;
 

@@ -3,12 +3,13 @@
 import { findMarket, formatSize, parseSize } from "../../../client/catalog.ts";
 import { placeOrder } from "../../../client/market_operations.ts";
 import { previewOrder } from "../../../client/market_preview.ts";
+import { cancelById, URGENT } from "../../../client/markets/cancel.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { requireFeature } from "../../../client/markets/features.ts";
 import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
-import { checkKeys, inputError } from "../../../client/modules/errors.ts";
-import type { Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { sharedRead } from "../../../client/modules/turns.ts";
 import { parsePercent } from "../../../client/units.ts";
@@ -180,7 +181,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   const { orders = [] } = (await context.subaccount({ owner, number: subaccount })) ?? {};
   const health = await context.funded({ owner, subaccount });
   const old = health.triggers.find((each) => each.id === id);
-  if (old === undefined) throw noTrigger(id);
+  if (old === undefined) throw notSent("orderNotFound", noTriggerMessage(id));
   const [{ market, stored }, marginVersion] = await Promise.all([context.contract(old.market), context.version()]);
   const next = asInput(() => amendedTriggerOf(market, old, request, stored.mark));
   checkTrigger(next, 0);
@@ -189,7 +190,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 
-const noTrigger = (id: number) => notSent("orderNotFound", `The subaccount has no trigger ${id}. It may have fired or ended.`);
+const noTriggerMessage = (id: number): string => `The subaccount has no trigger ${id}. It may have fired or ended.`;
 
 function checkOptions({ reduceOnly, rests, persists, followsPosition }: TriggerTerms, version: number): void {
   if (persists !== true && followsPosition !== true) return;
@@ -208,14 +209,25 @@ function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit, rests }: 
     throw inputError(`The limit of a stop that ${side}s must not be ${side === "buy" ? "below" : "above"} its trigger price.`);
 }
 
+/** CL44: it is sent also if no node lists the trigger. */
 export async function cancelTrigger(context: MarginContext, request: MarginRequest<{ readonly id: number }>): Promise<Receipt> {
   checkKeys(request, keysOf("id"), "cancelTrigger({ id })");
   const { id, subaccount: given, ...how } = request;
   wholeNumberOf(id, "id", 2 ** 32);
-  const account = await context.accountOf({ subaccount: given });
-  const market = (await context.funded(account)).triggers.find((each) => each.id === id)?.market;
-  if (market === undefined) throw noTrigger(id);
-  return context.send([cancelTriggerOf({ subaccount: account.subaccount, market, id })], { ...how, urgent: true });
+  const { owner, number: subaccount } = await context.tradedFor({ subaccount: given }, URGENT);
+  const find = async (read: ReadOptions) =>
+    (await context.health({ owner, subaccount }, read))?.triggers.find((each) => each.id === id)?.market;
+  async function send(market: number): Promise<ProvableReceipt> {
+    try {
+      return await context.send([cancelTriggerOf({ subaccount, market, id })], { ...how, urgent: true });
+    } catch (error) {
+      // X274: a new tick may have moved it to a later market.
+      const moved = error instanceof ClientError && error.reason === "triggerNotFound" ? await find({}) : undefined;
+      if (moved === undefined || moved <= market) throw error;
+      return send(moved);
+    }
+  }
+  return cancelById(context, { find, send, advice: noTriggerMessage(id) });
 }
 
 /** FE7: it is sent alone and open, because only then is it urgent. */

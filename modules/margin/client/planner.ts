@@ -7,7 +7,14 @@ import type { ModuleOperation } from "../../../client/modules/interface.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
 import { triggerCallOf } from "./calls.ts";
-import { canAmendTriggers, hasTriggerOptions, mayLookUnused, unlinkedPendingOf, withCoverKept } from "./earlier_chains.ts";
+import {
+  canAmendTriggers,
+  canCancelAllTriggers,
+  hasTriggerOptions,
+  mayLookUnused,
+  unlinkedPendingOf,
+  withCoverKept,
+} from "./earlier_chains.ts";
 import { exitsOf } from "./exits.ts";
 import {
   type Cancellable,
@@ -90,6 +97,15 @@ export const cancelTriggerOf = ({ market, subaccount, id }: Cancellable): Module
   name: "cancelTrigger",
   input: { market, subaccount, id },
 });
+
+/** `market` may be ALL_MARKETS. An older chain cancels only the trigger 0, so the caller must then list the others and cancel each. */
+export function cancelAllTriggersOf(
+  scope: Pick<Placed, "market" | "subaccount">,
+  { marginVersion }: Pick<Rules, "marginVersion">,
+): ModuleOperation {
+  if (!canCancelAllTriggers(marginVersion)) return cancelTriggerOf({ ...scope, id: 0 });
+  return { api: margin, name: "cancelTriggers", input: { ...scope, fromId: 0, toId: 2 ** 32 - 1 } };
+}
 
 /** OM4: the option `sealed` of a transaction that places these. Undefined seals it if the chain can. */
 export const sealingOf = (all: readonly Pick<Terms, "mode" | "trigger">[]): false | undefined =>

@@ -137,7 +137,11 @@ async function restOrders(t: Test, page: Page): Promise<void> {
   await field(page, "New price").fill("48500");
   await field(page, "New size").fill("0.2");
   await button(page, "Confirm").click();
-  await button(page, "Cancel stop sell of 0.200 BTC-PERP at 48,000.0").waitFor();
+  await button(page, "Amend stop sell of 0.200 BTC-PERP at 48,000.0").click();
+  await field(page, "New trigger price").fill("47500");
+  await field(page, "New size").fill("0.15");
+  await button(page, "Confirm").click();
+  await button(page, "Cancel stop sell of 0.150 BTC-PERP at 47,500.0").waitFor();
   await checkLayout(t, page);
   await button(page, "Cancel limit buy of 0.200 BTC-PERP at 48,500.0").click();
   await page.getByText("No open orders.").waitFor();

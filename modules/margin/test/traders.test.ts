@@ -87,7 +87,7 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
   t.hasStrict(stop, { side: "sell", size: "0.200", limit: "42750.0", reduceOnly: true });
   await setMark("50100.0");
   await until(async () => (await perps.positions())[0]?.size === "0.150");
-  await t.rejects(perps.cancelTrigger({ id: profit.id }), refused(/It may have fired/));
+  await t.rejects(perps.cancelTrigger({ id: profit.id }), { type: "executed", reason: "orderNotFound", message: /It may have fired/ });
   await perps.cancelTrigger({ id: stop.id, ...FAST });
   await perps.sell({ market, size: "5", price: "60000", reduceOnly: true, ...FAST });
   t.match(await perps.orders(), [{ symbol: market, size: "0.150", price: "60000.0" }], "a reduce-only order is cut to the position");

@@ -264,8 +264,8 @@ async function checkPending(t: Test, { open, faults, release, fails }): Promise<
   t.strictSame([twice.flatMap(({ reason }) => reason?.name ?? []), faults.held.length], [["DuplicateOrderId"], 1]);
   const late = twice.find(({ value }) => value).value;
   t.hasStrict(await bot.fetchOpenOrders(SPOT), [{ id: late.id, status: "open", info: { isPending: true } }]);
-  await fails(bot.cancelOrder(late.id), "CancelPending");
-  await fails(bot.cancelAllOrders(), "CancelPending");
+  await Promise.all([bot.cancelOrder(late.id), bot.cancelAllOrders(SPOT)].map((cancel) => fails(cancel, "CancelPending")));
+  t.equal(faults.held.splice(1).length, 2, "CL44: both cancels were sent, and are lost here");
   release({ executes: true });
   faults.held = [];
   await fails(bot.cancelOrder(late.id), "RequestTimeout", /safe to repeat/);

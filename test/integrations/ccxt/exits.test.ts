@@ -1,6 +1,7 @@
 /** Persistent stops and brackets through the SDK and CCXT, against a node in this process. The mark begins at 100. */
 
 import t, { type Test } from "tap";
+import { testnetAccount } from "../../../client/index.ts";
 import { BTC } from "../../../modules/margin/test/margin_fixture.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { until } from "../fix/ledger_venue.ts";
@@ -81,9 +82,13 @@ t.test("CL23: an order whose call has not returned is neither unknown nor cancel
   faults.held = [];
   const placing = bot.createOrder(PERP, "limit", "buy", 1, 99, named);
   await until(() => faults.held.length > 0);
+  // The cancels overtake the order.
+  const { held } = faults;
+  faults.held = undefined;
   const calls = [bot.fetchOrder(undefined, PERP, named), bot.cancelOrder(undefined, PERP, named), bot.cancelAllOrders(PERP)];
   const outcomes = (await Promise.allSettled(calls)).map(({ value, reason }) => reason?.name ?? value.status);
   t.strictSame(outcomes, ["open", "CancelPending", "CancelPending"]);
+  faults.held = held;
   release({ executes: true });
   const { id } = await placing;
   t.hasStrict(await bot.cancelAllOrders(PERP), [{ id, status: "canceled" }]);
@@ -149,8 +154,93 @@ t.test("OM9: an order whose block the node lacks is pending only until it has ex
   const { id } = await bot.createOrder(PERP, "limit", "buy", 2, 99);
   release({ executes: true });
   skipBlocks();
-  await t.rejects(bot.cancelOrder(id, PERP), { name: "CancelPending" });
+  t.equal((await bot.fetchOrder(id, PERP)).info.isPending, true);
   for (let count = 0; count < 556; count++) fixture.run([]);
+  t.equal((await bot.fetchOrder(id, PERP)).info.isPending, false);
   t.equal((await bot.cancelOrder(id, PERP).catch((error) => error)).status, "canceled");
   t.same((await bot.fetchOrderBook(PERP)).bids, []);
+});
+
+/** Until it gets a transaction, the node knows none of the account's orders and triggers. */
+function lag({ faults, configOf }): void {
+  const { fetch } = configOf(2).options.client;
+  faults.answer = (url, init) => {
+    if (init.method === "POST") faults.answer = undefined;
+    const owner = testnetAccount(2).id;
+    return /subaccounts|margin/.test(url) && url.includes(owner) ? fetch(url.replace(owner, testnetAccount(7).id), init) : undefined;
+  };
+}
+
+for (const version of [2, 3])
+  t.test(`CL44: on version ${version}, a cancel ends what a lagging node does not list`, { skip: skipWithout("ccxt") }, async (t) => {
+    const venue = await openLong(t, version);
+    const { perps, sizes } = venue;
+    const bot = await venue.openBot();
+    const cases = [
+      [() => bot.cancelAllOrders(), [0, 0]],
+      [() => bot.cancelAllOrders(PERP, { trigger: true }), [1, 0]],
+      [({ order }) => bot.cancelOrder(`${order.id}`, PERP), [0, 1]],
+      [({ order }) => bot.cancelOrder(`${order.id}`), [0, 1]],
+      [({ stop }) => bot.cancelOrder(`trigger-${stop.id}`, PERP), [1, 0]],
+      [({ stop }) => perps.cancelTrigger({ id: stop.id, ...FAST }), [1, 0]],
+    ];
+    for (const [cancel, left] of cases) {
+      const order = await perps.buy({ ...OWN, size: "1", price: "99" });
+      const stop = await perps.trigger({ ...OWN, kind: "stop", triggerPrice: "98" });
+      lag(venue);
+      t.same(await bot.fetchOpenOrders(PERP), []);
+      await cancel({ order, stop });
+      venue.faults.answer = undefined;
+      t.same([(await perps.orders()).length, (await sizes()).length], left, `${cancel}`);
+      await bot.cancelAllOrders(PERP);
+    }
+  });
+
+t.test("AM2: CCXT follows an edited stop by its lasting id", { skip: skipWithout("ccxt") }, async (t) => {
+  const { fixture, maker, openBot } = await openLong(t, 3);
+  const bot = await openBot();
+  const { id } = await bot.createStopLossOrder(PERP, "market", "sell", 2, undefined, 98, { clientOrderId: "stop" });
+  const edit = (amount, params) => bot.editOrder(id, PERP, "market", "sell", amount, undefined, params);
+  t.hasStrict(await edit(undefined, { triggerPrice: 99 }), { id, clientOrderId: "stop", triggerPrice: 99, amount: 2 });
+  await maker.buy({ ...OWN, size: "1", price: "98" });
+  fixture.second({ [BTC]: 9_850 });
+  t.hasStrict(await edit(3), { id, status: "open", amount: 4, filled: 1, remaining: 3 });
+  const cancelled = { id, status: "canceled", triggerPrice: 99, amount: 4, filled: 1 };
+  t.hasStrict(await bot.cancelOrder(id, PERP), cancelled);
+  t.hasStrict(await (await openBot()).fetchOrder(id), cancelled);
+  fixture.second({ [BTC]: 10_000 });
+  const next = await bot.createStopLossOrder(PERP, "market", "sell", 3, undefined, 99);
+  for (const size of ["1", "2"]) {
+    await maker.buy({ ...OWN, size, price: "98" });
+    fixture.second({ [BTC]: 9_850 });
+    if (size === "1") await bot.editOrder(next.id, PERP, "market", "sell", 1);
+  }
+  t.hasStrict(await (await openBot()).fetchOrder(next.id), { status: "closed", amount: 2, filled: 2 });
+});
+
+t.test("AM2: a fill fails the replacement of a stop, and not a change of its price", { skip: skipWithout("ccxt") }, async (t) => {
+  const { fixture, faults, maker, perps, openBot, sizes } = await openLong(t, 3);
+  const bot = await openBot();
+  const { id } = await perps.trigger({ ...OWN, kind: "stop", triggerPrice: "99", size: "4" });
+  async function overtake(): Promise<void> {
+    await maker.buy({ ...OWN, size: "1", price: "98" });
+    faults.answer = (url) => {
+      if (!url.endsWith("/transactions")) return;
+      faults.answer = undefined;
+      fixture.second({ [BTC]: 9_850 });
+    };
+  }
+  await overtake();
+  const renamed = { triggerPrice: 97, clientOrderId: "new" };
+  await t.rejects(bot.editOrder(`trigger-${id}`, PERP, "market", "sell", 4, undefined, renamed), /openSizeDiffers/);
+  await overtake();
+  t.hasStrict(await perps.amendTrigger({ id, triggerPrice: "97", ...FAST }), { id, triggerPrice: "97.00", limit: "92.05" });
+  t.same(await sizes(), [2]);
+  const bad = [
+    [{}, /Give a new/],
+    [{ size: 1 }, /in a string/],
+    [{ triggerPrice: "99" }, /below the mark/],
+    [{ limit: "98" }, /must not be above/],
+  ];
+  for (const [change, message] of bad) await t.rejects(perps.amendTrigger({ id, ...change }), { reason: "badInput", message });
 });
