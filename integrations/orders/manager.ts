@@ -275,6 +275,7 @@ export class OrderManager<Data> {
       });
     };
     const operations = plans.flatMap((plan) => plan.operations);
+    // OM4: a change in place cannot take.
     const sealed = sealingOf(plans.flatMap(({ placement, isInPlace }) => (isInPlace ? [] : placement)));
     return this.#venueOf((plans[0] as Plan).placement).send(operations, { sealed, prove: false, onSigned, signal });
   }
