@@ -91,6 +91,7 @@ async function prepareListed(connection: Connection, { symbol, params = {}, ...g
 
 const placingOf = (order: Prepared) => sendingOf(order, planPlacement(withSubaccount(order), { marginVersion: order.marginVersion ?? 1 }));
 
+/** OM4: a change in place takes nothing, so it is not sealed. */
 const sendingOf = (order: Prepared, { operations, after, isInPlace }: Plan) => ({
   order: { ...order, ...after },
   operations,
