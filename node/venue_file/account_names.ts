@@ -1,4 +1,5 @@
-/** The names and ids of a venue's accounts, which are kept beside its network. The file holds no secret. */
+/** The names and ids of a venue's accounts, which are kept beside its network. The file holds no secret. No command updates it,
+ *  so an id in the venue file overrides it (VF34), and an account in it may have lost its role (VF35). */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";

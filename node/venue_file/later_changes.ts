@@ -1,4 +1,5 @@
-/** How each field of a venue file changes on a running chain (VF21). The reference is generated from this list. */
+/** How each field of a venue file changes on a running chain (VF21). The reference is generated from this list. Changes of
+ *  several fields may wait for each other, and then take some rounds (VF36). */
 
 export type Way = "at once" | "by announcement" | "by plan" | "never";
 

@@ -1,4 +1,5 @@
-/** VF30: a program reads its section of the venue file. VF31: its local file may name that file, and override its settings. */
+/** VF30: a program reads its section of the venue file. VF31: its local file may name that file, and override its settings.
+ *  No chain is asked, so the settings may name feeds that have not opened yet (VF33). */
 
 import { dirname, isAbsolute, join } from "node:path";
 import * as z from "zod";
