@@ -62,7 +62,9 @@ t.test("VF22: what does not fit a genesis is refused there, and a running venue 
   const countOf = (start) => linesOf(report).filter((line) => line.startsWith(start)).length;
   t.strictSame(["asset name", "feed set", "perp contract open"].map(countOf), [150, 29, 30]);
   t.equal(report.plan, null);
-  t.match(await run("account", "roles", at("net"), "--venue", file), { code: 0 });
+  const { code, stderr } = await run("account", "roles", at("net"), "--venue", file);
+  t.equal(code, 0);
+  t.notMatch(stderr, "hold no role", "VF35: the chain knows its witness and its validator");
 });
 
 t.test("VF22, CL41: the site's daily command reads a grown venue on its eleventh day", async (t) => {
