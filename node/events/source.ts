@@ -62,7 +62,7 @@ const NONE: readonly ChainEvent[] = [];
 /** `onArrival`: a height that was being fetched has its events now. */
 export function createEventSource(core: NodeCore, modules: readonly HostedModule[], onArrival: () => void): EventSource {
   const moduleTypes = modules.flatMap(({ node }) => node.topics?.types ?? []);
-  const triggersAt = triggersOf(modules);
+  const triggersAt = triggersOf(modules).at;
   const heights = createBoundedMap<Height, HeightEvents>(HEIGHTS_MAX);
   const blockAt = createReadAhead(core, { isKnown: (height) => heights.get(height) !== undefined, onArrival });
 

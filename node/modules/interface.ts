@@ -44,7 +44,7 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   /** OL3: the events that order links send. Only the markets have them. Undefined while the chain has none. */
   orderEvents?(service: Service | undefined): OrderEventSource | undefined;
   /** OL15: only margin has them. */
-  triggerEvents?(service: Service): TriggersAt;
+  triggerEvents?(service: Service): TriggerEventSource;
   /** OL4: the prices that order links send. Only the fees have them. */
   feeQuote?(view: ModuleView<Service>): FeeQuote;
   /** A question to every validator. Its response appears in that peer's status, under the module's name. */
@@ -92,6 +92,12 @@ export interface OrderEventSource {
   at(height: Height): OrderEvents | undefined;
 }
 
+export interface TriggerEventSource {
+  /** The first height that it has, or will have once its history is written. */
+  first(): number;
+  readonly at: TriggersAt;
+}
+
 /** A module's node part in one node. */
 export interface HostedModule {
   readonly name: string;
@@ -107,10 +113,13 @@ export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
 });
 
 /** A chain has no triggers until their module is started. */
-export function triggersOf(modules: readonly HostedModule[]): TriggersAt {
+export function triggersOf(modules: readonly HostedModule[]): TriggerEventSource {
   const hosted = modules.find(({ node }) => node.triggerEvents !== undefined);
-  return (height, account) => (hosted?.service === undefined ? [] : hosted.node.triggerEvents?.(hosted.service)(height, account));
+  const source = (): TriggerEventSource => (hosted?.service && hosted.node.triggerEvents?.(hosted.service)) ?? NO_TRIGGERS;
+  return { first: () => source().first(), at: (height, account) => source().at(height, account) };
 }
+
+const NO_TRIGGERS: TriggerEventSource = { first: () => 1, at: () => [] };
 
 /** A request is refused until the module is started. */
 export function exchangesOf(hosted: HostedModule): readonly Exchange[] {

@@ -49,7 +49,7 @@ export const node: NodeModule<MarginNodeService> = {
   recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin") },
   routes: marginRoutes,
   topics: marginTopics,
-  triggerEvents: ({ triggers }) => triggers.at,
+  triggerEvents: ({ triggers: { at, first }, history }) => ({ at, first: () => Math.min(first, history?.call.heights.first ?? first) }),
   addMetrics({ gauge, counter }, { core }) {
     for (const [name, help, read] of GAUGES) {
       const samples = () =>

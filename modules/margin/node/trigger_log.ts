@@ -51,6 +51,11 @@ export class TriggerLog {
     this.#skipTo(ledger.height);
   }
 
+  /** The first height that it has without the history. */
+  get first(): number {
+    return this.#first;
+  }
+
   /** Call it after each executed block. */
   note({ height, timeMs }: Pick<ExecutableBlock, "height" | "timeMs">, { moduleEvents = [] }: Pick<ExecutionResult, "moduleEvents">): void {
     this.#skipTo(height - 1);

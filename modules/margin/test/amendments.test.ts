@@ -139,6 +139,17 @@ t.test("X342: cancelTriggers ends the named ids in one market or in all", async 
     );
 });
 
+t.test("X340, X342, FE7: a cancel by id has priority if it would succeed, and an amendment has none", async (t) => {
+  const fixture = long();
+  fixture.must(["alice", stop()]);
+  const cancels = [1, 2].map((fromId) => op("cancelTriggers", { market: ALL_MARKETS, fromId, toId: 2 }));
+  const hasPriority = (bytes: Uint8Array) => fixture.ledger.plain.priorityClaims(bytes, 0, bytes.length)?.[0] !== undefined;
+  t.same(
+    [...cancels, amend()].map((operation) => hasPriority(fixture.bytesOf(["alice", operation]))),
+    [true, false, false],
+  );
+});
+
 t.test("X341: a firing precedes its fills, and what a fill causes follows it, also for triggers of version 2", async (t) => {
   const fixture = withBracket({ version: 2 });
   t.equal(fixture.send("alice", amend()), "unknownOperation");
@@ -187,6 +198,11 @@ t.test("X233, OL15: a node has the changes after a restart, and says when it lac
   node.stop();
   const [restarted, synced] = ["first", "other"].map((folder) => join(folder, fixture.ledger.snapshot()));
   t.strictSame([changesAt(restarted), changesAt(synced)], [live, undefined]);
+  const refusal = async () => (await synced.app.request(`/v1/events?types=trigger&from=${height}`)).text();
+  t.match(await refusal(), /busy/, "it knows only with the next block where its history begins");
+  fixture.run();
+  synced.follow();
+  t.match(await refusal(), `knows triggers from height ${fixture.ledger.height} on`);
   for (const each of [restarted, synced]) each.stop();
 });
 

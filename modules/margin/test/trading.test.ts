@@ -254,7 +254,7 @@ t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one 
   t.match([first.events, fillsOf(first)], [[{ why: "fired", id: 9 }], ["600 at 9650"]]);
   const next = fixture.run();
   t.match(
-    [next.events, fillsOf(next)],
+    [named(next, "triggerEnded"), fillsOf(next)],
     [
       [
         { why: "fired", id: 2 },
@@ -270,7 +270,7 @@ t.test("X70: in a full table a trigger displaces one whose equity has gone, and 
   const stop = { market: BTC, side: "sell", kind: "stop", triggerPrice: 8_000, limit: 7_000, size: 1_000, isReduceOnly: true } as const;
   const place = (id: number, fields = {}) => op("placeTrigger", { ...stop, id, ...fields });
   const displaced = (id: number) =>
-    fixture.must(["bob", place(id)]).events.flatMap((event) => (event.why === "displaced" ? [event.id] : []));
+    named(fixture.must(["bob", place(id)]), "triggerEnded").flatMap((event) => (event.why === "displaced" ? [event.id] : []));
   fixture.trade("alice", "bob", 1_000);
   fixture.must(["alice", place(1), place(2), place(3)], ["carol", place(11, { isReduceOnly: false }), place(12), place(13)]);
   t.equal(fixture.send("bob", place(21)), "noRoom", "all are covered");
@@ -345,7 +345,8 @@ t.test("X29: a halted contract settles in parts, and its fund and its room go to
   ]);
   t.same(violationsOf(fixture), []);
   fixture.addTwin();
-  t.match(fixture.run().events, [{ why: "settled", size: 500 }, { name: "triggerEnded" }, { name: "contractSettled", mark: 10_400 }]);
+  const ended = [{ name: "triggerEnded" }, { change: "ended" }];
+  t.match(fixture.run().events, [{ why: "settled", size: 500 }, ...ended, { name: "contractSettled", mark: 10_400 }]);
   t.same([equities(), fixture.contract(), fixture.tables.positions.count], [before, undefined, 1]);
   t.not(fixture.send("alice", order("buy", 50, 9_500)), "ok");
   t.match(fixture.must(["venue", op("openContract", BTC_LISTING)]).events, [{ name: "contractOpened", market: 4, tickValue: 100 }]);

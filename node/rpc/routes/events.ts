@@ -27,8 +27,14 @@ const NO_UPGRADE = badRequest(
 );
 const TWO_MODULES = badRequest("types names events of two modules, whose ids would be ambiguous", "open one stream for each module");
 
-export const noTriggers = (from: Height) =>
-  notFound(`this node does not have the events of triggers at height ${from}`, "begin later, or ask another node");
+/** OL15: why the events of triggers cannot begin at this height, if they cannot. */
+export function refusalOfTriggers(modules: readonly HostedModule[], from: Height): Response | undefined {
+  const triggers = triggersOf(modules);
+  if (triggers.at(from, undefined) !== undefined) return undefined;
+  const first = triggers.first();
+  if (from >= first) return failureResponse(busy("this node's history of triggers is not at the height of its state"));
+  return failureResponse(notFound(`this node knows triggers from height ${first} on`, "begin there, or ask another node"));
+}
 
 /** The route's event types and filters depend on the node's modules. */
 function routeFor(modules: readonly HostedModule[]) {
@@ -100,8 +106,9 @@ function beginningOf(
   if (from < core.oldestHeight && core.oldestHeight > 1) return failureResponse(pruned(from, core));
   if (from < first)
     return failureResponse(notFound(`this node knows ${owner?.name} from height ${first} on`, "begin there, or ask another node"));
-  const hasTriggers = (height: Height): boolean => !wantsTriggers || triggersOf(modules)(height, account) !== undefined;
-  if (!hasTriggers(from)) return failureResponse(noTriggers(from));
+  const hasTriggers = (height: Height): boolean => !wantsTriggers || triggersOf(modules).at(height, account) !== undefined;
+  const refusal = wantsTriggers ? refusalOfTriggers(modules, from) : undefined;
+  if (refusal !== undefined) return refusal;
   const isHeld = (height: Height): boolean => {
     const held = firstHeight();
     return !(held instanceof Response) && height >= held && hasTriggers(height);

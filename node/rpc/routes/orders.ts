@@ -9,7 +9,7 @@ import type { LinkRequest } from "../../orders/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
-import { noTriggers } from "./events.ts";
+import { refusalOfTriggers } from "./events.ts";
 import { connectionOf } from "./transactions.ts";
 
 const NO_UPGRADE = badRequest(
@@ -29,8 +29,9 @@ export function serveOrders(core: NodeCore, modules: readonly HostedModule[], co
     if (account === undefined && from !== undefined) return failureResponse(NO_ACCOUNT);
     const feed = account && feedOf(modules, { account, from });
     if (feed instanceof Response) return feed;
-    const triggersAt = triggers === 1 ? triggersOf(modules) : undefined;
-    if (from !== undefined && triggersAt !== undefined && triggersAt(from, account) === undefined) return failureResponse(noTriggers(from));
+    const triggersAt = triggers === 1 ? triggersOf(modules).at : undefined;
+    const refusal = from === undefined || triggersAt === undefined ? undefined : refusalOfTriggers(modules, from);
+    if (refusal !== undefined) return refusal;
     const linksMax = Math.min(links.limits.linksMax, Math.floor(connectionsMax / 4));
     const connection = connectionOf(context);
     if (!links.hasRoomFor(connection, linksMax)) return failureResponse(busy(`${linksMax} order links are open already`));

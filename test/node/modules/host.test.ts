@@ -104,5 +104,5 @@ t.test("NM5: GET /v1/events takes the topics of one module, from the first heigh
   t.equal((await app.request("/v1/events?types=note,block&from=3", { method: "HEAD" })).status, 200);
   isFailure(t, await events("types=note&from=2"), { status: 404, code: "notFound", message: /knows notes from height 3 on/ });
   isFailure(t, await events("types=note,fill&from=3"), { status: 400, code: "badRequest", message: /two modules/ });
-  isFailure(t, await events("types=memo"), { status: 400, code: "badRequest", message: /gone, market, depth, marginFill, note$/ });
+  isFailure(t, await events("types=memo"), { status: 400, code: "badRequest", message: /gone, market, depth, marginFill, note, trigger$/ });
 });
