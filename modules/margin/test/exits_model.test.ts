@@ -13,7 +13,7 @@ const OF_VERSION_3 = [
   "X343 fired",
 ];
 
-t.test("X260 to X265, X340 to X343: compareMargin: module and model are equal in every branch", async (t) => {
+t.test("X260 to X265, X340, X341, X342, X343: compareMargin: module and model are equal in every branch", async (t) => {
   const missed = new Set<string>([...BRANCHES_OF_EXITS, "moveExits: ok", ...OF_VERSION_3]);
   for (const [turn, seed] of [17, 14, 12, 19, 11, 13].entries()) {
     if (turn >= 2 && missed.size === 0) break;
