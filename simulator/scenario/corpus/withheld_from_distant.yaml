@@ -4,7 +4,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: withheld_from_distant
-seed: 4742
+seed: 4749
 validators: 5
 application: "null"
 protocol: { deltaMsMin: 50, deltaMsMax: 10000, resendMs: 500, heartbeatMs: 15, proposeDelayMs: 15 }
