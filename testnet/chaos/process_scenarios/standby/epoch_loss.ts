@@ -2,10 +2,11 @@
  *  running node has decrypted that block, and no signer signs in its epoch any more. */
 
 import { join } from "node:path";
+import { createEd25519Signer, ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
-import { accountOfKeys } from "../../../../node/cli/account.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { readKeyFile } from "../../../../node/config/key_store.ts";
+import { toHex } from "../../../../types/bytes.ts";
 import type { Genesis } from "../../../../types/genesis.ts";
 import { type AccountId, Height } from "../../../../types/ids.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../../../types/members/member_request.ts";
@@ -60,7 +61,8 @@ async function endEpoch(stage: Stage, client: RpcClient): Promise<void> {
 async function rotationOf(stage: Stage, rpc: string): Promise<Uint8Array> {
   const { directory, genesis } = stage.files;
   const chainId = chainIdOf(genesis);
-  const owner = accountOfKeys(await readKeyFile(join(directory, "v0", "keys.json"), TESTNET_PASSPHRASE));
+  const { ed25519Seed } = await readKeyFile(join(directory, "v0", "keys.json"), TESTNET_PASSPHRASE);
+  const owner = { id: toHex<AccountId>(ed25519PublicKeyOf(ed25519Seed)), sign: createEd25519Signer(ed25519Seed) };
   const { keyChangeOf } = await readMemberNodes({ directory, chainId, count: 1, serving: [{ validator: 0, rpc }] });
   const operation = { type: "rotate", ...keyChangeOf(0, owner.id) } as const;
   const expiryHeight = Height.of((await stage.status()).finalHeight + EXPIRY_HEIGHTS);
