@@ -140,10 +140,10 @@ export async function openGateway(t: Test, version: number) {
       if (fixture.sizeOf("alice") > 0) fixture.trade("bob", "alice", fixture.sizeOf("alice"));
     },
     beforeNextTransaction(happen): void {
-      venue.block = () => {
-        Reflect.deleteProperty(venue, "block");
+      venue.send = (...sent) => {
+        Reflect.deleteProperty(venue, "send");
         happen();
-        venue.block();
+        return venue.send(...sent);
       };
     },
   };
