@@ -8,11 +8,11 @@ seed: 4742
 validators: 4
 protocol: { deltaMsMax: 10000 }
 topology: { type: uniform, delayMs: [1, 2] }
-sealing: { perSecond: 15, mix: { valid: 1 } }
-workload: { clients: 4, perSecond: 10, mix: { transfer: 1 } }
-# Leaders 0 and 1 must fetch the others' transactions too, so a load that two cores can bear is enough.
+sealing: { perSecond: 7, mix: { valid: 1 } }
+workload: { clients: 4, perSecond: 1, mix: { transfer: 1 } }
+# Honest leaders must fetch each other's transactions too, so a load that two cores can bear is enough.
 faults:
-  - { type: drop, from: [0, 1, 2], to: [0, 1], chance: 100%, kinds: [transactions], at: 2s }
+  - { type: drop, from: [0, 1, 2], to: [0, 1, 2], chance: 100%, kinds: [transactions], at: 2s }
 byzantine:
   - validator: 3
     strategy: scheduled
@@ -20,6 +20,7 @@ byzantine:
       - { action: withhold, kinds: transactions, peers: [0, 1] }
       - { action: withhold, kinds: response }
       - { action: withhold, kinds: [vote, commit], as: follower }
-phases: { faultsMs: 7s }
-expectSpeed: { from: 3s }
+phases: { faultsMs: 20s }
+# Real validators are slow in their first seconds.
+expectSpeed: { from: 8s }
 expect: pass

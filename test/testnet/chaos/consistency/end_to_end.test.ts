@@ -9,7 +9,7 @@ import { modules } from "../../../support/simulator.ts";
 
 t.setTimeout(600_000);
 
-t.test("CF11, CF12, CL15: clients that fail over under faults keep the consistency model", { timeout: 600_000 }, async (t) => {
+t.test("CF11, CF12, CF13, CL15: clients that fail over under faults keep the consistency model", { timeout: 600_000 }, async (t) => {
   const options = { ...parseChaosOptions(["--scenario", "consistency"], OWN_RUNTIME).options, modules, chosen: [] };
   const { signal } = new AbortController();
   const output = { say() {}, live() {}, event() {} };
