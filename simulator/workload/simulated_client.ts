@@ -40,7 +40,8 @@ export interface SimulatedClient {
   /** True if no transaction is open and none is planned. */
   readonly isIdle: boolean;
   readonly finalHeight: number;
-  due(nowUs: number): readonly Submission[];
+  /** Beyond `countMax`, submissions stay due. */
+  due(nowUs: number, countMax?: number): readonly Submission[];
   observe(event: TraceEvent): void;
   /** Submits a transaction and tracks it until it has an outcome. */
   send(order: Order, atUs: number): void;
@@ -114,8 +115,10 @@ class WorkloadClient implements SimulatedClient {
     return this.#finalHeight;
   }
 
-  due(nowUs: number): readonly Submission[] {
-    for (let plan = this.#agenda.take(nowUs); plan !== undefined; plan = this.#agenda.take(nowUs)) {
+  due(nowUs: number, countMax = Number.POSITIVE_INFINITY): readonly Submission[] {
+    while (this.#outgoing.length < countMax) {
+      const plan = this.#agenda.take(nowUs);
+      if (plan === undefined) break;
       if (plan.type === "act") {
         this.#plannedActs -= 1;
         plan.act();

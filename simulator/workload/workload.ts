@@ -40,8 +40,8 @@ export interface Workload {
   readonly outstanding: readonly string[];
   /** Transactions without an outcome. */
   readonly openCount: number;
-  /** Returns the submissions that are due, in order. */
-  due(nowUs: number): readonly Submission[];
+  /** Returns the submissions that are due, in order: up to `countMax` of honest clients, and as many of a squatter. */
+  due(nowUs: number, countMax?: number): readonly Submission[];
   observe(event: TraceEvent): void;
   /** Starts the modules' clients that read real nodes. */
   readNodes(nodes: RealNodes): readonly Promise<void>[];
@@ -152,7 +152,7 @@ function startWorkload(options: WorkloadOptions): Workload {
       return simulatedClient.openCount;
     },
     readNodes: (nodes) => moduleWorkload.flatMap((each) => each.readNodes?.(nodes) ?? []),
-    due: (at) => simulatedClient.due(at),
+    due: (atUs, countMax) => simulatedClient.due(atUs, countMax),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     addTransfer(atUs) {
       if (clients > 0) send("transfer", { client: stream.below(clients), atUs });
@@ -190,7 +190,7 @@ function withSquatter(squatter: SimulatedClient | undefined, honest: Workload): 
     get openCount() {
       return honest.openCount + squatter.openCount;
     },
-    due: (atUs) => [...honest.due(atUs), ...squatter.due(atUs)],
+    due: (atUs, countMax) => [...honest.due(atUs, countMax), ...squatter.due(atUs, countMax)],
     observe(event) {
       honest.observe(event);
       squatter.observe(event);

@@ -30,6 +30,7 @@ import { ED25519 } from "./chain.ts";
 import { type ConsistencyResult, runConsistency } from "./consistency/workload.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import { createBundleWorkload } from "./searchers.ts";
+import { createSubmitter } from "./submitter.ts";
 
 export interface Clients {
   /** Starts the clients' clock. */
@@ -110,6 +111,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     options.tell(event);
   };
   const observe = (event: TraceEvent): void => workload.observe({ ...event, atUs: event.atUs - startUs });
+  const submitDue = createSubmitter(workload, submit);
 
   async function submit({ client, validator, bytes }: Submission): Promise<void> {
     const hash = hashOf(bytes, options);
@@ -155,7 +157,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
         if (!isHealed) workload.postponeHeal(Math.round(options.lateMs() * 1_000));
         if (!isHealed) for (const order of bundles.submitDue(elapsedUs, finalHeight)) workload.follow(order, elapsedUs);
         if (isBusy && workload.openCount < BUSY_OPEN_COUNT) workload.addTransfer(elapsedUs);
-        for (const submission of workload.due(elapsedUs)) void submit(submission);
+        submitDue(elapsedUs);
       }, TICK_MS);
     },
     noteHeal() {
