@@ -1,7 +1,7 @@
 /** Applies the chain's events to a gateway's orders, a block at a time (OM2). Where no node has them, the state stands in (OM14). */
 
 import { pause } from "../../client/events.ts";
-import type { RpcFailure } from "../../client/http.ts";
+import { isOfNode, type RpcFailure } from "../../client/http.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
@@ -31,6 +31,7 @@ type OrderEvent = MarketChange | TriggerChange;
 const UNSAVED_BLOCKS_MAX = 256;
 /** With pauses that double, so many reads take about 2.5 s. */
 const FILL_READS_MAX = 8;
+const FIRST_STREAM_TRIES = 3;
 const REOPEN_MS = 5_000;
 const BOOK_EVENTS = ["fill", "rested", "gone"] as const;
 
@@ -76,7 +77,8 @@ export class Follower<Data> {
         await this.#endBlock();
       }
       try {
-        await this.#stream(this.#hasTriggerEvents ? signal : AbortSignal.any([signal, upgrade.signal]));
+        const ending = this.#hasTriggerEvents ? signal : AbortSignal.any([signal, upgrade.signal]);
+        await (isFirst ? this.#firstStream(ending) : this.#stream(ending));
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         const firstHeight = firstHeightOf(error);
@@ -90,6 +92,19 @@ export class Follower<Data> {
 
   async reach(height: number): Promise<void> {
     while (this.height < height || this.#options.orders.isRebuilding) await this.#nextBlock.promise;
+  }
+
+  /** OM2: a proxy may be down at the start. One that keeps refusing the events while it passes other requests is set up wrongly. */
+  async #firstStream(signal: AbortSignal): Promise<void> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await this.#stream(signal);
+      } catch (error) {
+        const failure = error instanceof ClientError ? (error.cause as RpcFailure | undefined) : undefined;
+        if (failure?.type !== "refused" || isOfNode(failure) || tries === FIRST_STREAM_TRIES) throw error;
+      }
+      await readUntilAnswered("the chain's height", () => this.#options.venue.height(), this.#options);
+    }
   }
 
   async #stream(signal: AbortSignal): Promise<void> {
