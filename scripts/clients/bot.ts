@@ -53,7 +53,7 @@ export interface BotOptions {
 
 const ROUTINES_AT_ONCE = 3;
 /** More than the SDK reserves nonces for. */
-const FLOOD = { rounds: 5, orders: 60 };
+const FLOOD_ORDERS = 300;
 
 export class Bot {
   readonly options: BotOptions;
@@ -72,7 +72,7 @@ export class Bot {
 
   /** Begins calls for this long. */
   trade(ms: number): void {
-    const { routines } = this.options.world.plan;
+    const { routines, faults } = this.options.world.plan;
     this.#endMs = performance.now() + ms;
     const repeat = async (act: () => Promise<unknown>): Promise<void> => {
       // A call that hangs must not end the load.
@@ -80,7 +80,7 @@ export class Bot {
     };
     if (routines.includes("flood")) void this.#flood();
     else for (let count = 0; count < ROUTINES_AT_ONCE; count++) void repeat(() => this.#perform(this.#random.pick(routines)));
-    void repeat(() => Promise.all([this.look(), sleep(500)]));
+    void repeat(() => Promise.all([this.look(), sleep(faults.includes("newTick") ? 300 : 1_500)]));
   }
 
   /** Places and cancels three orders at once. Resolves with what went wrong, if anything did. */
@@ -128,11 +128,20 @@ export class Bot {
     if (told.type === "undecided") await this.status(order);
     if (told.type !== "done") return;
     for (let count = random.between(0, 3); count > 0 && told.type !== "ended" && (await this.#pause(500)); count--) {
-      if (!isTrigger(order) && random.chance(0.5)) void this.#fill(order, random.between(1, 3));
-      if (this.#frontEnd.isGateway === true && random.chance(0.3)) void this.#amend(order);
+      await this.#race(order);
+      if (this.#frontEnd.isGateway === true && random.chance(0.5)) void this.#amend(order);
       told = (await (random.chance(0.8) ? this.#amend(order) : this.status(order))) ?? told;
     }
-    if (random.chance(0.8) && (await this.#pause(isTrigger(order) ? 1_500 : 50))) await this.#cancel(order);
+    await this.#race(order);
+    if (random.chance(0.8) && (await this.#pause(50))) await this.#cancel(order);
+  }
+
+  /** Often lets the order trade or fire during the next call. */
+  async #race(order: Order): Promise<void> {
+    if (this.#random.chance(0.4)) return;
+    if (!isTrigger(order)) return void this.#fill(order, this.#random.between(1, 3));
+    this.options.market.fallBelow(this.#priceOf(order));
+    await this.#pause(1_000);
   }
 
   async #bracket(): Promise<void> {
@@ -172,7 +181,8 @@ export class Bot {
     const { wireFaults } = this.options.world;
     const send = (length: number) => Promise.all(Array.from({ length }, () => this.#place(this.#newQuote())));
     while (wireFaults.size === 0) await sleep(50);
-    for (let round = 0; round < FLOOD.rounds && wireFaults.size > 0; round++) await send(FLOOD.orders);
+    const rounds = this.#random.pick([1, 5]);
+    for (let round = 0; round < rounds && wireFaults.size > 0; round++) await send(FLOOD_ORDERS / rounds);
     while (wireFaults.size > 0) await sleep(50);
     await send(10);
   }
@@ -188,7 +198,12 @@ export class Bot {
   async #amend(order: Order): Promise<Told | undefined> {
     const { amend } = this.#frontEnd;
     if (amend === undefined || performance.now() >= this.#endMs) return undefined;
-    const price = this.#priceOf(order) + PRICE_STEP * this.#random.pick([-2, -1, 0, 0, 1]);
+    const { market } = this.options;
+    const last = this.#priceOf(order);
+    // The chain refuses a new stop that the mark has reached. And a bid lets a stop that has fired trade during its amendment.
+    const hasFired = (order.kind === "stop" || order.kind === "stopLimit") && last >= market.price;
+    if (hasFired) void market.bid({ price: market.price, lots: 1 });
+    const price = (hasFired ? market.price - 4 * PRICE_STEP + order.number : last) + PRICE_STEP * this.#random.pick([-2, -1, 0, 0, 1]);
     const terms = { price, lots: this.#random.between(2, 9) };
     return await this.#call({ type: "amend", order, terms }, () => amend(order, terms));
   }

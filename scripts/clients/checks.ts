@@ -1,6 +1,7 @@
 /** CT4 to CT6: compares what a bot was told with what the chain did. */
 
 import { Buffer } from "node:buffer";
+import { SEND_DEADLINE_MS } from "../../client/sender.ts";
 import { type Bot, type Call, describeTold, type Look } from "./bot.ts";
 import { describeOpen, filledBy, type OrderRecord } from "./chain_record.ts";
 import { isTrigger, numberOfPrice, type Order, type Terms } from "./front_end.ts";
@@ -12,8 +13,9 @@ export const CHECKS = {
   atMostOnce: { kind: "safety", unit: "orders" },
   stopsCover: { kind: "safety", unit: "blocks of stops" },
   readsShowWrites: { kind: "safety", unit: "reads" },
-  finalState: { kind: "safety", unit: "accounts" },
+  finalState: { kind: "safety", unit: "comparisons" },
   eventsOnce: { kind: "safety", unit: "events" },
+  signedInTime: { kind: "safety", unit: "signatures in floods" },
   callsEnd: { kind: "liveness", unit: "calls" },
   tradesAgain: { kind: "liveness", unit: "front ends" },
   noCrash: { kind: "crash", unit: "programs" },
@@ -44,6 +46,7 @@ export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number 
     yield { check: "atMostOnce", order, error: excessOf(bot, order) };
     if (order.kind === "stop") yield* checkCover(bot, order);
   }
+  if (bot.options.world.plan.routines.includes("flood")) yield* checkSignatures(bot);
   for (const look of bot.looks) yield checkLook(bot, look);
   const { frontEnd, record } = bot.options;
   for (const [at, key] of (frontEnd.events?.keys ?? []).entries())
@@ -160,6 +163,16 @@ function* checkCancelAll(bot: Bot, { start, told }: Ended): Generator<Finding> {
   }
 }
 
+/** CL25: an order that has waited through an outage is not signed. Its turn, its draft and its result each have the deadline. */
+function* checkSignatures({ calls, options: { signatures, world } }: Bot): Generator<Finding> {
+  const activeMs = calls.flatMap(({ start, told }) => (told?.type === "done" ? [start.ms, told.ms] : start.ms));
+  for (const { ms } of signatures) {
+    const idleMs = Math.round(ms - Math.max(...activeMs.filter((each) => each <= ms)));
+    const isLate = idleMs > 3 * (world.plan.deadlineMs ?? SEND_DEADLINE_MS);
+    yield { check: "signedInTime", error: isLate && `it signed an order ${idleMs} ms after its last call and its last success` };
+  }
+}
+
 /** An order exists once, and trades no more than some call has asked for. */
 function excessOf(bot: Bot, order: Order): Finding["error"] {
   const record = recordOf(bot, order);
@@ -171,6 +184,12 @@ function excessOf(bot: Bot, order: Order): Finding["error"] {
   const amendments = callsOf(bot, "amend", order);
   if (!isTrigger(order) && record.placements.length > 1 + amendments.length) return `it was placed ${record.placements.length} times`;
   const countsFromStart = bot.options.frontEnd.isGateway === true && !isTrigger(order);
+  for (const { height, price, lots } of countsFromStart ? record.placements.slice(1) : []) {
+    const causes = amendments.filter((call) => call.terms?.price === price && overlaps(call, height));
+    const lotsMax = Math.max(0, ...causes.map(({ start, terms }) => (terms?.lots ?? 0) + filledBy(record, start.height)));
+    if (lots + filledBy(record, height - 1) > lotsMax)
+      return `block ${height} opened ${lots} lots, more than an amendment had left to fill`;
+  }
   for (const height of [...record.open.keys(), ...record.fills.map((fill) => fill.height)]) {
     const asked = amendments.map(({ start, terms }) => (terms?.lots ?? 0) + filledBy(record, countsFromStart ? start.height : height));
     const lotsMax = Math.max(order.lots, ...asked.filter((_, at) => (amendments[at] as Call).start.height < height));

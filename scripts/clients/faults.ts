@@ -6,9 +6,10 @@ import type { Stream } from "../../simulator/trace/streams.ts";
 import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import { NEW_TICK } from "./chain_record.ts";
+import { SHORT_EXPIRY_BLOCKS } from "./front_end.ts";
 import { ignoreRefusal, UNPROVEN } from "./market.ts";
 import { type SimulatedNode, SYNC_DISTANCES } from "./nodes.ts";
-import type { FaultName } from "./plan.ts";
+import { type FaultName, FULL_NODE_FAULTS } from "./plan.ts";
 import { sleep } from "./runtime/clock.ts";
 import type { Routing, WireFault } from "./runtime/wire.ts";
 import type { World } from "./world.ts";
@@ -70,9 +71,12 @@ const FAULTS: Readonly<Record<FaultName, Fault>> = {
   staleNode: {
     unit: "nodes cut off for good",
     isOnce: true,
-    run({ node }) {
+    async run({ world, random, node }) {
+      // A client that is idle meanwhile has no failure to learn from.
+      if (random.chance(0.5)) await sleep(FAULTS_MS);
       node.isStale = true;
-      return sleep(FAULTS_MS, 1);
+      while (world.chain.height < node.height + SHORT_EXPIRY_BLOCKS + 2) await sleep(250);
+      return 1;
     },
   },
   stateSync: { unit: "state syncs", isOnce: true, isExclusive: true, run: syncState },
@@ -98,7 +102,7 @@ export function runFaults(world: World): Promise<readonly FaultEffects[]> {
     const [fault, random] = [FAULTS[name], world.randomOf(name)];
     async function once(): Promise<number> {
       // Clients prefer the first node.
-      const node = random.pick(world.fullNodes.slice(0, fault.isOnce === true || random.chance(0.4) ? 1 : 2));
+      const node = random.pick(world.servers.slice(0, FULL_NODE_FAULTS.includes(name) || random.chance(0.4) ? 1 : 2));
       world.log(`fault ${name} begins (node ${node.name})`);
       const effects = await fault.run({ world, random, node, ms: random.pick([500, 1_500, 3_000, 6_000]) });
       world.log(`fault ${name} ends`);

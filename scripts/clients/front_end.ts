@@ -10,6 +10,8 @@ import type { Side } from "../../types/markets/markets.ts";
 /** CT3: an order's number is its price modulo this, through all amendments. Number 0 is for the venue's own orders. */
 export const PRICE_STEP = 1_000;
 const LOTS_PER_UNIT = 10_000;
+/** One front end chooses it, so that its transactions can expire within a run. */
+export const SHORT_EXPIRY_BLOCKS = 12;
 
 export const numberOfPrice = (price: number): number => Math.round(price) % PRICE_STEP;
 export const sizeOf = (lots: number): string => String(lots / LOTS_PER_UNIT);
@@ -70,6 +72,8 @@ export interface FrontEnd {
   status?(order: Order): Promise<Told>;
   /** A text says why it cannot be read. */
   view?(): Promise<View | string>;
+  /** The sum of the account's trades, as its history lists them. */
+  tradedLots?(): Promise<number | string>;
 }
 
 export const eventKeyOf = ({ height, index, type }: Readonly<{ height: number; index: number; type: string }>): string =>

@@ -5,7 +5,7 @@ import { markets } from "../../client/markets/index.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { margin } from "../../modules/margin/client/index.ts";
-import { oracles } from "../../modules/oracles/client/index.ts";
+import { type OraclesClient, oracles } from "../../modules/oracles/client/index.ts";
 import type { Side } from "../../types/markets/markets.ts";
 import { tickOf } from "./chain_record.ts";
 import { PRICE_STEP, type Terms } from "./front_end.ts";
@@ -19,7 +19,7 @@ export const SPREAD_STEPS = 8;
 const FIRST_PRICE = 1_000 * PRICE_STEP;
 /** Each bot begins with a long position, which its stops protect. */
 const FIRST_LOTS = 60;
-const MOVE_MS = 1_500;
+const MOVE_MS = 2_000;
 const REPORT_MS_MAX = 3_500;
 
 export class Market {
@@ -29,12 +29,14 @@ export class Market {
   readonly #world: World;
   readonly #maker: Client;
   readonly #taker: Client;
+  readonly #reporters: readonly OraclesClient[];
   #lastId = 0;
 
   constructor(world: World) {
     this.#world = world;
     this.#maker = world.clientOf("maker");
     this.#taker = world.clientOf("taker");
+    this.#reporters = (world.plan.isSpot ? [] : [1, 2, 3]).map((number) => world.clientOf(`reporter-${number}`).use(oracles).oracles);
   }
 
   /** Resolves when all have deposited, and the market trades. */
@@ -56,6 +58,13 @@ export class Market {
     await this.#place(this.#taker, { side: side === "buy" ? "sell" : "buy", price, lots }, "immediateOrCancel").catch(ignoreRefusal);
   }
 
+  /** The mark follows within about a second. */
+  fallBelow(price: number): void {
+    if (this.price < price || !this.isMoving) return;
+    this.price = PRICE_STEP * Math.floor(price / PRICE_STEP);
+    this.#report();
+  }
+
   /** Leaves a bid in the book. */
   async bid(terms: Terms): Promise<void> {
     await this.#place(this.#taker, { ...terms, side: "buy" }, "limit").catch(ignoreRefusal);
@@ -74,9 +83,8 @@ export class Market {
   }
 
   async #run(): Promise<never> {
-    const { plan, chain, subaccount } = this.#world;
+    const { chain, subaccount } = this.#world;
     const random = this.#world.randomOf("market");
-    const reporters = (plan.isSpot ? [] : [1, 2, 3]).map((number) => this.#world.clientOf(`reporter-${number}`).use(oracles));
     for (let reportedMs = -REPORT_MS_MAX; ; await sleep(this.isMoving ? MOVE_MS : 250)) {
       if (this.isMoving) {
         this.price += PRICE_STEP * (random.between(-4, 4) + Math.sign(FIRST_PRICE - this.price));
@@ -88,8 +96,12 @@ export class Market {
         this.#maker.send([quoteLayer({ ...quote, number: Date.now() * 1_000 })], UNPROVEN).catch(ignoreRefusal);
       } else if (performance.now() < reportedMs + REPORT_MS_MAX) continue;
       reportedMs = performance.now();
-      for (const each of reporters) each.oracles.report({ "BTC/USD": String(this.price) }, { prove: false }).catch(ignoreRefusal);
+      this.#report();
     }
+  }
+
+  #report(): void {
+    for (const each of this.#reporters) each.report({ "BTC/USD": String(this.price) }, { prove: false }).catch(ignoreRefusal);
   }
 }
 

@@ -26,8 +26,8 @@ export const VENUE_MODULES = MODULES.filter(({ api }) =>
 );
 
 /** Blocks take most of a run's processor time, so each collects the transactions of this long. */
-export const PROPOSE_DELAY_MS = 250;
-export const SYNC_DISTANCES = { snapshotBlocks: 8, commonHeightsApart: 8, stateSyncLeadMin: 12, recalledBlocks: 4 };
+export const PROPOSE_DELAY_MS = 400;
+export const SYNC_DISTANCES = { snapshotBlocks: 8, commonHeightsApart: 8, stateSyncLeadMin: 8, recalledBlocks: 4 };
 const PASSPHRASE = "only for the simulation";
 
 const WITH_STATE_SYNC: Partial<MachineOptions> = {
@@ -47,6 +47,7 @@ export interface Cluster {
 export class SimulatedNode implements PeerHost {
   readonly name: string;
   readonly isValidator: boolean;
+  readonly hasIndexes: boolean;
   network: MemoryNetwork | undefined;
   isCut = false;
   isStale = false;
@@ -61,10 +62,11 @@ export class SimulatedNode implements PeerHost {
   #running: RunningNode | undefined;
   #machine: Machine | undefined;
 
-  constructor(cluster: Cluster, { name, isValidator }: Pick<SimulatedNode, "name" | "isValidator">) {
+  constructor(cluster: Cluster, { name, isValidator, hasIndexes }: Pick<SimulatedNode, "name" | "isValidator" | "hasIndexes">) {
     const seed = sha256(new TextEncoder().encode(name));
     this.name = name;
     this.isValidator = isValidator;
+    this.hasIndexes = hasIndexes;
     this.program = newProgram(name);
     this.#cluster = cluster;
     this.#keys = { blsSecretKey: Uint8Array.from(seed).fill(0, 0, 1), ed25519Seed: seed, nodeSeed: sha256(seed) };
@@ -149,10 +151,7 @@ export class SimulatedNode implements PeerHost {
     }
     const paths = { genesis: "genesis.json", keyFile, dataDirectory: this.#data, listen: ["/ip4/127.0.0.1/tcp/0"] };
     const role = this.isValidator ? { proposeDelayMs: PROPOSE_DELAY_MS } : { observer: true, ...(hasStateSync && { history: 64 }) };
-    writeFileSync(
-      file,
-      JSON.stringify({ ...paths, ...role, rpc: { port: 0, history: !this.isValidator }, threads: 0, signatureWorkers: 0 }),
-    );
+    writeFileSync(file, JSON.stringify({ ...paths, ...role, rpc: { port: 0, history: this.hasIndexes }, threads: 0, signatureWorkers: 0 }));
     return file;
   }
 }

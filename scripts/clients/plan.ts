@@ -10,9 +10,11 @@ const COMMON_FAULTS = ["losses", "outage", "slowNode", "notFound", "rateLimit", 
 const RARE_FAULTS = ["staleNode", "stateSync", "risingFees", "newTick"] as const;
 export type FaultName = (typeof COMMON_FAULTS)[number] | (typeof RARE_FAULTS)[number];
 
+export const FULL_NODE_FAULTS: readonly FaultName[] = ["lag", "cut", "crash", "staleNode", "stateSync"];
+
 export type Routine = "quote" | "take" | "bracket" | "stop" | "stopLimit" | "close" | "cancelAll" | "flood";
 
-/** One full node, a list of two, or both behind a load balancer or `createGateway`. */
+/** One node, a list of two, or both behind a load balancer or `createGateway`. */
 export type Route = "one" | "two" | "balancer" | "edge";
 
 export interface Plan {
@@ -49,11 +51,11 @@ export const FOCUSES: readonly Partial<Plan>[] = [
   {},
   { frontEnds: ["trader"], route: "one", faults: ["crash"], orderLinks: false, deadlineMs: undefined, isSpot: true },
   { frontEnds: ["hyperliquid", "ccxt"], route: "one", faults: ["newTick"], routines: ["stop", "quote"], isSpot: false },
-  { frontEnds: ["sender"], route: "one", faults: ["rateLimit"], routines: ["flood"], deadlineMs: 300, isSpot: true },
-  { frontEnds: ["hyperliquid"], route: "one", faults: ["slowNode"], routines: ["quote", "close", "stopLimit"], isSpot: false },
+  { frontEnds: ["sender"], route: "one", faults: ["rateLimit"], routines: ["flood"], orderLinks: false, deadlineMs: 700, isSpot: true },
+  { frontEnds: ["hyperliquid"], route: "one", faults: ["slowNode"], routines: ["quote", "close", "stop"], isSpot: false },
   {},
   { frontEnds: ["ccxt"], route: "one", faults: ["lag", "cut"], routines: ["stopLimit", "cancelAll"], isSpot: false },
-  {},
+  { frontEnds: ["hyperliquid"], route: "one", faults: ["gatewayKill"], routines: ["take", "quote", "stop", "stopLimit"], isSpot: false },
   {},
   {},
 ];
@@ -65,11 +67,11 @@ export function planOf(seed: number): Plan {
   const plan: Plan = {
     seed,
     // `createGateway` serves no event stream.
-    frontEnds: route === "edge" ? ["sender", "trader"] : random.shuffled(FRONT_ENDS).slice(0, 2),
+    frontEnds: route === "edge" ? ["sender", "trader"] : random.shuffled(FRONT_ENDS).slice(0, random.pick([1, 1, 2])),
     route,
     faults: [...random.shuffled(COMMON_FAULTS).slice(0, random.between(1, 3)), ...RARE_FAULTS.filter(() => random.chance(0.12))],
     routines: ["quote", ...ROUTINES.filter(() => random.chance(0.6))],
-    validators: random.chance(0.15) && focus?.frontEnds === undefined ? 4 : 1,
+    validators: random.chance(0.12) && focus?.frontEnds === undefined ? 4 : 1,
     isSpot: random.chance(0.25),
     marginVersion: random.pick([RELEASED, margin.version]),
     orderLinks: random.chance(0.7),

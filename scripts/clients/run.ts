@@ -8,7 +8,7 @@ import process from "node:process";
 import { defaultBls } from "../../client/runtime_bls.ts";
 import { type Check, checkOf, type FaultEffects, type Verdict, verdictOf } from "../../simulator/verdict/verdict.ts";
 import { Bot } from "./bot.ts";
-import { type AccountRecord, tickOf } from "./chain_record.ts";
+import { type AccountRecord, filledBy, tickOf } from "./chain_record.ts";
 import { bracketOf, CHECKS, differenceOf, type Finding, findingsOf } from "./checks.ts";
 import { FAULTS_MS, runFaults } from "./faults.ts";
 import type { Access } from "./front_end.ts";
@@ -113,7 +113,7 @@ async function openBot(given: { readonly world: World; readonly market: Market; 
     options: { url: world.urls, chainId, account: { id: own.id, sign }, orderLinks: plan.orderLinks, deadlineMs: plan.deadlineMs },
     market: () => ({ market: chain.market, tick: tickOf(chain.market) }),
   };
-  await world.fullNodesCatchUp();
+  await world.serversCatchUp();
   return new Bot({ ...given, program, signatures, frontEnd: await programs.run(program, () => open(access, world)) });
 }
 
@@ -135,7 +135,15 @@ async function recover(bot: Bot): Promise<readonly Finding[]> {
     return typeof look === "object" ? differenceOf(bot, look) : { error: `its orders cannot be read: ${look}` };
   };
   if (frontEnd.view !== undefined) findings.push(await until("finalState", compare));
-  const { events } = frontEnd;
+  const { events, tradedLots } = frontEnd;
+  if (tradedLots !== undefined && !world.hasStateSync) {
+    const compareTrades = async () => {
+      const shown = await programs.run(bot.options.program, tradedLots);
+      const lots = [...record.orders.values()].reduce((sum, order) => sum + filledBy(order), 0);
+      return { error: shown !== lots && `its trades add up to ${shown}, and the chain's to ${lots}` };
+    };
+    findings.push(await until("finalState", compareTrades));
+  }
   if (events !== undefined) {
     // A stream ends if no node has its next block.
     const lacking = (): number => (events.hasEnded && world.hasStateSync ? 0 : record.eventKeys.length - events.keys.length);

@@ -1,4 +1,4 @@
-/** The chain of one run, and the ways to it: validators v0…, the full nodes a and b, a load balancer and `createGateway`. */
+/** The chain of one run, and the ways to it: its nodes, a load balancer and `createGateway`. */
 
 import { join } from "node:path";
 import { createGateway } from "../../client/gateway.ts";
@@ -18,20 +18,22 @@ import { type ChainId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { AccountRecord, ChainRecord } from "./chain_record.ts";
 import { type Cluster, PROPOSE_DELAY_MS, SimulatedNode, VENUE_MODULES } from "./nodes.ts";
-import type { Plan } from "./plan.ts";
+import { FULL_NODE_FAULTS, type Plan } from "./plan.ts";
 import { newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import { installWire, type Routing, urlOf } from "./runtime/wire.ts";
 
 /** The Hyperliquid gateway's agents, by their subaccounts. */
 export const AGENTS = ["spot-agent", "perp-agent"] as const;
 
-const HOSTS = { one: ["a"], two: ["a", "b"], balancer: ["balancer"], edge: ["edge"] };
+const MARGIN_VERSIONS = [...(margin.earlier ?? []), margin];
+const FULL_NODE = "full";
 
 export class World implements Cluster {
   readonly plan: Plan;
   readonly folder: string;
   readonly nodes: readonly SimulatedNode[];
-  readonly fullNodes: readonly SimulatedNode[];
+  /** The nodes that the bots use. The full node is the first. */
+  readonly servers: readonly SimulatedNode[];
   /** In the order of the plan's front ends. */
   readonly records: readonly AccountRecord[];
   readonly chain: ChainRecord;
@@ -53,15 +55,18 @@ export class World implements Cluster {
     this.folder = folder;
     this.hasStateSync = plan.faults.includes("stateSync");
     this.subaccount = plan.isSpot ? 0 : 1;
-    this.urls = HOSTS[plan.route].map(urlOf);
     this.records = plan.frontEnds.map((name) => {
       const agents = name === "hyperliquid" ? AGENTS.map((agent) => this.accountOf(agent).id) : [];
       return new AccountRecord(name, [this.accountOf(name).id, ...agents]);
     });
     this.chain = new ChainRecord({ accounts: this.records, subaccount: this.subaccount, log: (line) => this.log(line) });
-    this.fullNodes = (plan.route === "one" ? ["a"] : ["a", "b"]).map((name) => new SimulatedNode(this, { name, isValidator: false }));
-    const validators = Array.from({ length: plan.validators }, (_, at) => new SimulatedNode(this, { name: `v${at}`, isValidator: true }));
-    this.nodes = [...validators, ...this.fullNodes];
+    // Each node executes every block, so a run has a full node only if it needs one.
+    const hasFullNode = plan.route !== "one" || plan.faults.some((fault) => FULL_NODE_FAULTS.includes(fault));
+    const names = [...(hasFullNode ? [FULL_NODE] : []), ...Array.from({ length: plan.validators }, (_, at) => `v${at}`)];
+    const serverCount = plan.route === "one" ? 1 : 2;
+    this.nodes = names.map((name, at) => new SimulatedNode(this, { name, isValidator: name !== FULL_NODE, hasIndexes: at < serverCount }));
+    this.servers = this.nodes.slice(0, serverCount);
+    this.urls = (plan.route === "balancer" || plan.route === "edge" ? [plan.route] : names.slice(0, serverCount)).map(urlOf);
   }
 
   async start(): Promise<void> {
@@ -78,8 +83,8 @@ export class World implements Cluster {
     });
     const options = {
       chainId: this.chainId,
-      nodes: HOSTS.two.map(urlOf),
-      modules: [...margin.earlier, margin],
+      nodes: this.servers.map(({ name }) => urlOf(name)),
+      modules: MARGIN_VERSIONS,
       orderLinks: false,
       feed: false,
     };
@@ -92,9 +97,9 @@ export class World implements Cluster {
     await Promise.all(this.nodes.map((node) => node.stop()));
   }
 
-  async fullNodesCatchUp(): Promise<void> {
+  async serversCatchUp(): Promise<void> {
     const { height } = this.chain;
-    while (this.fullNodes.some((node) => node.height < height)) await sleep(20);
+    while (this.servers.some((node) => node.height < height)) await sleep(20);
   }
 
   log(line: string): void {
@@ -129,7 +134,7 @@ export class World implements Cluster {
 
   /** The load balancer picks any node that listens, for each request. */
   #serverOf(host: string, random: Stream): Program {
-    const named = host === "balancer" ? this.fullNodes : this.nodes.filter(({ name }) => name === host);
+    const named = host === "balancer" ? this.servers : this.nodes.filter(({ name }) => name === host);
     assert(named.length > 0, `${host} is a host of this run`);
     const listening = named.filter(({ program }) => program.listener !== undefined);
     return random.pick(listening.length > 0 ? listening : named).program;
@@ -140,7 +145,7 @@ export class World implements Cluster {
     const venue = await parseVenue(venueFileOf(this.plan), { modules: VENUE_MODULES, file: "venue.yaml", accountOf });
     const { plan, parameters, ...rest } = venueGenesisOf(venue, []);
     assert(plan !== undefined, "a venue has modules");
-    const entry = plannedModuleOf(margin.earlier.find(({ version }) => version === this.plan.marginVersion) ?? margin);
+    const entry = plannedModuleOf(MARGIN_VERSIONS.find(({ version }) => version === this.plan.marginVersion) ?? margin);
     const genesis: Genesis = {
       ...rest,
       name: "clients",

@@ -17,7 +17,6 @@ import {
   type View,
 } from "../front_end.ts";
 import { sleep } from "../runtime/clock.ts";
-import { urlOf } from "../runtime/wire.ts";
 import type { World } from "../world.ts";
 import { toldOf } from "./outcomes.ts";
 
@@ -31,6 +30,7 @@ interface Shown extends Readonly<Partial<Record<"price" | "triggerPrice" | "fill
 interface Exchange extends Record<"createOrder" | "editOrder" | "cancelOrder" | "fetchOrder", (...given: unknown[]) => Promise<Shown>> {
   loadMarkets(): Promise<unknown>;
   cancelAllOrders(symbol: string): Promise<unknown>;
+  fetchMyTrades(symbol: string, since: number, limit: number): Promise<readonly { readonly amount: number }[]>;
   fetchOpenOrders(symbol: string): Promise<readonly Shown[]>;
   fetchPositions(symbols: readonly string[]): Promise<readonly { readonly side: string; readonly contracts: number }[]>;
 }
@@ -91,6 +91,12 @@ class CcxtFrontEnd implements FrontEnd {
 
   readonly view = (): Promise<View | string> => this.#view().catch((error) => String(toldOfError(error).text));
 
+  readonly tradedLots = (): Promise<number | string> =>
+    this.#exchange.fetchMyTrades(this.#symbol, 1, 1_000).then(
+      (trades) => trades.reduce((lots, { amount }) => lots + lotsOf(amount), 0),
+      (error) => String(toldOfError(error).text),
+    );
+
   async #view(): Promise<View> {
     const [open, positions] = await Promise.all([
       this.#exchange.fetchOpenOrders(this.#symbol),
@@ -130,12 +136,12 @@ class CcxtFrontEnd implements FrontEnd {
   async #placeBracket(order: Order): Promise<Told> {
     const { options, symbol: market } = this.#access;
     const { number: id, exits } = order;
-    if (this.#world.plan.faults.includes("staleNode")) return { type: "unknown", text: "not sent" };
-    const client = createClient({ chainId: options.chainId, account: this.#world.accountOf("ccxt"), url: urlOf("a") }).use(margin);
+    if (this.#world.plan.faults.includes("staleNode")) return { type: "unknown", text: "not sent, since one node would never have it" };
+    const client = createClient({ chainId: options.chainId, account: this.#world.accountOf("ccxt"), url: options.url }).use(margin);
     const prices = { price: String(order.price), stopLoss: exitPriceOf(order, "stop"), takeProfit: exitPriceOf(order, "takeProfit") };
     const told = await toldOf(client.margin.buy({ ...prices, market, id, size: sizeOf(order.lots), prove: false }), { retries: 1 });
     if (told.type !== "done") return told;
-    await this.#world.fullNodesCatchUp();
+    await this.#world.serversCatchUp();
     this.#ids.set(order, String(id));
     for (const exit of exits) this.#ids.set(exit, `trigger-${bracketIdsOf(id)[exit.kind === "stop" ? "stop" : "takeProfit"]}`);
     return told;

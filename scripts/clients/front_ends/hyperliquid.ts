@@ -44,7 +44,7 @@ export async function openHyperliquid(access: Access, world: World): Promise<Fro
     const agents = AGENTS.map((name, subaccount) => setAgent({ subaccount, key: world.accountOf(name).id, rights: "trade" }));
     await client.send(agents, UNPROVEN);
   });
-  await world.fullNodesCatchUp();
+  await world.serversCatchUp();
   const programOf = await superviseGateway(world, "hyperliquid", async (given) => {
     const clientOf = (name: string) =>
       createClient({ url, chainId, account: world.accountOf(name), orderLinks: access.options.orderLinks });

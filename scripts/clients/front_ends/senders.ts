@@ -5,15 +5,12 @@ import { createClient } from "../../../client/modules/client.ts";
 import { createRpc } from "../../../client/rpc.ts";
 import { createTrader } from "../../../client/trader.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { type Access, type FrontEnd, PLAIN_KINDS, type Told } from "../front_end.ts";
+import { type Access, type FrontEnd, PLAIN_KINDS, SHORT_EXPIRY_BLOCKS, type Told } from "../front_end.ts";
 import { refusalOf, toldOf } from "./outcomes.ts";
-
-/** In blocks. It is short, so that transactions expire within a run. */
-const EXPIRES_AFTER = 12;
 
 export function openSender(access: Access): FrontEnd {
   const client = createClient(access.options);
-  const how = { prove: false, sealed: false, expiresAfter: EXPIRES_AFTER };
+  const how = { prove: false, sealed: false, expiresAfter: SHORT_EXPIRY_BLOCKS };
   return frontEndOf(access, (operation) => toldOf(client.send([operation], how), { retries: 0 }));
 }
 

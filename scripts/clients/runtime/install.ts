@@ -15,6 +15,9 @@ const REPLACED = new Map([
   [new URL("../../../node/machine/sealing_backend.ts", import.meta.url).href, "loadSealingBackend"],
   [new URL("../../../client/runtime_sealer.ts", import.meta.url).href, "sodiumSealer"],
   [new URL("../../../crypto/secp256k1.ts", import.meta.url).href, "createSecp256k1Verifier"],
+  [new URL("../../../client/runtime_ed25519.ts", import.meta.url).href, "signerOfSeed"],
+  [new URL("../../../crypto/ed25519_noble.ts", import.meta.url).href, "ed25519PublicKeyOf"],
+  [import.meta.resolve("@noble/hashes/scrypt.js"), "scrypt"],
 ]);
 
 export function installRuntime(): void {

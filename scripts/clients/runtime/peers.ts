@@ -69,7 +69,7 @@ export class MemoryNetwork implements Network {
 
   request(...[peer, request, { deadlineMs }]: Parameters<Network["request"]>): ReturnType<Network["request"]> {
     return new Promise((resolve, reject) => {
-      const fail = (code: "gone" | "deadline" | "refused"): void => reject(new NetworkError({ code, detail: code }));
+      const fail = (code: "gone" | "deadline" | "refused"): void => reject(new NetworkError({ code, detail: code, cause: undefined }));
       const other = [...this.#connected.keys()].find(({ self }) => self === peer);
       if (other === undefined) return fail("gone");
       setTimeout(fail, deadlineMs, "deadline");
@@ -81,7 +81,7 @@ export class MemoryNetwork implements Network {
   }
 
   exchange(): Promise<Uint8Array> {
-    return Promise.reject(new NetworkError({ code: "refused", detail: "no module of this chain has a protocol" }));
+    return Promise.reject(new NetworkError({ code: "refused", detail: "no module of this chain has a protocol", cause: undefined }));
   }
 
   /** All nodes are honest, and the validators never change. */

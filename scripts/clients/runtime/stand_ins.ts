@@ -6,6 +6,8 @@ import { createFastBls } from "../../../simulator/cluster/fast_signatures.ts";
 import { assert } from "../../../types/assert.ts";
 import { programs } from "./clock.ts";
 
+export { createEd25519Signer as signerOfSeed, ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
+
 export const bls = createFastBls();
 export const sealing = createFastSealing();
 
@@ -14,6 +16,8 @@ export const loadSealingBackend = () => Promise.resolve(sealing);
 export const sodiumSealer = () => sealing;
 /** Only the run's own bot reaches the Hyperliquid gateway. */
 export const createSecp256k1Verifier = () => (): boolean => true;
+/** The key files of a run protect nothing. */
+export const scrypt = (): Uint8Array => new Uint8Array(32);
 
 export function startRpcServer({ app }: { readonly app: unknown }) {
   const close = publish(app);
