@@ -1,0 +1,63 @@
+/** `simulate --clients` finds the bugs of simulated_clients.patch. `npm run mutants` runs this file with one of them, and it must fail.
+ *  Any change of timing can make a seed miss its bug, so later seeds with the same focus and version follow. */
+
+import process from "node:process";
+import t from "tap";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { FOCUSES, planOf } from "../../scripts/clients/plan.ts";
+import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
+import { runProcess } from "../../scripts/gate/processes.ts";
+import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
+import { MUTANTS } from "../../simulator/mutants/table.ts";
+import { PRELOAD } from "../../simulator/mutants/test_run.ts";
+
+/** By bug, a seed that finds it. */
+const SEEDS: Readonly<Record<string, number>> = {
+  "cancel-believes-lagging-node": 41,
+  "busy-gateway-means-never": 3,
+  "sender-stays-with-stale-node": 6,
+  "gateway-ends-after-state-sync": 7,
+  "gateway-ends-at-proxy-error": 9,
+  "trader-only-polls": 11,
+  "orders-share-nonce-after-flood": 33,
+  "resized-stop-covers-nothing": 42,
+  "order-becomes-unseen-trigger": 17,
+  "waiting-change-reopens-fills": 17,
+  "fired-stop-limit-counts-as-gone": 16,
+  "earlier-fills-cancel-resized-stop": 4,
+  "overtaken-stop-is-too-small": 17,
+  "symbol-stays-with-old-tick": 12,
+  "trades-before-new-tick-vanish": 12,
+  "new-tick-hides-position": 12,
+  "order-under-way-is-not-pending": 16,
+  "order-placed-after-client-gave-up": 14,
+  "queued-orders-never-age": 13,
+  "stale-node-is-believed": 6,
+  "repeated-cloid-lacks-position": 14,
+};
+const TRIES = 25;
+const DEADLINE_MS = 550_000;
+const planted = process.env[MUTANT_VARIABLE] ?? "";
+
+t.setTimeout(DEADLINE_MS);
+
+async function run(seeds: readonly number[], flags: readonly string[] = []): Promise<{ seed: number; violated: string[] }[]> {
+  const args = [...flags, "test/support/client_seeds.ts", ...seeds.map(String)];
+  const ended = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: DEADLINE_MS });
+  return ended.stdout.split("\n").flatMap((line) => (line === "" ? [] : JSON.parse(line)));
+}
+
+t.test("each bug that names this file has a seed", async (t) => {
+  const names = MUTANTS.filter(({ test }) => test === "test/scripts/clients_planted.test.ts").map(({ name }) => name);
+  t.same(Object.keys(SEEDS), names);
+});
+
+if (OWN_RUNTIME === "node" && planted in SEEDS)
+  t.test("CT3, CT4, CT5, CT6, CT7: no seed fails with the bug and holds without it", async (t) => {
+    const first = SEEDS[planted];
+    const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * FOCUSES.length);
+    const seeds = later.filter((seed) => planOf(seed).marginVersion === planOf(first).marginVersion).slice(0, TRIES);
+    const failed = (await run(seeds, ["--import", PRELOAD])).find(({ violated }) => violated.length > 0);
+    const [control] = failed === undefined ? [] : await run([failed.seed]);
+    t.notOk(control?.violated.length === 0, `seed ${failed?.seed}: ${failed?.violated[0]}`);
+  });
