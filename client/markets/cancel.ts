@@ -1,7 +1,7 @@
 /** CL44: a cancel is always sent, and the chain says whether there was anything to cancel. */
 
 import { ClientError } from "../modules/errors.ts";
-import type { ProvableReceipt, ReadOptions } from "../modules/interface.ts";
+import type { ProvableReceipt, ReadOptions, Receipt, WaitOptions } from "../modules/interface.ts";
 import type { MarketsContext } from "./context.ts";
 
 /** For the reads before a cancel. */
@@ -10,7 +10,7 @@ export const URGENT: ReadOptions = { urgent: true };
 interface CancelById {
   /** The market of the order or trigger, if a node lists it. */
   find(how: ReadOptions): Promise<number | undefined>;
-  send(market: number): Promise<ProvableReceipt>;
+  send(market: number, retried?: WaitOptions): Promise<ProvableReceipt>;
   /** For the error "orderNotFound". */
   readonly advice: string;
 }
@@ -20,12 +20,31 @@ interface CancelById {
 export async function cancelById(context: MarketsContext, { find, send, advice }: CancelById): Promise<ProvableReceipt> {
   const listed = await find(URGENT);
   if (listed !== undefined) return send(listed);
-  try {
-    return await send(await context.lookUp(({ markets }) => markets[0]?.market ?? 1, URGENT));
-  } catch (error) {
-    if (!(error instanceof ClientError) || error.receipt === undefined) throw error;
+  const guessed = await context.lookUp(({ markets }) => markets[0]?.market ?? 1, URGENT);
+  return onFailure(send(guessed), async (receipt, retried) => {
     const market = await find({});
-    if (market !== undefined) return send(market);
-    throw new ClientError(advice, { type: "executed", reason: "orderNotFound", advice, receipt: error.receipt });
+    if (market !== undefined) return send(market, retried);
+    throw new ClientError(advice, { type: "executed", reason: "orderNotFound", advice, receipt });
+  });
+}
+
+/** `retried` replaces the options of the first call, whose signal may have aborted. */
+type Recover = (receipt: Receipt, retried: WaitOptions | undefined, error: ClientError) => Promise<ProvableReceipt>;
+
+/** Calls `recover` if the transaction fails in a block, also if only a `retry()` learns that. */
+export async function onFailure<Result extends Receipt>(
+  sent: Promise<Result>,
+  recover: Recover,
+  retried?: WaitOptions,
+): Promise<Result | ProvableReceipt> {
+  try {
+    return await sent;
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    const { type, reason, advice, receipt, transaction, mayHappenUntil } = error;
+    if (receipt !== undefined) return recover(receipt, retried, error);
+    if (transaction === undefined) throw error;
+    const retry = (options?: WaitOptions) => onFailure(error.retry(options), recover, { ...options, signal: options?.signal });
+    throw new ClientError(error.message, { type, reason, advice, transaction, mayHappenUntil, retry });
   }
 }

@@ -19,7 +19,7 @@ import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setO
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
-import type { ModuleOperation, OperationOptions, ProvableReceipt, Receipt, TransactionOptions } from "../modules/interface.ts";
+import type { ModuleOperation, OperationOptions, ProvableReceipt, Receipt, TransactionOptions, WaitOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
 import { sharedRead } from "../modules/turns.ts";
 import type { PreparedTransaction } from "../open.ts";
@@ -197,7 +197,8 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   const naming = name === undefined ? undefined : context.market(name, URGENT).then(({ market }) => market);
   const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given }, URGENT), naming]);
   if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
-  const send = (market: number) => context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
+  const send = (market: number, retried?: WaitOptions) =>
+    context.send([cancelOrder({ subaccount: owner.number, market, id })], { ...how, ...retried });
   if (named !== undefined) return send(named);
   return cancelById(context, {
     send,

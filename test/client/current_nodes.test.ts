@@ -102,7 +102,7 @@ t.test("CL43: a client leaves a node at which a transaction has timed out, and n
     ["AbortError", 0],
     ["TimeoutError", 1],
   ]) {
-    const [bot, ending] = [botOf(fetch), new AbortController()];
+    const [bot, ending] = [botOf(fetch, { requestDeadlineMs: 600_000 }), new AbortController()];
     const onSigned = () => ending.abort(new DOMException("", name));
     await t.rejects(bot.send(CANCEL_ALL, { ...OPEN, onSigned, signal: ending.signal }), { reason: "aborted" });
     first.fixture.run();
@@ -129,6 +129,23 @@ t.test("CL44: a cancel ends an order that its node did not list, and only the ch
   await t.rejects(bot.markets.cancel(CANCEL), { type: "executed", reason: "orderNotFound" });
   divert(first, { route: /subaccounts/, count: 9, respond: () => new Response("", { status: 404 }) });
   await t.rejects(bot.markets.cancel(CANCEL), { reason: "unanswered" }, "a proxy's 404 is no empty subaccount");
+});
+
+t.test("CL44: the retry of a cancel for a guessed market goes on to the order's own market", async (t) => {
+  const { first, second } = await openPair(t);
+  await first.clientOf(1).margin.buy(BID);
+  const [bot, ending] = [botOf(first.fetch, { url: URLS[0] }), new AbortController()];
+  divert(first, { route: /subaccounts/, count: 1, respond: second.fetch });
+  const error = await bot.markets.cancel({ ...CANCEL, signal: ending.signal, onSigned: () => ending.abort() }).catch((thrown) => thrown);
+  t.equal(error.type, "unfinished");
+  t.equal(
+    await error.retry().then(
+      ({ ok }) => ok,
+      ({ reason }) => reason,
+    ),
+    true,
+  );
+  t.equal(await bidsOf(bot), 0);
 });
 
 t.test("CL15: a false height delays no cancel, and reads only until a current node refutes it", async (t) => {

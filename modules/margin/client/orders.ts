@@ -3,13 +3,13 @@
 import { findMarket, formatSize, parseSize } from "../../../client/catalog.ts";
 import { placeOrder } from "../../../client/market_operations.ts";
 import { previewOrder } from "../../../client/market_preview.ts";
-import { cancelById, URGENT } from "../../../client/markets/cancel.ts";
+import { cancelById, onFailure, URGENT } from "../../../client/markets/cancel.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { requireFeature } from "../../../client/markets/features.ts";
 import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
-import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
-import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import { checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { sharedRead } from "../../../client/modules/turns.ts";
 import { parsePercent } from "../../../client/units.ts";
@@ -217,15 +217,14 @@ export async function cancelTrigger(context: MarginContext, request: MarginReque
   const { owner, number: subaccount } = await context.tradedFor({ subaccount: given }, URGENT);
   const find = async (read: ReadOptions) =>
     (await context.health({ owner, subaccount }, read))?.triggers.find((each) => each.id === id)?.market;
-  async function send(market: number): Promise<ProvableReceipt> {
-    try {
-      return await context.send([cancelTriggerOf({ subaccount, market, id })], { ...how, urgent: true });
-    } catch (error) {
+  function send(market: number, waiting?: WaitOptions): Promise<ProvableReceipt> {
+    const sent = context.send([cancelTriggerOf({ subaccount, market, id })], { ...how, ...waiting, urgent: true });
+    return onFailure(sent, async (_, retried, error) => {
       // X274: a new tick may have moved it to a later market.
-      const moved = error instanceof ClientError && error.reason === "triggerNotFound" ? await find({}) : undefined;
+      const moved = error.reason === "triggerNotFound" ? await find({}) : undefined;
       if (moved === undefined || moved <= market) throw error;
-      return send(moved);
-    }
+      return send(moved, retried ?? waiting);
+    });
   }
   return cancelById(context, { find, send, advice: noTriggerMessage(id) });
 }
