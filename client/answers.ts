@@ -67,6 +67,8 @@ export type TransactionStatus =
       readonly executedHeight?: number | undefined;
       readonly dropped: Refusal | undefined;
       readonly oldestHeight?: number | undefined;
+      /** The client has since sent it again, and a node may have accepted that. */
+      readonly mayBeResent?: true;
     }
   /** `expiryHeight` is the last height at which it may be ordered, if the node reports that. */
   | { readonly type: "pending"; readonly expiryHeight?: Height | undefined }

@@ -4,7 +4,7 @@ import type { Refusal } from "../types/application.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../types/limits.ts";
 import { refusalOf } from "../types/transactions/result_codes.ts";
 import type { TransactionStatus } from "./answers.ts";
-import type { Answer } from "./http.ts";
+import { type Answer, canRetry } from "./http.ts";
 import type { PreparedTransaction } from "./open.ts";
 import type { CallOptions, Rpc } from "./rpc.ts";
 
@@ -58,6 +58,7 @@ async function resubmitIfUnknown(rpc: Via, transaction: Relayed, options: CallOp
   if (sent.ok) return { ok: true, value: { type: "pending" } };
   const code = sent.failure.type === "refused" ? sent.failure.code : undefined;
   if (code === "feeTooLow") return { ok: true, value: { ...answer.value, dropped: answer.value.dropped ?? refusalOf(code) } };
+  if (code === undefined || canRetry(sent.failure)) return { ok: true, value: { ...answer.value, mayBeResent: true } };
   if (code !== "expired") return answer;
   const after = await rpc.transaction(transaction.hash, { signal: options?.signal });
   if (!after.ok || after.value.type !== "unknown") return after;

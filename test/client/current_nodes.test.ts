@@ -187,6 +187,21 @@ t.test('CL45: a trader does not say "never" of what a busy gateway has passed on
   t.strictSame([mayHappenUntil, first.fixture.ledger.height], [height + 300, height + 1]);
 });
 
+t.test('CL17: a rejection is not "never" if the question after it has sent the bytes again, without a reply', async (t) => {
+  const node = await openNode(t);
+  const replies = [
+    () => new Response("", { status: 429 }),
+    () => Response.json({ error: { code: "unknownSender", canRetry: false } }, { status: 422 }),
+    (url, init) => node.fetch(url, init).then(down),
+  ];
+  divert(node, { route: /POST.*transactions/, count: replies.length, respond: (url, init) => replies.shift()(url, init) });
+  const { height } = node.fixture.ledger;
+  const told = await botOf(node.fetch, { url: URLS[0] })
+    .send(CANCEL_ALL, OPEN)
+    .catch((error) => error);
+  t.strictSame([told.mayHappenUntil ?? told.type, node.fixture.ledger.height], ["executed", height + 1]);
+});
+
 t.test("CL17: an expired transaction is lost only if no node has its blocks", async (t) => {
   const { first, second, fetch } = await openPair(t);
   const signed = [];
