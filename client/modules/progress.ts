@@ -7,10 +7,17 @@ import type { Endpoint, Node, Nodes } from "./nodes.ts";
 type Signal = AbortSignal | undefined;
 type CheckProgress = (signal: Signal) => Promise<void>;
 
+interface ProgressCheck extends CheckProgress {
+  /** The next check leaves this node if another one responds and is not late. It waits for that at most `waitMs`. */
+  suspect(endpoint: Endpoint | undefined, waitMs: number): void;
+}
+
 /** A node whose responses have no height is asked for it this often. */
 const POLL_INTERVAL_MS = 5_000;
 /** While the preferred node is late, the others are asked this often. */
 const PROBE_INTERVAL_MS = 1_000;
+/** For this long after a failed probe, nobody waits for that node. */
+const DOWN_MS = 10_000;
 const REPEATS_MAX = 3;
 
 /** Asks a current node if there is one, and otherwise the furthest. `discard` gets a result that is asked for again. */
@@ -44,8 +51,9 @@ export async function renewProgress({ rpc, progress, hasHeaders }: Node, signal?
 }
 
 /** Returns the check that prefers another node if the preferred one is late. It makes no request while that one says that it is not. */
-export function createProgressCheck({ inOrder, prefer }: Nodes): CheckProgress {
+export function createProgressCheck({ inOrder, prefer }: Nodes): ProgressCheck {
   const probe = createProbe();
+  let suspected: { readonly endpoint: Endpoint | undefined; readonly waitMs: number } | undefined;
 
   async function check(endpoint: Endpoint, others: readonly [Endpoint, ...Endpoint[]]): Promise<void> {
     const moveTo = (other: Endpoint): void => void (inOrder()[0] === endpoint && prefer(other));
@@ -56,17 +64,23 @@ export function createProgressCheck({ inOrder, prefer }: Nodes): CheckProgress {
     const pushed = linkOffers.get(node.rpc.submit)?.link?.prices;
     if (pushed !== undefined) own.note({ height: pushed.height }, pushed.atMs);
     if (!node.hasHeaders() && own.silentMs >= POLL_INTERVAL_MS && (await probe(endpoint)) === undefined) return moveTo(others[0]);
+    const waitMs = suspected?.endpoint === endpoint ? suspected.waitMs : undefined;
+    const isSuspected = waitMs !== undefined;
+    suspected = undefined;
     // Heights are unverified, so no other node's claim counts while this one works.
-    if (!own.isLate) return;
+    if (!own.isLate && !isSuspected) return;
     const found = Promise.withResolvers<void>();
+    const timer = own.isLate ? undefined : setTimeout(() => found.resolve(), waitMs);
     const probes = others.map(async (other) => {
       const theirs = (await probe(other))?.progress;
-      if (theirs !== undefined && (theirs.isCurrent || theirs.height > own.height)) found.resolve(moveTo(other));
+      if (theirs === undefined) return;
+      if (theirs.isCurrent || theirs.height > own.height || (isSuspected && !theirs.isLate)) found.resolve(moveTo(other));
     });
     await Promise.race([found.promise, Promise.all(probes)]);
+    clearTimeout(timer);
   }
 
-  return async (signal) => {
+  const checkProgress: CheckProgress = async (signal) => {
     const [endpoint, next, ...more] = inOrder();
     if (endpoint === undefined || next === undefined || signal?.aborted === true) return;
     const aborted = Promise.withResolvers<void>();
@@ -75,10 +89,14 @@ export function createProgressCheck({ inOrder, prefer }: Nodes): CheckProgress {
     await Promise.race([check(endpoint, [next, ...more]), aborted.promise]);
     signal?.removeEventListener("abort", abort);
   };
+  const suspect: ProgressCheck["suspect"] = (endpoint, waitMs) => {
+    if (inOrder()[0] === endpoint) suspected = { endpoint, waitMs };
+  };
+  return Object.assign(checkProgress, { suspect });
 }
 
 /** The probe gives a node with recent progress, or undefined if it does not respond. Calls share their requests. Nobody waits for a node
- *  that did not respond last time, or it would delay every read while the chain is halted. */
+ *  that has just failed to respond, or it would delay every read while the chain is halted. */
 function createProbe(): (endpoint: Endpoint) => Promise<Node | undefined> | undefined {
   const probes = new Map<Endpoint, { untilMs: number; isDown: boolean; node?: Promise<Node | undefined> }>();
   return (endpoint) => {
@@ -92,6 +110,7 @@ function createProbe(): (endpoint: Endpoint) => Promise<Node | undefined> | unde
       probe.untilMs = performance.now() + PROBE_INTERVAL_MS;
       return renewed;
     }
+    if (performance.now() >= probe.untilMs + DOWN_MS) probe.isDown = false;
     if (performance.now() >= probe.untilMs) probe.node = ask();
     return probe.isDown ? undefined : probe.node;
   };

@@ -16,7 +16,7 @@ import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions 
 import { withProve } from "./later_proof.ts";
 import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
-import { leave, type Node } from "./nodes.ts";
+import type { Node } from "./nodes.ts";
 import { askCurrent } from "./progress.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished } from "./results.ts";
@@ -34,6 +34,8 @@ export interface Transactions {
 const IN_FLIGHT_MAX = 64;
 /** CL22: priority transactions have turns of their own, since a busy node may keep all others waiting. */
 const PRIORITY_IN_FLIGHT_MAX = 32;
+/** CL43: the share of a request's deadline for which the call after a failed transaction waits for another node. */
+const SUSPECT_WAIT_SHARE = 0.05;
 
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
 
@@ -85,7 +87,8 @@ export function createTransactions(session: Session): Transactions {
     const result = await resultOf(session, followed, { ...how, signal });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
-    if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError") leave(session.nodes, preferred);
+    if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError")
+      session.checkProgress.suspect(preferred, session.options.requestDeadlineMs * SUSPECT_WAIT_SHARE);
     return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 

@@ -110,6 +110,39 @@ t.test("CL43: a client leaves a node at which a transaction has timed out, and n
   }
 });
 
+t.test("CL43: after a rejection, a client does not wait for a second node that hangs", async (t) => {
+  const { first, second, fetch } = await openPair(t);
+  const [bot, hanging] = [botOf(fetch, { requestDeadlineMs: 20_000 }), Promise.withResolvers()];
+  let hasTimedOut = false;
+  second.faults.answer = (_, { signal }) => {
+    signal.addEventListener("abort", () => {
+      hasTimedOut = true;
+      hanging.resolve();
+    });
+    return hanging.promise.then(down);
+  };
+  const respond = () => Response.json({ error: { code: "nonceConflict", canRetry: false } }, { status: 422 });
+  divert(first, { route: /POST.*transactions/, count: 1, respond });
+  await t.rejects(bot.send(CANCEL_ALL, OPEN), { mayHappenUntil: "never" });
+  await bot.send(CANCEL_ALL, OPEN);
+  t.equal(hasTimedOut, false);
+  hanging.resolve();
+});
+
+t.test("CL43: a node that was down in an earlier outage is asked in the next one", async (t) => {
+  const { first, second, fetch } = await openPair(t);
+  await second.clientOf(1).margin.buy(BID);
+  const bot = botOf(fetch);
+  [first.faults.progress, second.faults.answer] = [{ isLate: true }, down];
+  t.equal(await bidsOf(bot), 0);
+  [first.faults.progress, second.faults.answer] = [undefined, undefined];
+  first.fixture.run();
+  await bidsOf(bot);
+  aheadMs += 3_600_000;
+  first.faults.progress = { isLate: true };
+  t.equal(await bidsOf(bot), 1);
+});
+
 t.test("CL43: a gateway passes on the height of a current node, also to pages", async (t) => {
   const { first, second, fetch } = await openPair(t);
   first.faults.progress = { isLate: true, height: 1 };
