@@ -72,6 +72,8 @@ const PAUSE_MS_MAX = 5_000;
 const STATUS_RETRIES_MAX = 6;
 /** CL43: a stream expects blocks at least this often. Leaving a node that is only idle costs no more than a connection. */
 const HEARTBEAT_MS_MAX = 7_000;
+/** Far more than a node needs to call itself late, so that a wrong clock ends no stream. */
+const CLAIM_GRACE_MS = 20_000;
 
 /** Follows a node's event stream. Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl }))
  *  …`. Never throws. */
@@ -102,6 +104,8 @@ export async function* followEventsOf(
   /** The refusal of a node that no longer has the next events. */
   let lost: RpcFailure | undefined;
   for (let source = sources.shift(); source !== undefined && signal?.aborted !== true; source = sources.shift()) {
+    const refutation = await source.refuteCursor();
+    if (refutation !== undefined) return yield { type: "refused", failure: refutation };
     const { failure, hasWorked } = yield* source.connect();
     if (failure?.type === "aborted") return;
     const isRefused = failure !== undefined && !canRetry(failure) && source.isLasting(failure);
@@ -134,10 +138,7 @@ interface Ended {
   readonly hasWorked: boolean;
 }
 
-function createSource(
-  { baseUrl, check, openLink, heartbeatMs = HEARTBEAT_MS_MAX }: EventSource,
-  { options, cursor, hasOthers }: Following,
-) {
+function createSource({ baseUrl, check, openLink, heartbeatMs }: EventSource, { options, cursor, hasOthers }: Following) {
   const { signal } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const base = baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
@@ -146,6 +147,8 @@ function createSource(
   const Socket = hasPassword ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
   let statusRetries = 0;
   let isStalled = false;
+  /** Its last connection has worked, so it is a node of this chain that responds. */
+  let canRefute = false;
   let isSocketGood = Socket !== undefined;
 
   /** Returns whether anything came. */
@@ -154,7 +157,7 @@ function createSource(
     { endsIfStalled }: { readonly endsIfStalled: boolean },
   ): AsyncGenerator<ChainEvent, boolean, undefined> {
     let hasWorked = false;
-    const progress = new NodeProgress(Math.min(heartbeatMs, HEARTBEAT_MS_MAX));
+    const progress = new NodeProgress(Math.min(heartbeatMs ?? HEARTBEAT_MS_MAX, HEARTBEAT_MS_MAX));
     progress.note({ height: (cursor.next ?? 1) - 1 }, performance.now());
     for await (const item of connection?.events ?? []) {
       hasWorked = true;
@@ -174,6 +177,7 @@ function createSource(
     /** Yields the events of one connection. */
     async *connect(): AsyncGenerator<ChainEvent, Ended, undefined> {
       if (target === undefined || !isReachable(target, options)) return { failure: BAD_ADDRESS, hasWorked: false };
+      canRefute = false;
       const failure = await check?.();
       if (failure !== undefined) return { failure, hasWorked: false };
       if (cursor.next === undefined) {
@@ -182,15 +186,18 @@ function createSource(
         cursor.next = first.value;
       }
       const hasLinkWorked = yield* read(await openLink?.(cursor.next), { endsIfStalled: true });
+      canRefute = hasLinkWorked;
       if (hasLinkWorked || signal?.aborted === true) return { failure: undefined, hasWorked: hasLinkWorked };
       const url = `${target.url}?${queryOf(options, cursor.next)}`;
       const connection: EventConnection =
         isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
       const hasWorked = yield* read(connection, { endsIfStalled: hasOthers });
+      canRefute = hasWorked;
       // Proxies and nodes of older releases may not support WebSockets.
       if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
       return { failure: connection.refusal(), hasWorked };
     },
+    refuteCursor: () => (canRefute ? refute(cursor, { fetchLike, base, heartbeatMs, options }) : undefined),
     isStalled: (): boolean => isStalled,
     /** Whether a proxy has responded last in place of the node. */
     isNoNode: false,
@@ -200,6 +207,21 @@ function createSource(
       (failure.type === "refused" && failure.httpStatus === 401) ||
       (cursor.hasWorked ? isOfNode(failure) : cursor.next !== undefined || ++statusRetries > STATUS_RETRIES_MAX),
   };
+}
+
+/** CL43: nodes wait in silence for any height, so one false height would stop a stream for good. A node that is current long after a
+ *  block was reported has that block, if it exists. The stream ends, since its caller may have stored the false height. */
+async function refute(
+  { next, movedMs }: Following["cursor"],
+  given: Pick<Following, "options"> & { readonly fetchLike: Fetch; readonly base: string; readonly heartbeatMs: number | undefined },
+): Promise<RpcFailure | undefined> {
+  const { fetchLike, base, heartbeatMs, options } = given;
+  if (heartbeatMs === undefined || next === undefined || next === options.from) return undefined;
+  if (performance.now() - movedMs < heartbeatMs + CLAIM_GRACE_MS) return undefined;
+  const answer = await request(fetchLike, { url: `${base}/v1/status`, body: undefined, deadlineMs: DEADLINE_MS, signal: options.signal });
+  const progress = answer.ok ? answer.value.progress : undefined;
+  if (progress === undefined || progress.isLate || progress.height >= next - 1) return undefined;
+  return malformed(`the stream has reported block ${next - 1}, but a current node has only ${progress.height}`).failure;
 }
 
 /** A relative address resolves against the page, and a caller's own `fetch` may accept any address. */
@@ -235,6 +257,8 @@ function createCursor(from: Height | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,
+    /** When `next` last changed. */
+    movedMs: performance.now(),
     /** Whether any node has sent anything. */
     hasWorked: false,
     /** Undefined: the event was yielded before, or only reports the node's progress. */
@@ -242,8 +266,10 @@ function createCursor(from: Height | undefined) {
       place.hasWorked = true;
       const height = integerOf(json.height);
       if (height === undefined) return undefined;
+      const before = place.next;
       if (json.type === "block" || json.type === "upTo") place.next = (height + 1) as Height;
       else if (place.next === undefined || height > place.next) place.next = height as Height;
+      if (place.next !== before) place.movedMs = performance.now();
       const event = eventOf(json);
       const order = event === undefined ? 0 : orderOf(event);
       if (event === undefined || height < last.height || (height === last.height && order <= last.order)) return undefined;

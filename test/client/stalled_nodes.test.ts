@@ -85,6 +85,28 @@ t.test("CL13: a stream leaves a node that repeats its height", async (t) => {
   t.equal(await secondEventWith(refusal("unauthorized", 401)), 7, "an unusable second node does not end it");
 });
 
+t.test("CL43: a stream does not wait in silence at a height that a current node refutes", async (t) => {
+  const advance = mockClock(t);
+  /** The first node reports `claimed` and dies. The second has block 6, and repeats any height that it is asked for, as nodes do. */
+  async function endOf({ claimed, from = 5, headers = {} }) {
+    const ended = new AbortController();
+    let connections = 0;
+    async function fetch(url: string) {
+      if (url.startsWith(URLS[0]) && connections > 0) throw new Error("down");
+      if (url.endsWith("/status")) return Response.json({}, { headers: { "sealstone-height": "6", ...headers } });
+      if (++connections === 5) ended.abort();
+      advance(15_000);
+      return new Response(`id: ${claimed}\n\n`);
+    }
+    const sources = URLS.map((url) => ({ baseUrl: url.replace("//", "//user:password@"), heartbeatMs: 1_000 }));
+    return (await Array.fromAsync(followEventsOf(sources, { from, fetch, signal: ended.signal })))[0]?.failure.type;
+  }
+  t.equal(await endOf({ claimed: 10 ** 9 }), "malformed");
+  t.equal(await endOf({ claimed: 6 }), undefined);
+  t.equal(await endOf({ claimed: 9, headers: { "sealstone-late": "1" } }), undefined, "a late node refutes nothing");
+  t.equal(await endOf({ claimed: 99, from: 100 }), undefined, "the caller may wait for a later block");
+});
+
 t.test("OL12: a link for events ends when its node's height stands still, also with one address", async (t) => {
   const advance = mockClock(t);
   const [taken, ended] = [[], new AbortController()];
