@@ -14,7 +14,7 @@ export const application = defineApplication({
   tables: { held: { key: { owner: t.account }, value: { amount: t.u128 } } },
   operations: { deposit: { amount: t.u8 } },
   execute: {
-    deposit({ amount }, { sender: owner, bank, tables: { held } }) {
+    deposit({ amount }, { sender: owner, bank, timeMs, tables: { held } }) {
       const credit = (units) => held.put({ owner }, { amount: (held.get({ owner })?.amount ?? 0n) + units });
       bank.take({ amount: 1n + BigInt(amount) });
       ${body};
@@ -26,6 +26,8 @@ export const application = defineApplication({
 
 const BUGS = [
   ["creates money", "credit(2n + BigInt(amount))", "application", 129, /purse holds \d+ of asset \d, and its liabilities are/],
+  // Only the drawn calls have such an early time.
+  ["creates money only in drawn calls", "credit((timeMs < 1.71e12 ? 2n : 1n) + BigInt(amount))", "application", 129, /purse holds/],
   ["always throws", 'throw new Error("broken")', "operationsSucceed", 128, /purse.deposit threw and never succeeded/],
   ["reads the environment", "credit(1n + BigInt(amount)); if (process.env.PURSE) credit(1n)", "determinism", 129, /fresh process/],
 ] as const;

@@ -12,5 +12,6 @@ import { entriesOf } from "./application_audit.ts";
 export async function probeDeterminism(applicationFile: string, modules: readonly TestnetModule[]): Promise<readonly Check[]> {
   const choice = await loadChoice(entriesOf(modules), { applicationFile, moduleName: undefined });
   const { checks } = runProbe(withChosen(scenario("probe", {}).build(), choice), choice.modules);
-  return checks.filter(({ name }) => name === "determinism");
+  // Only the audit of the real blocks can show that `application` is held.
+  return checks.filter(({ name, outcome }) => name === "determinism" || outcome === "violated");
 }
