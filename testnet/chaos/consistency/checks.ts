@@ -1,24 +1,30 @@
 /** CF13 Checks a history against the consistency model, from what the clients were told alone. The register only counts up, so its values
  *  give the order of the writes, and one pass decides linearizability without a search. */
 
-import { type Check, checkOf } from "../../../simulator/verdict/verdict.ts";
+import { type Check, checkOf, type Observation } from "../../../simulator/verdict/verdict.ts";
 import type { Call, Completion, HistoryEvent } from "./history.ts";
 
 /** `invoked` and `completed` are indices of the history. */
 type Operation = Call & Completion & { readonly client: number; readonly invoked: number; readonly completed: number };
 
-export function checkHistory(events: readonly HistoryEvent[]): readonly Check[] {
+/** `healIndex` is the index of the first call after the heal. Only such calls can show all that the faults have undone. */
+export function checkHistory(events: readonly HistoryEvent[], healIndex: number): readonly Check[] {
   const operations = operationsOf(events);
   const count = operations.filter(({ f, type }) => f === "cas" && type === "ok").length;
   const detail = findUnwritten(operations) ?? findReordered(operations, events.length);
+  const answered = operations.filter(
+    ({ invoked, type, error }) => invoked >= healIndex && (type === "ok" || error === "higher" || error === "lower"),
+  );
+  const noWrite = answered.some(({ f }) => f === "cas") ? undefined : "no write after the heal had a result";
+  const noRead = answered.some(({ f }) => f === "read") ? undefined : "no read after the heal had a result";
   return [
-    requiredCheck({ name: "linearizableWrites", unit: "successful writes", count, detail }),
-    requiredCheck({ name: "readYourWrites", unit: "reads after an own write", ...checkReadsAfter("cas", operations) }),
-    requiredCheck({ name: "monotonicReads", unit: "reads after an own read", ...checkReadsAfter("read", operations) }),
+    requiredCheck({ name: "linearizableWrites", unit: "successful writes", incomplete: noWrite, count, detail }),
+    requiredCheck({ name: "readYourWrites", unit: "reads after an own write", incomplete: noRead, ...checkReadsAfter("cas", operations) }),
+    requiredCheck({ name: "monotonicReads", unit: "reads after an own read", incomplete: noRead, ...checkReadsAfter("read", operations) }),
   ];
 }
 
-const requiredCheck = ({ detail, ...counted }: Pick<Check, "name" | "unit" | "count"> & { readonly detail: string | undefined }): Check =>
+const requiredCheck = ({ detail, ...counted }: Observation & { readonly detail: string | undefined }): Check =>
   checkOf({ ...counted, isRequired: true, violation: detail === undefined ? undefined : { kind: "safety", detail } });
 
 /** In the order of completion. A call that is still open is indefinite. */

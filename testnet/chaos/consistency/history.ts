@@ -14,7 +14,9 @@ export interface Completion {
 }
 
 /** A client has one call at a time, so a completion belongs to its last invocation. */
-export type HistoryEvent = Call & (Completion | { readonly type: "invoke" }) & { readonly client: number; readonly atMs: number };
+export type ClientEvent = Call & (Completion | { readonly type: "invoke" }) & { readonly client: number };
+
+export type HistoryEvent = ClientEvent & { readonly atMs: number };
 
 /** One EDN map on each line. Jepsen's processes end with an indefinite call, so the client then goes on as a new one. */
 export function formatHistory(events: readonly HistoryEvent[], clients: number): string {

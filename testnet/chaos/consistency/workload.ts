@@ -13,7 +13,7 @@ import { ED25519 } from "../chain.ts";
 import { actorsOf } from "./accounts.ts";
 import { checkHistory } from "./checks.ts";
 import { createFailover } from "./failover.ts";
-import { type Call, formatHistory, type HistoryEvent } from "./history.ts";
+import { type Call, type ClientEvent, formatHistory, type HistoryEvent } from "./history.ts";
 import { callRegister } from "./register.ts";
 
 export interface ConsistencyResult extends Omit<Verdict, "outcome"> {
@@ -40,7 +40,12 @@ export async function runConsistency(options: ConsistencyOptions): Promise<Consi
   const events: HistoryEvent[] = [];
   const actors = actorsOf({ scenario, ed25519: ED25519 });
   const startMs = performance.now();
-  const failovers = await Promise.all(actors.map((actor, index) => runClient(options, { actor, index, events, startMs })));
+  let healIndex = 0;
+  const record: OneClient["record"] = (event) => {
+    events.push({ ...event, atMs: performance.now() - startMs });
+    if (!options.isHealed()) healIndex = events.length;
+  };
+  const failovers = await Promise.all(actors.map((actor, index) => runClient(options, { actor, index, record })));
   const effects = {
     path: "workload.consistency",
     fault: "clients lose their nodes",
@@ -48,18 +53,17 @@ export async function runConsistency(options: ConsistencyOptions): Promise<Consi
     unit: "failovers",
     isOptional: scenario.weights.length === 1,
   };
-  return { checks: checkHistory(events), faults: [effects], history: formatHistory(events, actors.length) };
+  return { checks: checkHistory(events, healIndex), faults: [effects], history: formatHistory(events, actors.length) };
 }
 
 interface OneClient {
   readonly actor: Actor;
   readonly index: number;
-  readonly events: HistoryEvent[];
-  readonly startMs: number;
+  readonly record: (event: ClientEvent) => void;
 }
 
 /** Resolves with the number of its failovers. */
-async function runClient(options: ConsistencyOptions, { actor, index, events, startMs }: OneClient): Promise<number> {
+async function runClient(options: ConsistencyOptions, { actor, index, record }: OneClient): Promise<number> {
   const { scenario, chainId, serving, noteSubmitted, isHealed } = options;
   const signal = AbortSignal.any([options.signal]);
   const stream = createStream(scenario.seed, `consistency client ${index}`);
@@ -72,9 +76,9 @@ async function runClient(options: ConsistencyOptions, { actor, index, events, st
 
   async function perform(call: Call): Promise<void> {
     if (stream.chance(FAILOVER_CHANCE) || isHealed()) failover.cut();
-    events.push({ ...call, type: "invoke", client: index, atMs: performance.now() - startMs });
+    record({ ...call, type: "invoke", client: index });
     const completion = await callRegister(client, call, { signal, onSigned: ({ bytes }) => noteSubmitted(bytes) });
-    events.push({ ...call, ...completion, client: index, atMs: performance.now() - startMs });
+    record({ ...call, ...completion, client: index });
     known = completion.value ?? known;
     failover.restore();
   }

@@ -19,7 +19,7 @@ function historyOf(text: string): readonly HistoryEvent[] {
   });
 }
 
-const violatedBy = (text: string) => checkHistory(historyOf(text)).flatMap(({ name, outcome }) => (outcome === "violated" ? name : []));
+const violatedBy = (text: string) => checkHistory(historyOf(text), 0).flatMap(({ name, outcome }) => (outcome === "violated" ? name : []));
 
 t.test("CF13: each anomaly violates its check, and what the model allows violates none", async (t) => {
   const cases = [
@@ -37,7 +37,22 @@ t.test("CF13: each anomaly violates its check, and what the model allows violate
     ["a height goes back", "b read, b 0 @5, b read, b 0 @4", "monotonicReads"],
   ];
   for (const [title, text, ...violated] of cases) t.same(violatedBy(text), violated, title);
-  t.has(checkHistory(historyOf("a cas 0, a info")), new Array(3).fill({ outcome: "unchecked", isRequired: true }));
+  t.has(checkHistory(historyOf("a cas 0, a info"), 0), new Array(3).fill({ outcome: "unchecked", isRequired: true }));
+});
+
+t.test("CF13: a check is unchecked unless a call that began after the heal has a result", async (t) => {
+  const before = "a cas 0, a ok, a read, a 1, a read, a 1, b cas 0";
+  const cases = [
+    ["b higher, a cas 1, a info, a cas 1, a never, a read, a never", "unchecked unchecked unchecked"],
+    ["a cas 1, a info, a read, a 1", "unchecked held held"],
+    ["a cas 0, a higher, a read, a never", "held unchecked unchecked"],
+    ["a cas 1, a ok, a read, a 2", "held held held"],
+    ["b ok", "violated unchecked unchecked"],
+  ];
+  for (const [after, expected] of cases) {
+    const checks = checkHistory(historyOf(`${before}, ${after}`), historyOf(before).length);
+    t.equal(checks.map(({ outcome }) => outcome).join(" "), expected, after);
+  }
 });
 
 /** Tries every order. */
