@@ -6,7 +6,7 @@ export interface OpenFile {
   readonly size: number;
   /** Writes all parts at the end, with one call. */
   append(parts: readonly Uint8Array[]): void;
-  /** Overwrites `bytes.length` bytes; used for files of fixed size, and to write the same bytes again (V10). */
+  /** Overwrites `bytes.length` bytes, and extends a file that is too short. V10 uses it to write the same bytes again. */
   writeAt(bytes: Uint8Array, position: number): void;
   /** Reads up to `length` bytes; fewer at the end of the file. The caller owns the result. */
   read(position: number, length: number): Uint8Array;

@@ -48,24 +48,18 @@ class RealFile implements OpenFile {
     for (const part of parts) length += part.length;
     const written = this.#named(() => fs.writevSync(this.#descriptor, parts, this.#size));
     this.#size += written;
-    if (written < length) this.#appendRest(Buffer.concat(parts).subarray(written));
+    if (written < length) this.writeAt(Buffer.concat(parts).subarray(written), this.#size);
   }
 
   /** Continues after a short write, which happens when the disk is almost full. The next write reports the cause. */
-  #appendRest(rest: Uint8Array): void {
+  writeAt(bytes: Uint8Array, position: number): void {
     let offset = 0;
-    while (offset < rest.length) {
-      const written = this.#named(() => fs.writeSync(this.#descriptor, rest, offset, rest.length - offset, this.#size));
+    while (offset < bytes.length) {
+      const written = this.#named(() => fs.writeSync(this.#descriptor, bytes, offset, bytes.length - offset, position + offset));
       if (written === 0) throw new Error(`${this.path}: the system wrote nothing`);
       offset += written;
-      this.#size += written;
+      this.#size = Math.max(this.#size, position + offset);
     }
-  }
-
-  writeAt(bytes: Uint8Array, position: number): void {
-    const written = this.#named(() => fs.writeSync(this.#descriptor, bytes, 0, bytes.length, position));
-    if (written < bytes.length) throw new Error(`${this.path}: the system wrote ${written} of ${bytes.length} bytes`);
-    this.#size = Math.max(this.#size, position + bytes.length);
   }
 
   read(position: number, length: number): Uint8Array {

@@ -9,6 +9,7 @@ import { MarketEvents } from "../../modules/markets/node/event_store.ts";
 import { writeError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { failCommits, fillQuota, sqliteFull, sqliteIoError } from "../support/synced_databases.ts";
@@ -41,6 +42,20 @@ t.test("fullDiskOf: a full quota is waited for and a limit on files is not, in e
     t.strictSame(fullDiskOf(failure), isWorthWaiting === undefined ? undefined : { path: "/data/journal", isWorthWaiting }, name);
     t.match(failure.message, isWorthWaiting === undefined ? /check the disk/ : /free space on/, name);
   }
+});
+
+t.test("writeAt: a short write is continued, so that it ends whole or with the system's error", async (t) => {
+  const file = createRealFiles().create(`${t.testdir()}/blocks`);
+  const { writeSync } = fs;
+  let free = 4;
+  fs.writeSync = (descriptor, bytes, offset, _length, position) => {
+    if (free-- === 0) throw Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    return writeSync(descriptor, bytes, offset, 1, position);
+  };
+  const [first, second] = [0, 3].map((position) => thrownBy(() => file.writeAt(Uint8Array.of(1, 2, 3), position)));
+  fs.writeSync = writeSync;
+  t.same([first, fullDiskOf(second)?.isWorthWaiting, [...file.read(0, 6)]], [undefined, true, [1, 2, 3, 1]]);
+  file.close();
 });
 
 t.test("fullDiskOf: a full database is recognised in the errors of exec and of run", async (t) => {
