@@ -16,6 +16,7 @@ import { createLimiter } from "./limiter.ts";
 export interface NodesOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax"> {
   /** At least one. */
   readonly urls: readonly string[];
+  readonly onConnected?: (node: Node) => void;
   /** Undefined: the first node that answers chooses the chain (CL16). */
   readonly chainId: ChainId | undefined;
   readonly requestDeadlineMs: number;
@@ -145,7 +146,10 @@ function createEndpoints(options: NodesOptions): readonly Endpoint[] {
     const light = createNodeLightClient({ ...options, rpc, chainId, checkpoint }, knowledge);
     progress = new NodeProgress(chain.genesis.parameters.heartbeatMs);
     onProgress(last, performance.now());
-    return { ok: true, chain, connection, rpc, call: createRouteCaller(connection), light, progress, hasHeaders: () => last !== undefined };
+    const call = createRouteCaller(connection);
+    const node: Node = { ok: true, chain, connection, rpc, call, light, progress, hasHeaders: () => last !== undefined };
+    options.onConnected?.(node);
+    return node;
   }
 
   return options.urls.map((baseUrl) => {

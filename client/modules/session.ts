@@ -10,7 +10,7 @@ import { DEFAULT_URL } from "../testnet.ts";
 import { type CheckModules, createModuleCheck } from "./activation.ts";
 import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
-import { createNodes, type Nodes } from "./nodes.ts";
+import { createNodes, type Node, type Nodes } from "./nodes.ts";
 import { createProgressCheck } from "./progress.ts";
 
 export interface ClientOptions
@@ -43,6 +43,10 @@ export interface Session {
   readonly checkProgress: ReturnType<typeof createProgressCheck>;
   readonly checkModules: CheckModules;
   readonly seen: SeenHeights;
+  /** For extensions of earlier releases: `seen.written`. */
+  writtenHeight: number;
+  /** For extensions of earlier releases: each node's `progress.height`. */
+  readonly executedHeights: Map<Node, number>;
 }
 
 const OPTION_KEYS = [
@@ -82,14 +86,25 @@ export function createSession(given: ClientOptions): Session {
     throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);
   const chainId = given.chainId === undefined ? undefined : idOf<ChainId>(given.chainId, "chainId");
   const options = { ...given, deadlineMs, requestDeadlineMs };
-  const nodes = createNodes({ ...options, urls, chainId });
+  const connected: Node[] = [];
+  const nodes = createNodes({ ...options, urls, chainId, onConnected: (node) => connected.push(node) });
+  const seen = new SeenHeights();
   return {
     options,
     signer: signerOf(given.account),
     nodes,
     checkProgress: createProgressCheck(nodes),
     checkModules: createModuleCheck(),
-    seen: new SeenHeights(),
+    seen,
+    get writtenHeight() {
+      return seen.written;
+    },
+    set writtenHeight(height) {
+      seen.noteWritten({ height, isProven: false });
+    },
+    get executedHeights() {
+      return new Map(connected.map((node) => [node, node.progress.height]));
+    },
   };
 }
 
