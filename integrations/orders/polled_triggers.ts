@@ -140,7 +140,7 @@ export class PolledTriggers<Data> {
         version && isWaitingTrigger(version) ? ends.find(({ id, market }) => id === version.id && market >= version.market) : undefined;
       const signed = order.request?.signed?.placement;
       const [ofSigned, ofAccepted] = [endOf(signed), endOf(order.placement)];
-      if (ofAccepted?.terms) this.#noteMove(order, { ...ofAccepted, ...ofAccepted.terms, subaccount });
+      if (ofAccepted?.terms) this.#noteMove(order, { ...ofAccepted, ...ofAccepted.terms, subaccount, orderId: undefined });
       for (const each of [ofSigned, ofAccepted]) if (each?.terms?.persists && each.orderId !== null) this.#noteOrderId(order, each.orderId);
       // OM5: while a replacement is under way, a cancel may be its first half.
       const isReplaced = signed !== undefined && ofAccepted?.why === "cancelled";
