@@ -11,7 +11,10 @@ const SUBJECTS = [
   { type: "started", unit: "starts", names: ["noCrash"] },
 ] as const;
 
-export function createEpochCounts(): { observe(event: TraceEvent): void; read(): Omit<Verdict, "outcome"> } {
+export function createEpochCounts(): {
+  observe(event: TraceEvent): void;
+  read(run: { readonly isCutShort: boolean }): Omit<Verdict, "outcome">;
+} {
   const counts = new Map<TraceEventType, number>();
   let kills = 0;
   return {
@@ -19,9 +22,12 @@ export function createEpochCounts(): { observe(event: TraceEvent): void; read():
       counts.set(event.type, (counts.get(event.type) ?? 0) + 1);
       if (event.type === "stopped" && event.why === "crash") kills++;
     },
-    read: () => ({
+    read: ({ isCutShort }) => ({
       checks: SUBJECTS.flatMap(({ type, unit, names }) =>
-        names.map((name) => checkOf({ name, count: counts.get(type) ?? 0, unit, isRequired: true })),
+        names.map((name) => {
+          const incomplete = isCutShort && name === "progress" ? "a violation ended the run" : undefined;
+          return checkOf({ name, count: counts.get(type) ?? 0, unit, isRequired: true, incomplete });
+        }),
       ),
       faults: kills === 0 ? [] : [{ path: "script", fault: "the script kills nodes", count: kills, unit: "kills", isOptional: false }],
     }),

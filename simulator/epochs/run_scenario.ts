@@ -119,7 +119,12 @@ export function beginEpochScenario(
       const executing = (plan.stateSyncNodes ?? []).filter((node) => !joined.has(node));
       if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
       violation ??= watch.unmet(scheduler.nowUs);
-      return { ...counts.read(), violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
+      return {
+        ...counts.read({ isCutShort: violation !== undefined }),
+        violation,
+        simulatedMs: Math.round(scheduler.nowUs / 1_000),
+        height: Math.max(...heights),
+      };
     },
   };
 }

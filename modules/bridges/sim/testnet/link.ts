@@ -5,6 +5,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
+import { createPacedClock } from "../../../../testnet/chaos/paced_clock.ts";
 import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
@@ -72,9 +73,9 @@ export const isOpen = async (link: Link): Promise<boolean> => (await recordsOf(l
 export const isDrained = async (link: Link): Promise<boolean> =>
   (await recordsOf(link)).every(({ sent, settled, openClaims }) => sent === settled && openClaims === 0);
 
-/** False if it is not so within the time. A chain that cannot be read is asked again. */
+/** False if it is not so within the time, which slow responses stretch (CF9). A chain that cannot be read is asked again. */
 export async function isSoWithin(ms: number, isSo: () => Promise<boolean>, signal?: AbortSignal): Promise<boolean> {
-  for (const untilMs = runningMs() + ms; runningMs() < untilMs && signal?.aborted !== true; await sleep(POLL_MS))
+  for (const paced = createPacedClock(POLL_MS); paced(runningMs()) < ms && signal?.aborted !== true; await sleep(POLL_MS))
     if (await orUndefined(isSo())) return true;
   return false;
 }
