@@ -103,6 +103,9 @@ export async function* followEventsOf(
   let pauseMs = PAUSE_MS_MIN;
   /** The refusal of a node that no longer has the next events. */
   let lost: RpcFailure | undefined;
+  /** The nodes whose history begins after the next block, the earliest first. */
+  const later: { readonly source: (typeof sources)[number]; readonly failure: RpcFailure }[] = [];
+  const beginsLater = (failure: RpcFailure): boolean => firstHeightOf(failure) > (cursor.next ?? 0);
   for (let source = sources.shift(); source !== undefined && signal?.aborted !== true; source = sources.shift()) {
     const refutation = await source.refuteCursor();
     if (refutation !== undefined) return yield { type: "refused", failure: refutation };
@@ -111,15 +114,25 @@ export async function* followEventsOf(
     const isRefused = failure !== undefined && !canRetry(failure) && source.isLasting(failure);
     source.isNoNode = failure !== undefined && !canRetry(failure) && !isRefused;
     lost = isRefused && hasMovedOn(failure, options) ? failure : hasWorked ? undefined : lost;
+    if (isRefused && beginsLater(failure)) later.push({ source, failure });
+    later.sort((left, right) => firstHeightOf(left.failure) - firstHeightOf(right.failure));
+    for (; later[0] !== undefined && !beginsLater(later[0].failure); later.shift()) sources.push(later[0].source);
     const ending =
       isRefused && sources.length === 0 ? failure : sources.every(isOfNoUse) && (isRefused || source.isNoNode) ? lost : undefined;
-    if (ending !== undefined) return yield { type: "refused", failure: ending };
+    if (ending !== undefined) return yield { type: "refused", failure: later[0]?.failure ?? ending };
     if (isRefused) continue;
     sources.push(source);
     if (hasWorked) pauseMs = PAUSE_MS_MIN;
     await pause(Math.max(pauseMs / sources.length, failure === undefined || sources.length > 1 ? 0 : retryAfterMsOf(failure)), signal);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
   }
+}
+
+/** The first block of a node that has refused earlier events, and 0 for any other failure. */
+export function firstHeightOf(failure: RpcFailure | undefined): number {
+  if (failure?.type !== "refused") return 0;
+  // A node whose history of events begins after its blocks names that height only in its message.
+  return failure.history?.oldestHeight ?? Number(/^this node knows \w+ from height (\d+) on/.exec(failure.message)?.[1] ?? 0);
 }
 
 /** Whether the node no longer has the next events. It keeps those of depth for its latest blocks only. */

@@ -1,6 +1,6 @@
 /** Applies the chain's events to a gateway's orders, a block at a time (OM2). Where no node has them, the state stands in (OM14). */
 
-import { pause } from "../../client/events.ts";
+import { firstHeightOf, pause } from "../../client/events.ts";
 import { isOfNode, type RpcFailure } from "../../client/http.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import { ClientError } from "../../client/modules/errors.ts";
@@ -81,7 +81,7 @@ export class Follower<Data> {
         await (isFirst ? this.#firstStream(ending) : this.#stream(ending));
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
-        const firstHeight = firstHeightOf(error);
+        const firstHeight = firstHeightOf(error.cause as RpcFailure | undefined);
         if (firstHeight > this.#eventsHeight + 1) this.#skipTo(firstHeight - 1);
         else if (isFirst) throw error;
         // The SDK waits out a node or its proxy only for a stream that has worked, and this one continues such a stream.
@@ -217,12 +217,4 @@ export class Follower<Data> {
     }
     return undefined;
   }
-}
-
-/** The first block of a node that has refused earlier events, and 0 for any other error. */
-function firstHeightOf(error: ClientError): number {
-  const failure = error.cause as RpcFailure | undefined;
-  if (failure?.type !== "refused") return 0;
-  // A node whose history of events begins after its blocks names that height only in its message.
-  return failure.history?.oldestHeight ?? Number(/^this node knows \w+ from height (\d+) on/.exec(failure.message)?.[1] ?? 0);
 }

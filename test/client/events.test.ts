@@ -1,7 +1,9 @@
 /** Following a node's own handlers over both kinds of connection, which break: every event once, in order, without a gap. */
 
 import t, { type Test } from "tap";
+import { followEventsOf } from "../../client/events.ts";
 import { type ChainEvent, type FollowEventsOptions, followEvents } from "../../client/index.ts";
+import { failureResponse, pruned } from "../../node/rpc/http/errors.ts";
 import { type RpcServer, startRpcServer } from "../../node/rpc/http/server.ts";
 import { Height } from "../../types/ids.ts";
 import { growing, PAYEE, sender } from "../node/rpc/growing_node.ts";
@@ -82,4 +84,27 @@ t.test("followEvents: without `from`, it outlasts a proxy that answers for a res
   const { url: baseUrl } = await serve(t, app);
   const proxied: FollowEventsOptions["fetch"] = async (url, init) => answers.shift() ?? fetch(url, init);
   t.same(await take(1, { baseUrl, fetch: proxied, types: ["block"] }, () => undefined), ["block 3"]);
+});
+
+/** Follows from block 3. Each node has the blocks from `first` to `last`, and is of no use after those. */
+async function followRanges(...nodes: { first: number; last: number }[]): Promise<unknown[]> {
+  async function fetch(url: string): Promise<Response> {
+    const { pathname, searchParams } = new URL(url);
+    const [{ first, last }, height] = [nodes[pathname.split("/")[1]], Number(searchParams.get("from"))];
+    if (height < first) return failureResponse(pruned(height, { oldestHeight: first, peers: [] }));
+    if (height > last) return new Response("", { status: 401 });
+    return new Response(`event: block\ndata: ${JSON.stringify({ height, hash: "11".repeat(32), timeMs: 1, transactionCount: 0 })}\n\n`);
+  }
+  // A password rules out WebSockets.
+  const sources = nodes.map((_, at) => ({ baseUrl: `http://user:password@node.invalid/${at}` }));
+  const events = await Array.fromAsync(followEventsOf(sources, { from: 3, fetch }));
+  return events.map(({ height, failure }) => height ?? `refused ${failure.history?.oldestHeight ?? failure.httpStatus}`);
+}
+
+t.test("CL13: a stream returns to a node that has only lacked earlier blocks", async (t) => {
+  t.same(await followRanges({ first: 4, last: 5 }, { first: 1, last: 3 }), [3, 4, 5, "refused 401"]);
+});
+
+t.test("CL13: if no node has the next block, the refusal names the earliest that one has", async (t) => {
+  t.same(await followRanges(...[20, 10, 30].map((first) => ({ first, last: 40 }))), ["refused 10"]);
 });
