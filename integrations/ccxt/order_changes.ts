@@ -4,7 +4,7 @@ import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../../clie
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
-import { hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
+import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
 import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
 import { type Account, EMPTY_ACCOUNT, type Plan, planChange, planPlacement, sealingOf } from "../../modules/margin/client/planner.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
@@ -134,7 +134,7 @@ export async function editOrder(
     market.isContract ? readAccount(connection, old) : EMPTY_ACCOUNT,
     connection.rules(),
   ]);
-  const marginVersion = order.marginVersion ?? (old.isTrigger ? await connection.margin.version() : 1);
+  const marginVersion = old.isTrigger ? await connection.margin.version(FOR_AMENDING) : (order.marginVersion ?? 1);
   const change = { old: placedOf(old, openSize), next: withSubaccount(order), keepsSize: !isGiven(amount) };
   const mustReplace = order.clientId !== undefined && chainIdOf(order.clientId, named) !== named.id;
   const plan = planChange(account, change, { shrinking, marginVersion }, { newId: () => order.id, mustReplace });

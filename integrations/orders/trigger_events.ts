@@ -6,7 +6,7 @@ import type { Client } from "../../client/modules/client.ts";
 import { inputError, orThrow } from "../../client/modules/errors.ts";
 import type { Failure } from "../../client/modules/failures.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
-import { canAmendTriggers } from "../../modules/margin/client/earlier_chains.ts";
+import { canAmendTriggers, FOR_AMENDING } from "../../modules/margin/client/earlier_chains.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { placedTermsOf } from "../../modules/margin/wire/trigger_events.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
@@ -74,7 +74,7 @@ export async function findUpdate(
   account: SubaccountId,
   { sequence, change }: Pick<TriggerChange, "change"> & { readonly sequence: number },
 ) {
-  if (!canAmendTriggers(await context.version())) return undefined;
+  if (!canAmendTriggers(await context.version(FOR_AMENDING))) return undefined;
   for await (const { fields } of eventsOf(context.module.events.triggerUpdated, account)) {
     if (fields.sequence === sequence && fields.change === change) return fields;
     if (fields.sequence <= sequence && fields.change === "placed") break;

@@ -10,7 +10,7 @@ import type { OperationOptions, ProvableReceipt } from "../../../client/modules/
 import { parsePercent } from "../../../client/units.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
-import { isUnlinkedExitOf, mayBeUnlinkedExit, unusedExitsOf } from "./earlier_chains.ts";
+import { FOR_AMENDING, FOR_PLACING, isUnlinkedExitOf, mayBeUnlinkedExit, unusedExitsOf } from "./earlier_chains.ts";
 import { exitsOf } from "./exits.ts";
 import { feeTiersOf } from "./fees.ts";
 import { type Entry, placedOfOrder, placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
@@ -102,7 +102,8 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   const old = placedOfOrder(resting, owner.number);
   const bracket = exitsOf(old, (await context.funded(account)).triggers);
   // Neither rule is read unless it matters.
-  const rules = { shrinking: keptSize !== undefined, marginVersion: bracket.length > 0 ? await context.version() : 1 };
+  const purpose = request.size === undefined ? FOR_PLACING : FOR_AMENDING;
+  const rules = { shrinking: keptSize !== undefined, marginVersion: bracket.length > 0 ? await context.version(purpose) : 1 };
   let triggers = bracket;
   function operationsFor(changed: { readonly price?: number; readonly size: number }): Operations {
     const plan = planChange({ ...EMPTY_ACCOUNT, triggers: bracket }, { old, next: { ...old, ...changed } }, rules, { resizesExits: true });

@@ -8,13 +8,14 @@ import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, ModuleOperation, ProvableReceipt, ReadOptions, TransactionOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
-import { moduleVersion } from "../../../client/modules/versions.ts";
+import { moduleVersion, type VersionOptions } from "../../../client/modules/versions.ts";
 import { InputError } from "../../../client/units.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { margin as api } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
+import { FOR_PLACING } from "./earlier_chains.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import type { MarginAccountId, Output, StoredContract } from "./views.ts";
 
@@ -81,9 +82,9 @@ export class MarginContext extends MarketsContext {
     }
   }
 
-  /** The version of margin on the chain. */
-  version(): Promise<number> {
-    return moduleVersion(this.client, api);
+  /** The version of margin on the chain. Without `FOR_AMENDING`, it may miss an upgrade of the last seconds (AM4). */
+  version(options?: VersionOptions): Promise<number> {
+    return moduleVersion(this.client, api, { ...FOR_PLACING, ...options });
   }
 
   /** The operation in the form that the chain's version accepts. */

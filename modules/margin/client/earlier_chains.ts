@@ -5,6 +5,10 @@ import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import type { Entry, Placed, StoredTrigger, Terms } from "./order_terms.ts";
 import { BRACKET_ID_FIRST, bracketIdsOf } from "./terms.ts";
 
+/** Options of `moduleVersion`. Only the change of a trigger is worth a request to learn of version 3 at once. */
+export const FOR_PLACING = { sufficient: 2 };
+export const FOR_AMENDING = { sufficient: 3 };
+
 export const canAmendTriggers = (version: number): boolean => version >= 3;
 
 export const canCancelAllTriggers = (version: number): boolean => version >= 3;

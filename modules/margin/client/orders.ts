@@ -17,7 +17,7 @@ import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
-import { hasTriggerOptions } from "./earlier_chains.ts";
+import { FOR_AMENDING, hasTriggerOptions } from "./earlier_chains.ts";
 import { placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import { cancelTriggerOf, planChange, planPlacement } from "./planner.ts";
 import { amendedTriggerOf, BRACKET_ID_FIRST, type TriggerAmendment, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
@@ -182,7 +182,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   const health = await context.funded({ owner, subaccount });
   const old = health.triggers.find((each) => each.id === id);
   if (old === undefined) throw notSent("orderNotFound", noTriggerMessage(id));
-  const [{ market, stored }, marginVersion] = await Promise.all([context.contract(old.market), context.version()]);
+  const [{ market, stored }, marginVersion] = await Promise.all([context.contract(old.market), context.version(FOR_AMENDING)]);
   const next = asInput(() => amendedTriggerOf(market, old, request, stored.mark));
   checkTrigger(next, 0);
   const change = { old: placedOfTrigger(old, subaccount), next: placedOfTrigger(next, subaccount), keepsSize: size === undefined };

@@ -15,7 +15,7 @@ import type { Signer } from "../../../client/signer.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../api.ts";
-import { unusedExitsOf } from "../client/earlier_chains.ts";
+import { FOR_AMENDING, FOR_PLACING, unusedExitsOf } from "../client/earlier_chains.ts";
 import { placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
 import { cancelTriggerOf, type Operations, type Plan, planChange, planPlacement, type Rules, sealingOf } from "../client/planner.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
@@ -109,7 +109,7 @@ async function rulesFor(context: MarketsContext, steps: readonly Step[]): Promis
   );
   const [features, marginVersion] = await Promise.all([
     mayShrink ? featuresOf(context) : undefined,
-    hasTriggers ? moduleVersion(context.client, margin) : 1,
+    hasTriggers ? moduleVersion(context.client, margin, steps.some(({ type }) => type === "amend") ? FOR_AMENDING : FOR_PLACING) : 1,
   ]);
   return { shrinking: features?.shrinking === true, marginVersion };
 }

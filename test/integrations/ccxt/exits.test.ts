@@ -244,3 +244,20 @@ t.test("AM2: a fill fails the replacement of a stop, and not a change of its pri
   ];
   for (const [change, message] of bad) await t.rejects(perps.amendTrigger({ id, ...change }), { reason: "badInput", message });
 });
+
+t.test("AM4: on version 2, only a change of a trigger asks for the version again", async (t) => {
+  const { faults, perps } = await openLong(t);
+  const nowMs = performance.now();
+  t.capture(performance, "now", () => nowMs);
+  const place = () => perps.trigger({ ...OWN, kind: "stop", triggerPrice: "98" });
+  const { id } = await place();
+  let reads = 0;
+  faults.answer = (url) => {
+    if (url.endsWith("/v1/modules")) reads++;
+  };
+  await place();
+  await perps.amend({ id: (await perps.buy(BRACKET)).id, price: "98", sealed: false, ...FAST });
+  t.equal(reads, 0);
+  await perps.amendTrigger({ id, triggerPrice: "97", ...FAST });
+  t.equal(reads, 1);
+});
