@@ -2,6 +2,7 @@
  *  sent. A read after the cancel includes its block. */
 
 import { cancelAfter, cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
+import { URGENT } from "../../client/markets/cancel.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
 import { cancelAllTriggersOf, cancelTriggerOf } from "../../modules/margin/client/planner.ts";
@@ -115,10 +116,21 @@ async function cancelAllOf(connection: Connection, account: SubaccountId, wanted
   // X65: the order of a liquidation cannot be cancelled.
   const list = async () => (await listOpen(connection, account, wanted)).filter(({ terms }) => originOfOrderId(terms.id) !== "liquidation");
   const before = (await list().catch(unlessUnknown)) ?? [];
-  const height = await sendMassCancel(connection, account, wanted).catch((error) => rethrow(error, before));
+  let denial: ClientError | undefined;
+  const height = await sendMassCancel(connection, account, wanted).catch((error) => {
+    if (!(error instanceof ClientError) || error.reason !== "noRight") rethrow(error, before);
+    denial = error;
+    return undefined;
+  });
   // An order may have been filled since it was listed, which the node says once it has indexed the block.
   if (height !== undefined && before.length > 0) await lookup.awaitIndex(account, height);
   const after = new Map((await list()).map((found) => [idTextOf(found.terms), found]));
+  const resting = [...after.values()].filter(({ terms, state }) => !terms.isTrigger && state === "open");
+  // CL42: a new tick has passed the symbol on, so the cancel has named the wrong market.
+  const moved = resting.find(({ terms }) => terms.market > (wanted.market?.market ?? terms.market));
+  if (moved !== undefined) return cancelAllOf(connection, account, { ...wanted, market: await connection.marketAt(moved.terms.market) });
+  // X10: an agent for one market may not cancel in all, but it may cancel each of its triggers.
+  if (denial !== undefined && resting.length > 0) throw denial;
   async function end(found: Found): Promise<Found | undefined> {
     if (!found.terms.isTrigger && found.state === "open") return afterCancel(connection, found, 0);
     // The lookup waits for the node's index only if it knows the trigger.
@@ -139,7 +151,7 @@ async function sendMassCancel(
   wanted: Parameters<typeof listOpen>[2],
 ): Promise<number | undefined> {
   const scope = { subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS };
-  const marginVersion = triggerFilterIn(wanted.params) === true ? await connection.margin.version() : undefined;
+  const marginVersion = triggerFilterIn(wanted.params) === true ? await connection.margin.version(URGENT) : undefined;
   if (marginVersion === 0) return undefined;
   const operation = marginVersion === undefined ? cancelAllOperation(scope) : cancelAllTriggersOf(scope, { marginVersion });
   return (await sendCancel(connection, [operation]).catch(unlessNothingOpen))?.height;

@@ -2,6 +2,7 @@
 
 import t, { type Test } from "tap";
 import { testnetAccount } from "../../../client/index.ts";
+import { serve, setAgent } from "../../../client/market_operations.ts";
 import { BTC } from "../../../modules/margin/test/margin_fixture.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { until } from "../fix/ledger_venue.ts";
@@ -243,6 +244,20 @@ t.test("AM2: a fill fails the replacement of a stop, and not a change of its pri
     [{ limit: "98" }, /must not be above/],
   ];
   for (const [change, message] of bad) await t.rejects(perps.amendTrigger({ id, ...change }), { reason: "badInput", message });
+});
+
+t.test("CL44: an agent for one market cancels its stops without naming that market", { skip: skipWithout("ccxt") }, async (t) => {
+  const { clientOf, configOf, perps, sizes } = await openLong(t, 3);
+  await clientOf(3).send([serve({ owner: testnetAccount(2).id, subaccount: 1 })], FAST);
+  await clientOf(2).send([setAgent({ subaccount: 1, key: testnetAccount(3).id, rights: "trade", market: BTC })], FAST);
+  const bot = new (await import("../../../scripts/entries/ccxt.ts")).sealstone(configOf(3));
+  for (const params of [{}, { trigger: true }]) {
+    await perps.trigger({ ...OWN, kind: "stop", triggerPrice: "98" });
+    t.hasStrict(await bot.cancelAllOrders(undefined, params), [{ status: "canceled" }]);
+    t.same(await sizes(), []);
+  }
+  await perps.buy({ ...OWN, size: "1", price: "99" });
+  await t.rejects(bot.cancelAllOrders(), { name: "PermissionDenied" });
 });
 
 t.test("AM4: on version 2, only a change of a trigger asks for the version again", async (t) => {

@@ -69,3 +69,16 @@ t.test("CL42: orders and books go on in the new market without loadMarkets", WIT
     t.same((await bot.fetchOrderBook(symbol)).bids, []);
   }
 });
+
+t.test("CL42: cancelAllOrders ends the orders of a market that the bot does not know yet", WITH_CCXT, async (t) => {
+  const { fixture, faults, configOf, bot, openBot } = await openTraded(t);
+  fixture.second();
+  const other = await openBot();
+  const { fetch } = configOf(2).options.client;
+  const { id } = await other.createOrder(PAIR, "limit", "buy", 1, 99.95);
+  // The old book still seems to have orders, so the bot does not look for a successor.
+  const [old, next] = [SPOT, other.market(PAIR).numericId].map((market) => `/${market}/book`);
+  faults.answer = (url, init) => (url.includes(old) ? fetch(url.replace(old, next), init) : undefined);
+  t.hasStrict(await bot.cancelAllOrders(PAIR), [{ id, status: "canceled" }]);
+  t.same((await other.fetchOrderBook(PAIR)).bids, []);
+});
