@@ -181,10 +181,18 @@ async function connectAgent({ clients, owner, subaccounts }: GatewayOptions, kin
   );
 }
 
+/** HG5: responses leave out a market that the listing lacks, so one is made again if a new tick has moved a trigger there. */
+async function withMovedTriggers({ manager, listing, chain }: Context, respond: () => unknown): Promise<unknown> {
+  const response = await respond();
+  if ([...manager.orders.triggers].every(({ placement }) => !placement || listing.ofMarket(placement.market))) return response;
+  await chain.catalog.within(0);
+  return respond();
+}
+
 function apiOf(context: Context, { fail, signal, publicKey, log }: Lifetime & Pick<GatewayOptions, "publicKey" | "log">): Api {
   const handlers = {
     action: createExchange(context, publicKey),
-    info: (json: unknown, version: ApiVersion) => respondToInfo(contextUnder(context, version), json),
+    info: (json: unknown, version: ApiVersion) => withMovedTriggers(context, () => respondToInfo(contextUnder(context, version), json)),
   };
   const free: Record<keyof typeof handlers, number> = { action: LIMITS.actions, info: LIMITS.reads };
   const feed = new MarketFeed(context.client);

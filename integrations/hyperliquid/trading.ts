@@ -191,7 +191,14 @@ async function nextUpdate(run: Run): Promise<boolean> {
 
 function findOwn(context: Context, market: Listed, oid: number | string): Order<Data> | undefined {
   const order = findOrder(context, oid);
-  return order !== undefined && isSameCoin(context, market, termsOf(order)?.market) ? order : undefined;
+  const terms = order && termsOf(order);
+  return terms !== undefined && (isSameCoin(context, market, terms.market) || mayHaveMoved(context, market, terms)) ? order : undefined;
+}
+
+/** HG5: a new tick moves a trigger before the listing has its new market, or has given the name to that one. */
+function mayHaveMoved({ listing }: Context, from: Listed, { market, trigger }: Terms): boolean {
+  const { base } = listing.ofMarket(market) ?? from;
+  return trigger !== undefined && from.isContract === true && market > from.market && base.symbol === from.base.symbol;
 }
 
 /** HG5: a market and its successor count as one. */
