@@ -7,6 +7,7 @@ import { type AccountRecord, describeOpen } from "./chain_record.ts";
 import {
   type FrontEnd,
   isTrigger,
+  LARGE_LOTS,
   numberOfPrice,
   type Order,
   type OrderKind,
@@ -24,6 +25,8 @@ export interface Moment {
   readonly ms: number;
   /** The chain's. */
   readonly height: number;
+  /** That of the bot's slowest node. */
+  readonly servedHeight: number;
 }
 
 export interface Call {
@@ -116,6 +119,7 @@ export class Bot {
     if ((routine === "stop" || routine === "stopLimit") && has(routine))
       return this.#manage(this.#newOrder(routine, "sell", -random.between(1, 3)));
     if (routine === "close" && has("close")) return this.#close();
+    if (routine === "large") return this.#manage(this.#newOrder("postOnly", "buy", -2 * SPREAD_STEPS, { lots: LARGE_LOTS }));
     if (routine === "take") return this.#manage(this.#newOrder("limit", "buy", SPREAD_STEPS));
     if (routine === "cancelAll") return this.#cancelAll();
     return this.#manage(this.#newQuote());
@@ -131,6 +135,7 @@ export class Bot {
       await this.#race(order);
       if (this.#frontEnd.isGateway === true && random.chance(0.5)) void this.#amend(order);
       told = (await (random.chance(0.8) ? this.#amend(order) : this.status(order))) ?? told;
+      if (order.kind === "stop") await this.look();
     }
     await this.#race(order);
     if (random.chance(0.8) && (await this.#pause(50))) await this.#cancel(order);
@@ -140,18 +145,36 @@ export class Bot {
   async #race(order: Order): Promise<void> {
     if (this.#random.chance(0.4)) return;
     if (!isTrigger(order)) return void this.#fill(order, this.#random.between(1, 3));
-    this.options.market.fallBelow(this.#priceOf(order));
-    await this.#pause(1_000);
+    const { market } = this.options;
+    market.fallBelow(this.#priceOf(order));
+    if (this.#random.chance(0.5)) await this.#pause(1_500);
+    else for (let waits = 0; waits < 20 && market.mark > this.#priceOf(order); waits++) await sleep(150);
   }
 
   async #bracket(): Promise<void> {
     const random = this.#random;
+    const { record, market, world } = this.options;
     const lots = random.between(5, 9);
+    // The entry is the bot's best bid, so that the taker's lots go to it.
+    const bids = this.orders.flatMap(({ number, side }) => (side === "buy" && record.order(number).open.get(world.chain.height)) || []);
+    const steps = Math.max(0, ...bids.map(({ price }) => Math.floor((price - market.price) / PRICE_STEP)));
     const stop = this.#newOrder("stop", "sell", -random.pick([3, 12, 12]), { lots });
-    const exits = [stop, ...(random.chance(0.6) ? [this.#newOrder("takeProfit", "sell", random.between(2, 4), { lots })] : [])];
-    const entry = this.#newOrder("limit", "buy", 1, { lots, exits });
+    const exits = [
+      stop,
+      ...(random.chance(0.6)
+        ? [
+            this.#newOrder(
+              "takeProfit",
+              "sell",
+              Math.max(steps, Math.ceil((market.mark - market.price) / PRICE_STEP)) + random.between(1, 4),
+              { lots },
+            ),
+          ]
+        : []),
+    ];
+    const entry = this.#newOrder("limit", "buy", steps, { lots, exits });
     if ((await this.#place(entry)).type !== "done") return;
-    await this.#fill(entry, random.pick([2, 3, lots]));
+    await this.#fill(entry, random.pick([1, 2, 2, lots]));
     for (let count = random.between(2, 4); count > 0 && (await this.#pause(900)); count--) {
       if (random.chance(0.2)) void this.#fill(entry, 1);
       await this.look();
@@ -201,10 +224,10 @@ export class Bot {
     const { market } = this.options;
     const last = this.#priceOf(order);
     // The chain refuses a new stop that the mark has reached. And a bid lets a stop that has fired trade during its amendment.
-    const hasFired = (order.kind === "stop" || order.kind === "stopLimit") && last >= market.price;
+    const hasFired = (order.kind === "stop" || order.kind === "stopLimit") && last >= market.mark;
     if (hasFired) void market.bid({ price: market.price, lots: 1 });
     const price = (hasFired ? market.price - 4 * PRICE_STEP + order.number : last) + PRICE_STEP * this.#random.pick([-2, -1, 0, 0, 1]);
-    const terms = { price, lots: this.#random.between(2, 9) };
+    const terms = { price, lots: this.#random.pick([2, 3, 4, 6, 9]) };
     return await this.#call({ type: "amend", order, terms }, () => amend(order, terms));
   }
 
@@ -255,7 +278,8 @@ export class Bot {
   }
 
   #now(): Moment {
-    return { ms: performance.now(), height: this.options.world.chain.height };
+    const { chain, servers } = this.options.world;
+    return { ms: performance.now(), height: chain.height, servedHeight: Math.min(...servers.map(({ height }) => height)) };
   }
 
   #log(line: string): void {

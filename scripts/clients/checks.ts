@@ -225,14 +225,16 @@ function* checkCover(bot: Bot, order: Order): Generator<Finding> {
   }
 }
 
-/** Whether the bot had been shown all that the entry filled up to this height. */
+/** Whether the front end could know the entry as it was at this height: a gateway has shown it, and the others read it from a node. */
 function knewEntry(bot: Bot, { start }: Call, entry: Order, height: number): boolean {
+  const lotsAt = (at: number): number | undefined => recordOf(bot, entry).open.get(at)?.[0]?.lots;
+  if (bot.options.frontEnd.isGateway !== true) return lotsAt(start.servedHeight) === lotsAt(height);
   const shown = bot.looks.findLast(({ end }) => end.ms <= start.ms)?.orders.find(({ price }) => numberOfPrice(price) === entry.number);
-  return shown?.lots === recordOf(bot, entry).open.get(height)?.[0]?.lots;
+  return shown?.lots === lotsAt(height);
 }
 
 /** CT6: a read shows a state from no earlier than the last order that the bot was told of. */
-function checkLook(bot: Bot, { start, end, orders, positionLots }: Look): Finding {
+function checkLook(bot: Bot, { start, end, orders, positionLots, isPending }: Look): Finding {
   const check = "readsShowWrites";
   let writtenHeight = 0;
   for (const { type, order, told } of bot.calls) {
@@ -241,6 +243,15 @@ function checkLook(bot: Bot, { start, end, orders, positionLots }: Look): Findin
     writtenHeight = Math.max(writtenHeight, placements[0]?.height ?? 0);
     if (open.has(end.height) && !orders.some(({ price }) => numberOfPrice(price) === order.number))
       return { check, order, error: `the open orders lacked it at height ${end.height}` };
+  }
+  for (const shown of orders) {
+    const order = bot.orders[numberOfPrice(shown.price) - 1];
+    // Before version 3, no event says that a sibling or an entry has cut an exit.
+    if (order?.kind !== "stop" || bracketOf(bot, order).length > 1) continue;
+    const asked = [order, ...callsOf(bot, "amend", order).flatMap(({ terms }) => terms ?? [])];
+    const had = [...recordOf(bot, order).open].flatMap(([height, states]) => (height <= end.height ? states : []));
+    if (!isPending && ![...asked, ...had].some(({ price, lots }) => price === shown.price && lots === shown.lots))
+      return { check, order, error: `it showed ${describeOpen([shown])} at height ${end.height}, which the chain never had` };
   }
   const held = bot.options.record.positionLots.slice(writtenHeight, end.height + 1);
   const isWrong = positionLots !== undefined && !held.includes(positionLots);

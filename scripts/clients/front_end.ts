@@ -10,6 +10,8 @@ import type { Side } from "../../types/markets/markets.ts";
 /** CT3: an order's number is its price modulo this, through all amendments. Number 0 is for the venue's own orders. */
 export const PRICE_STEP = 1_000;
 const LOTS_PER_UNIT = 10_000;
+/** At a leverage of 1, a bot's margin covers one such order and not two. */
+export const LARGE_LOTS = 600;
 /** One front end chooses it, so that its transactions can expire within a run. */
 export const SHORT_EXPIRY_BLOCKS = 12;
 

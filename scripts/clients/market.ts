@@ -58,6 +58,12 @@ export class Market {
     await this.#place(this.#taker, { side: side === "buy" ? "sell" : "buy", price, lots }, "immediateOrCancel").catch(ignoreRefusal);
   }
 
+  /** It lags behind `price`. */
+  get mark(): number {
+    const { contract } = this.#world.chain;
+    return contract === undefined ? this.price : contract.mark * tickOf(contract.market);
+  }
+
   /** The mark follows within about a second. */
   fallBelow(price: number): void {
     if (this.price < price || !this.isMoving) return;
@@ -72,7 +78,7 @@ export class Market {
 
   async #deposit(client: Client): Promise<void> {
     const money = { ...UNPROVEN, amount: "1000000", asset: "USD" };
-    if (!this.#world.plan.isSpot) await client.use(margin).margin.deposit(money);
+    if (!this.#world.plan.isSpot) await client.use(margin).margin.deposit({ ...money, amount: "100000" });
     else for (const each of [money, { ...money, amount: "10", asset: "BTC" }]) await client.use(markets).markets.deposit(each);
   }
 

@@ -12,7 +12,7 @@ export type FaultName = (typeof COMMON_FAULTS)[number] | (typeof RARE_FAULTS)[nu
 
 export const FULL_NODE_FAULTS: readonly FaultName[] = ["lag", "cut", "crash", "staleNode", "stateSync"];
 
-export type Routine = "quote" | "take" | "bracket" | "stop" | "stopLimit" | "close" | "cancelAll" | "flood";
+export type Routine = "quote" | "take" | "bracket" | "stop" | "stopLimit" | "close" | "cancelAll" | "flood" | "large";
 
 /** One node, a list of two, or both behind a load balancer or `createGateway`. */
 export type Route = "one" | "two" | "balancer" | "edge";
@@ -40,7 +40,7 @@ const RELEASED = 2;
 export const FOCUSES: readonly Partial<Plan>[] = [
   {},
   { frontEnds: ["sdk", "ccxt"], route: "balancer", faults: ["lag"], routines: ["quote", "cancelAll"] },
-  { frontEnds: ["ticket", "sdk"], route: "one", routines: EXITS, isSpot: false },
+  { frontEnds: ["ticket"], route: "one", faults: ["risingFees"], routines: ["bracket"], isSpot: false },
   { frontEnds: ["trader"], route: "edge", faults: ["rateLimit"], deadlineMs: 2_000, isSpot: true },
   { frontEnds: ["hyperliquid"], route: "one", routines: EXITS, isSpot: false },
   {},
@@ -52,13 +52,16 @@ export const FOCUSES: readonly Partial<Plan>[] = [
   { frontEnds: ["trader"], route: "one", faults: ["crash"], orderLinks: false, deadlineMs: undefined, isSpot: true },
   { frontEnds: ["hyperliquid", "ccxt"], route: "one", faults: ["newTick"], routines: ["stop", "quote"], isSpot: false },
   { frontEnds: ["sender"], route: "one", faults: ["rateLimit"], routines: ["flood"], orderLinks: false, deadlineMs: 700, isSpot: true },
-  { frontEnds: ["hyperliquid"], route: "one", faults: ["slowNode"], routines: ["quote", "close", "stop"], isSpot: false },
+  { frontEnds: ["hyperliquid"], route: "one", faults: ["slowNode"], routines: ["quote", "close", "large"], isSpot: false },
   {},
   { frontEnds: ["ccxt"], route: "one", faults: ["lag", "cut"], routines: ["stopLimit", "cancelAll"], isSpot: false },
   { frontEnds: ["hyperliquid"], route: "one", faults: ["gatewayKill"], routines: ["take", "quote", "stop", "stopLimit"], isSpot: false },
-  {},
+  { frontEnds: ["hyperliquid"], route: "one", faults: ["lag"], routines: ["stop", "stopLimit"], isSpot: false },
   {},
 ];
+
+/** Later seeds add a drawn fault to those of their focus. */
+const UNMIXED_SEEDS = 200;
 
 export function planOf(seed: number): Plan {
   const random = createStream(seed, "clients/plan");
@@ -78,7 +81,8 @@ export function planOf(seed: number): Plan {
     deadlineMs: random.pick([undefined, undefined, 3_000]),
     ...focus,
   };
-  const faults = plan.faults.filter((fault) => applies(fault, plan));
+  const isMixed = seed >= UNMIXED_SEEDS && focus?.faults !== undefined && !plan.routines.includes("flood");
+  const faults = [...new Set([...plan.faults, ...(isMixed ? [random.pick(COMMON_FAULTS)] : [])])].filter((fault) => applies(fault, plan));
   return { ...plan, faults: faults.length > 0 ? faults : ["losses"] };
 }
 

@@ -114,14 +114,14 @@ function simulations(tool: MakeCheck): Check[] {
       ? [tool(`simulate clients, seeds ${seeds}`, "simulate", "scripts/simulate.ts", "--clients", "--seeds", seeds)]
       : [];
   const quick = [
-    ...clients("2..4"),
+    ...clients("1..3"),
     tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
     tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
     tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
   const others = [
-    ...clients("5..12"),
+    ...clients("4..12"),
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 10 seeds with remote signers", "simulate", "scripts/simulate.ts", "--signers", "--seeds", "10"),

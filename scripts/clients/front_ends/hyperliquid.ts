@@ -12,6 +12,7 @@ import {
   ALL_KINDS,
   type FrontEnd,
   isTrigger,
+  LARGE_LOTS,
   lotsOf,
   type Order,
   sizeOf,
@@ -54,7 +55,9 @@ export async function openHyperliquid(access: Access, world: World): Promise<Fro
     const settings = { owner, subaccounts: { spot: 0, perp: 1 }, quote: 1, port: 0, publicKey: PUBLIC_KEY, waitMs: WAIT_MS };
     return startGateway({ ...given, ...settings, clients, reserves });
   });
-  return new HyperliquidFrontEnd(access, programOf);
+  const frontEnd = new HyperliquidFrontEnd(access, programOf);
+  if (world.plan.routines.includes("large")) await frontEnd.limitLeverage();
+  return frontEnd;
 }
 
 class HyperliquidFrontEnd implements FrontEnd {
@@ -76,10 +79,12 @@ class HyperliquidFrontEnd implements FrontEnd {
     const orders = [order, ...order.exits].map((each) => this.#wireOf(each, each));
     const action = { type: "order", orders, grouping: orders.length > 1 ? "normalTpsl" : "na" };
     const told = await this.#act(action);
-    if (told.filledLots === undefined || orders.length > 1) return { ...told, filledLots: undefined };
+    const holdsCloid = told.filledLots !== undefined || (order.lots === LARGE_LOTS && told.type === "done");
+    if (!holdsCloid || orders.length > 1) return { ...told, filledLots: undefined };
     // A client whose response was lost sends the order again. An error about margin or the position would say that it was not placed.
     const again = await this.#act(action);
-    return [ERRORS.margin, ERRORS.reduceOnly].some((text) => again.text?.startsWith(text)) ? again : { ...told, type: "ended" };
+    if ([ERRORS.margin, ERRORS.reduceOnly].some((text) => again.text?.startsWith(text))) return again;
+    return told.filledLots === undefined ? told : { ...told, type: "ended" };
   };
 
   readonly amend = async (order: Order, terms: Terms): Promise<Told> => {
@@ -113,10 +118,18 @@ class HyperliquidFrontEnd implements FrontEnd {
     };
   };
 
+  async limitLeverage(): Promise<void> {
+    await this.#post("action", this.#signed({ type: "updateLeverage", asset: this.#asset, isCross: true, leverage: 1 }));
+  }
+
+  #signed(action: object): object {
+    this.#nonce = Math.max(this.#nonce + 1, Date.now());
+    return { action, nonce: this.#nonce, signature: SIGNATURE };
+  }
+
   async #act(action: object): Promise<Told> {
     const startMs = Date.now();
-    this.#nonce = Math.max(this.#nonce + 1, startMs);
-    const signed = { action, nonce: this.#nonce, signature: SIGNATURE };
+    const signed = this.#signed(action);
     const body = await this.#post<{ response: string | { data: { statuses: readonly [Status] } } }>("action", signed);
     if (typeof body === "string") return { type: "undecided", text: body };
     if (typeof body.response === "string") return { type: "refused", text: body.response };
