@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { defaultBls } from "../../client/runtime_bls.ts";
+import { loadSodium } from "../../node/machine/sodium.ts";
 import { type Check, checkOf, type FaultEffects, type Verdict, verdictOf } from "../../simulator/verdict/verdict.ts";
 import { Bot } from "./bot.ts";
 import { type AccountRecord, filledBy, tickOf } from "./chain_record.ts";
@@ -41,6 +42,8 @@ const ESCAPES = ["uncaughtException", "unhandledRejection"] as const;
 /** `installRuntime` must have been called. One process runs each seed at most once, in ascending order. */
 export async function runPlan(plan: Plan): Promise<RunResult> {
   Object.assign(defaultBls, { verifyAggregate: bls.verifyAggregate });
+  // It draws random bytes when it has compiled, which must not happen during a run.
+  await loadSodium();
   const openers = await Promise.all(plan.frontEnds.map(loadFrontEnd));
   const world = new World(plan, mkdtempSync(join(tmpdir(), "sealstone-clients-")));
   const onEscape = (error: unknown): void => {

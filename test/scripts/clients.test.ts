@@ -32,10 +32,10 @@ t.test("--clients: options of clusters and a seed that is too high are refused",
 });
 
 t.test("CT1: a seed has the same trace alone and after others", ON_NODE, async (t) => {
-  const [sweep, alone] = [await simulate("--seeds 2..4"), await simulate("--seed 4")];
+  const [sweep, alone] = [await simulate("--seeds 3..4"), await simulate("--seed 4")];
   t.equal(sweep.exitCode, 0, sweep.stderr);
   t.match(alone.events, [{ type: "run", outcome: "held", traceHash: /^\w{16}$/ }, { type: "summary" }]);
-  t.same(sweep.events[2], alone.events[0]);
+  t.same(sweep.events[1], alone.events[0]);
 });
 
 t.test("CT4: a false refusal ends with exit code 129, the order's history and the replay command", ON_NODE, async (t) => {

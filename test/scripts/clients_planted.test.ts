@@ -8,7 +8,7 @@ import { FOCUSES, planOf } from "../../scripts/clients/plan.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
-import { MUTANTS } from "../../simulator/mutants/table.ts";
+import { readMutants } from "../../simulator/mutants/table.ts";
 import { PRELOAD } from "../../simulator/mutants/test_run.ts";
 
 /** By bug, a seed that finds it. */
@@ -47,7 +47,9 @@ async function run(seeds: readonly number[], flags: readonly string[] = []): Pro
 }
 
 t.test("each bug that names this file has a seed", async (t) => {
-  const names = MUTANTS.filter(({ test }) => test === "test/scripts/clients_planted.test.ts").map(({ name }) => name);
+  const names = readMutants()
+    .filter(({ test }) => test === "test/scripts/clients_planted.test.ts")
+    .map(({ name }) => name);
   t.same(Object.keys(SEEDS), names);
 });
 
