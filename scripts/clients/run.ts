@@ -1,5 +1,8 @@
 /** One seed: bots trade through the faults. Then those end, and what the bots were told is compared with what the chain did. */
 
+// Nodes import it lazily, and it draws random bytes as it loads, which must not happen during a run.
+import "../../storage/indexes/pending_history.ts";
+
 import { hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
