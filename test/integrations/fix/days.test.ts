@@ -57,8 +57,7 @@ t.test("FX11: readResetTime: a day begins at that time of its zone, also when th
 t.test("FX11, FX12: an engine starts at 1 after midnight, keeps its orders, and gets only the fills that it may lack", async (t) => {
   const { served, client, fill, at, sell, logOut, logonAt } = await evening(t, { cancelOnDisconnect: true });
   // A TestRequest has its own number as its id, and confirms the reports below it.
-  while (Number(await until(() => client.tests[0])) < Number(fill.MsgSeqNum)) await client.confirm();
-  await client.confirm();
+  await client.confirm(fill);
   sell(10);
   const { ExecID } = await client.read();
   at(900);

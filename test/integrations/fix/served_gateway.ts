@@ -94,10 +94,12 @@ async function connectClient(served) {
       client.send(type, fields);
       return client.read();
     },
-    /** Confirms what has come, and returns once the gateway knows. */
-    async confirm() {
-      client.send("0", { TestReqID: await until(() => client.tests.shift()) });
+    /** Confirms what has come, and returns once the gateway knows. A TestRequest may have overtaken `report` in the gateway's queue. */
+    async confirm(report = { MsgSeqNum: 0 }) {
+      const TestReqID = await until(() => client.tests.shift());
+      client.send("0", { TestReqID });
       await client.ask("1", { TestReqID: "done" });
+      if (Number(TestReqID) < Number(report.MsgSeqNum)) await client.confirm(report);
     },
     async hangUp() {
       const count = served.lines.length;

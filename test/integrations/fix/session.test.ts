@@ -51,12 +51,12 @@ t.test("FX4: a long resend has every report once and in order", async (t) => {
 t.test("FX4: a reset of the numbers repeats the reports that were not confirmed, and only those", async (t) => {
   const served = await serveGateway(t);
   const first = await served.logon();
-  await first.ask("D", { ...LIMIT, ClOrdID: "a" });
-  await first.confirm();
+  await first.confirm(await first.ask("D", { ...LIMIT, ClOrdID: "a" }));
   const { ExecID } = await first.ask("D", { ...LIMIT, ClOrdID: "b" });
   await served.restart();
+  const Text = `MsgSeqNum too low, expecting ${served.next} but received 1`;
   served.next = 1;
-  t.match((await served.logon()).logon, { type: "5", Text: /MsgSeqNum too low, expecting 6 but received 1/ });
+  t.match((await served.logon()).logon, { type: "5", Text });
   served.next = 1;
   const client = await served.logon({ ResetSeqNumFlag: "Y" });
   t.hasStrict(client.logon, { type: "A", MsgSeqNum: "1", ResetSeqNumFlag: "Y" });
@@ -119,9 +119,9 @@ t.test("FX8: connections, the wait for a Logon, messages and unconfirmed reports
   const idle = await served.connect();
   const client = await served.logon();
   t.equal(await idle.read(), "closed");
-  await client.ask("H", { ClOrdID: "a" });
+  const report = await client.ask("H", { ClOrdID: "a" });
   t.match(await client.ask("D", { ...LIMIT, ClOrdID: "a" }), { type: "3", Text: /unconfirmed/ });
-  await client.confirm();
+  await client.confirm(report);
   t.hasStrict(await client.ask("D", { ...LIMIT, ClOrdID: "a" }), { ExecType: "0" });
   client.socket.write("8=FIX.4.4\x019=4097\x01");
   t.equal(await client.read(), "closed");
