@@ -59,7 +59,9 @@ export function withNamedModules<C extends Chain>(
   const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));
   const versioned = entries.map((entry) => {
     const { api, planForm } = moduleOf(entry.name) ?? {};
-    const implied = api && (isLatest ? latestAt(api, revision).version : (planForm?.templateVersion ?? baseVersionOf(api)));
+    // Without a version, a module gets its latest. That of the markets is not in `api.version`.
+    const latest = api?.earlier && latestAt(api, revision).version;
+    const implied = api && (isLatest ? latest : (planForm?.templateVersion ?? baseVersionOf(api)));
     return { ...entry, version: entry.version ?? implied };
   });
   const { planned, mistakes } = encodeModules(versioned, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
