@@ -28,7 +28,7 @@ export interface Job {
 const UNKNOWN_SECONDS = { file: 5, check: 30 };
 const DENO_TO_NODE = 1.4;
 /** Every run checks what was promised to users, and what safety rests on. No test of consensus or the engine starts a real cluster. */
-const NEVER_ROTATED = ["test/released/", "test/consensus/", "test/engine/", "test/integrations/amendments."];
+const NEVER_ROTATED = ["test/released/", "test/consensus/", "test/engine/", "test/integrations/orders/amendments."];
 /** Files that take no longer are cheap enough for every run. */
 const NEVER_ROTATED_SECONDS_MAX = 5;
 

@@ -50,5 +50,8 @@ t.test("RS7: another prologue or key, and altered, short or repeated messages, a
   const response = receiveNoise({ prologue, own: signer, message }).respond(other);
   for (const bytes of [flipped(response.message, 40), new Uint8Array(48), new Uint8Array(3)]) t.equal(open().finish(bytes), undefined);
   const sent = opening.finish(response.message).session.encrypt(prologue);
-  t.same([flipped(sent, 0), sent, sent].map(response.session.decrypt), [undefined, prologue, undefined]);
+  t.same(
+    [flipped(sent, 0), sent, sent].map((each) => response.session.decrypt(each)),
+    [undefined, prologue, undefined],
+  );
 });

@@ -2,9 +2,9 @@
  *  of 500 lots with a stop, and takes its steps. Then the mark passes the stop while the book is deep, and the closed lots are counted. */
 
 import t, { type Test } from "tap";
-import { margin } from "../../modules/margin/api.ts";
-import { BTC, order, START_PRICE } from "../../modules/margin/test/margin_fixture.ts";
-import { skipWithout } from "../support/peers.ts";
+import { margin } from "../../../modules/margin/api.ts";
+import { BTC, order, START_PRICE } from "../../../modules/margin/test/margin_fixture.ts";
+import { skipWithout } from "../../support/peers.ts";
 import { openDirect, openGateway } from "./front_ends.ts";
 
 t.setTimeout(600_000);

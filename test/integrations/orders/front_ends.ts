@@ -2,16 +2,16 @@
  *  "entry" or "stop". A change that is refused throws. */
 
 import type { Test } from "tap";
-import { testnetAccount } from "../../client/index.ts";
-import { openLotsOf } from "../../integrations/orders/order.ts";
-import { amendingOf, amendingTriggerOf, cancellingOf } from "../../modules/margin/panel/screen/changes.ts";
-import { EMPTY_ENTRY, planOf } from "../../modules/margin/panel/screen/plan.ts";
-import { performWith } from "../../modules/margin/panel/signing.ts";
-import { BTC } from "../../modules/margin/test/margin_fixture.ts";
-import { marketsOf } from "../../modules/markets/state/index.ts";
-import { FAST, openVenue } from "./ccxt/local_venue.ts";
-import { until } from "./fix/ledger_venue.ts";
-import { BUY, MarginVenue, startManager } from "./orders/margin_venue.ts";
+import { testnetAccount } from "../../../client/index.ts";
+import { openLotsOf } from "../../../integrations/orders/order.ts";
+import { amendingOf, amendingTriggerOf, cancellingOf } from "../../../modules/margin/panel/screen/changes.ts";
+import { EMPTY_ENTRY, planOf } from "../../../modules/margin/panel/screen/plan.ts";
+import { performWith } from "../../../modules/margin/panel/signing.ts";
+import { BTC } from "../../../modules/margin/test/margin_fixture.ts";
+import { marketsOf } from "../../../modules/markets/state/index.ts";
+import { FAST, openVenue } from "../ccxt/local_venue.ts";
+import { until } from "../fix/ledger_venue.ts";
+import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
 
 /** Every case begins with this bracket. */
 export const BRACKET = { size: 500, price: 9_990, stop: 9_950 };
@@ -87,7 +87,7 @@ export async function openDirect(t: Test, version: number) {
 }
 
 async function ccxtOf(venue, own, idOf) {
-  const bot = new (await import("../../scripts/entries/ccxt.ts")).sealstone(venue.configOf(2));
+  const bot = new (await import("../../../scripts/entries/ccxt.ts")).sealstone(venue.configOf(2));
   const params = (more = {}) => ({ subaccount: own.subaccount, ...more });
   return {
     change: (target, { price, size }) =>
