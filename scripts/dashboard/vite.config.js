@@ -90,10 +90,10 @@ const withoutHints = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/(types\/venue\/venue|modules\/(oracles|options|margin)\/api)\.ts$/.test(id)) return undefined;
-    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) =>
-      errors.replace(/^( {4}\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",'),
-    );
+    const stripped = (errors) => errors.replace(/^( +\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",');
+    if (id.endsWith("/modules/margin/wire/errors.ts")) return stripped(code);
+    if (!/\/(types\/venue\/venue|modules\/(oracles|options)\/api)\.ts$/.test(id)) return undefined;
+    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, stripped);
   },
 };
 
@@ -101,7 +101,8 @@ const withoutHints = {
 const withoutRevisionWarnings = {
   name: "without-revision-warnings",
   enforce: "pre",
-  transform: (code, id) => (id.endsWith("/types/revisions.ts") ? code.replace(/^ {4}(modules|without):.*\n( {6}.*\n)*/gm, "") : undefined),
+  transform: (code, id) =>
+    /\/types\/revision(s|_\d+_changes)\.ts$/.test(id) ? code.replace(/^ {4}(modules|without):.*\n( {6}.*\n)*/gm, "") : undefined,
 };
 
 /** Asserts at the top level of a file compare constants. Every node and test runs them, and in the page they would only keep unused codecs. */
@@ -112,7 +113,7 @@ const withoutConstantChecks = {
     /\/(types\/.*|modules\/\w+\/(api|wire\/.*))\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined,
 };
 
-/** A bundler keeps every method of a client. Only the wallet of hidden accounts has one, and it neither calls these nor joins orders. */
+/** A bundler keeps every method of a client. The dashboard's clients neither call these nor join orders. */
 const withoutUnusedMethods = {
   name: "without-unused-methods",
   enforce: "pre",
@@ -147,13 +148,13 @@ function firstLoadChunkOf(id, context, folder) {
 /** Small files that the trading pages and the worker's signing code both load. They compress better together. */
 const TRADING_TERMS = {
   name: "trading-terms",
-  test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
+  test: /\/(client\/market_preview|margin\/client\/(order_terms|terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
 };
 
 /** What the pages of trading, the portfolio and options share, for the same reason. */
 const TRADING_PARTS = {
   name: "trading-parts",
-  test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|dashboard\/notifications)\.tsx?$/,
+  test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|dashboard\/(notifications|watch_account))\.tsx?$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
