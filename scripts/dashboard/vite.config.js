@@ -148,13 +148,13 @@ function firstLoadChunkOf(id, context, folder) {
 /** Small files that the trading pages and the worker's signing code both load. They compress better together. */
 const TRADING_TERMS = {
   name: "trading-terms",
-  test: /\/(client\/market_preview|margin\/client\/(order_terms|terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
+  test: /\/(client\/(market_preview|markets\/reduction)|margin\/client\/(earlier_chains|exits|order_terms|terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
 };
 
 /** What the pages of trading, the portfolio and options share, for the same reason. */
 const TRADING_PARTS = {
   name: "trading-parts",
-  test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|dashboard\/(notifications|watch_account))\.tsx?$/,
+  test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|use_polled|dashboard\/(notifications|watch_account))\.tsx?$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
