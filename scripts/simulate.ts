@@ -3,5 +3,8 @@
 import process from "node:process";
 import { runCommand } from "../node/command/run.ts";
 
-if (process.argv.includes("--clients")) await runCommand({ name: "simulate", run: (await import("./clients/command.ts")).simulateClients });
-else await import("./simulate_clusters.ts");
+const run = process.argv.includes("--clients")
+  ? (await import("./clients/command.ts")).simulateClients
+  : (await import("./simulate_clusters.ts")).simulateClusters;
+
+await runCommand({ name: "simulate", run });

@@ -5,7 +5,6 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { MODULES } from "../modules/index.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
-import { runCommand } from "../node/command/run.ts";
 import { operationNamesOf } from "../simulator/combined/operations.ts";
 import { combinedModulesOf, expandCombinedSeed } from "../simulator/combined/seeds.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
@@ -291,13 +290,10 @@ function writeOrFail(file: string, text: string): void {
   }
 }
 
-await runCommand({
-  name: "simulate",
-  run: async (args) => {
-    try {
-      return await main(args);
-    } catch (error) {
-      throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;
-    }
-  },
-});
+export async function simulateClusters(args: readonly string[]): Promise<number> {
+  try {
+    return await main(args);
+  } catch (error) {
+    throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;
+  }
+}
