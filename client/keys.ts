@@ -1,6 +1,7 @@
 /** A user's account: an Ed25519 key pair, identified by its first public key. The seed stays in memory and is never exposed. */
 
 import { ed25519PublicKeyOf } from "../crypto/ed25519_noble.ts";
+import { hedgeOf } from "../crypto/sealing/hedge.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import { type AccountId, parseHash } from "../types/ids.ts";
 import { signerOfSeed } from "./runtime_ed25519.ts";
@@ -11,6 +12,9 @@ export interface Account {
   readonly signingKey?: AccountId | undefined;
   /** Ed25519 over `message`, 64 bytes. */
   sign(message: Uint8Array): Uint8Array;
+  /** A pseudorandom function under a secret of the account, with 64 bytes of output. With it, an encrypted transaction stays secret even
+   *  if the random number generator is predictable. */
+  readonly hedge?: ((input: Uint8Array) => Uint8Array) | undefined;
 }
 
 const SEED_BYTES = 32;
@@ -19,7 +23,7 @@ const SEED_BYTES = 32;
 export function accountFromSeed(seed: Uint8Array): Account | undefined {
   if (seed.length !== SEED_BYTES) return undefined;
   const own = new Uint8Array(seed);
-  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: signerOfSeed(own) };
+  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: signerOfSeed(own), hedge: hedgeOf(own) };
 }
 
 /** A seed, and the account for which it signs. Without `account`, the seed's public key is the id. */

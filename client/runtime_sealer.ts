@@ -1,7 +1,6 @@
 /** CL29: seals with libsodium. */
 
-import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
-import { createLagrange } from "../crypto/sealing/lagrange.ts";
+import { createSealer } from "../crypto/sealing/ciphertext.ts";
 import { createSodiumGroup, type SodiumModule } from "../crypto/sealing/sodium_group.ts";
 import type { SealingBackend } from "../types/sealing/sealing.ts";
 import { inBackground, loadPackage } from "./runtime_packages.ts";
@@ -16,7 +15,5 @@ export async function loadSodiumSealer(): Promise<Sealer> {
     "libsodium-wrappers-sumo",
   );
   await sodium.ready;
-  const group = createSodiumGroup(sodium);
-  const { seal } = createCiphertexts(group, createLagrange(group));
-  return { suite: group.suite, seal, isPublicKey: (publicKey) => group.parsePoint(publicKey) !== undefined };
+  return createSealer(createSodiumGroup(sodium));
 }

@@ -6,8 +6,7 @@ import "./codecs.ts";
 
 import { hashTransaction, sha256 } from "../crypto/hashes.ts";
 import { createSealingBackend } from "../crypto/sealing/backend.ts";
-import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
-import { createLagrange } from "../crypto/sealing/lagrange.ts";
+import { createSealer } from "../crypto/sealing/ciphertext.ts";
 import { nobleGroup } from "../crypto/sealing/noble_group.ts";
 import type { ChainId, Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
@@ -44,7 +43,7 @@ export interface SealOptions {
   readonly sizeClass?: number | undefined;
   /** The key's suite. Defaults to TDH2-R255-FO on libsodium where it loads, and otherwise on @noble/curves (CL29). */
   readonly suite?: Sealer | undefined;
-  /** 64 fresh random bytes (CL2), generated here by default. Tests pass them for reproducible output. */
+  /** 64 fresh random bytes (CL2), used as they are. By default they are generated here, and hedged with the account's secret (C5). */
   readonly randomness?: Uint8Array | undefined;
 }
 
@@ -67,6 +66,7 @@ export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
     suite,
     publicKey: key.publicKey,
     randomness: options.randomness ?? crypto.getRandomValues(new Uint8Array(RANDOMNESS_BYTES)),
+    hedge: options.randomness ? undefined : account.hedge,
     sign: account.sign,
     sha256,
   });
@@ -85,10 +85,8 @@ export function feeFor(
 let sealer: Sealer | undefined;
 let noble: SealingBackend | undefined;
 
-/** Only the encryption of the suite, so that a browser's bundle leaves out the validators' part. */
 function nobleSealer(): Sealer {
-  const isPublicKey = (publicKey: Uint8Array): boolean => nobleGroup.parsePoint(publicKey) !== undefined;
-  sealer ??= { suite: nobleGroup.suite, isPublicKey, ...createCiphertexts(nobleGroup, createLagrange(nobleGroup)) };
+  sealer ??= createSealer(nobleGroup);
   return sealer;
 }
 

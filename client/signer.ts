@@ -19,6 +19,8 @@ export interface Signer {
   readonly signingKey?: AccountId | undefined;
   /** Returns the 64-byte Ed25519 signature (RFC 8032, no prehash) of `message`. It is called once for each transaction. */
   sign(message: Uint8Array<ArrayBuffer>): Signature | Promise<Signature>;
+  /** As in `Account`. Without it, encryption relies on the random number generator alone. */
+  readonly hedge?: Account["hedge"];
 }
 
 type Signature = Uint8Array | ArrayBuffer;
@@ -39,6 +41,7 @@ export async function signWith<Reason extends string>(
   const built = build({
     id: signer.id,
     signingKey: signer.signingKey,
+    hedge: signer.hedge,
     sign(message) {
       const signature = signatureOf(signer, new Uint8Array(message));
       if (signature instanceof Uint8Array) return checked(signature);

@@ -9,7 +9,7 @@
  *  builds the tables reaches 3.03 · 4.04 = 12.3, in a doubling. */
 
 import { assert } from "../../types/assert.ts";
-import { CURVE_D, createAddends, createRunningSum } from "../sealing/curve/edwards.ts";
+import { type Coordinates, CURVE_D, createAddends, createRunningSum } from "../sealing/curve/edwards.ts";
 import { createField, type Field, type Register, wordOf } from "../sealing/curve/field.ts";
 import { LIMB_BYTES, LIMBS } from "../sealing/curve/field_module.ts";
 import { PAGE_BYTES, type TableModule } from "./table_module.ts";
@@ -22,13 +22,14 @@ export interface Table {
 
 /** Sums are numbered from 0 to SUMS_MAX − 1. */
 export interface TableArithmetic {
-  /** Fills the table with the multiples of an encoded point, whose y is canonical. Returns false and changes nothing if the bytes are no
-   *  point, or if its x is 0. */
-  build(table: Table, encoding: Uint8Array): boolean;
+  /** Fills the table with the multiples of a point, given by its coordinates or by an encoding whose y is canonical. Returns false and
+   *  changes nothing if the bytes are no point, or if its x is 0. */
+  build(table: Table, point: Uint8Array | Coordinates): boolean;
   /** Sets a sum to the identity. */
   clear(sum: number): void;
   /** Adds sign · scalar · P. The scalar is 32 little-endian bytes, and below L. */
   addMultiple(sum: number, table: Table, scalar: Uint8Array, sign: 1 | -1): void;
+  coordinatesOf(sum: number): Coordinates;
   /** The canonical encodings of the first `count` sums, for one inversion in all. The sums must be cleared before their next use. */
   encode(count: number): Uint8Array[];
 }
@@ -93,6 +94,10 @@ export function createTableArithmetic(module: TableModule): TableArithmetic {
       words.fill(0, point / LIMB_BYTES, (point + SUM_BYTES) / LIMB_BYTES);
       words[(point + Y) / LIMB_BYTES] = 1;
       words[(point + Z) / LIMB_BYTES] = 1;
+    },
+    coordinatesOf(sum) {
+      const first = (sums + sum * SUM_BYTES) / LIMB_BYTES;
+      return words.slice(first, first + 4 * LIMBS) as Int32Array as Coordinates;
     },
     encode(count) {
       makeAffine({ first: sums, stride: SUM_BYTES, count });
@@ -195,10 +200,11 @@ function createBuilder(field: Field, makeAffine: (points: Points) => void): Tabl
     add(entry + X, u, zero);
   }
 
-  return ({ address, windowBits }, encoding) => {
+  return ({ address, windowBits }, point) => {
     const end = address + bytesOfTable(windowBits);
     assert(address >= TABLES_START && end <= words.byteLength, "the table is in its part of the memory");
-    if (!decode(encoding)) return false;
+    if (point instanceof Int32Array) running.load(point);
+    else if (!decode(point)) return false;
     for (let entry = address; entry < end; running.double(1)) {
       // The running sum is 2^(w·i) · P at the start of row i, and 2^(w−1) times that at its end.
       running.saveAddend(rowBase, 0);

@@ -6,7 +6,7 @@
 
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { type OpenResult, SEALING_SIZES, type Share } from "../../types/sealing/sealing.ts";
+import { type OpenResult, SEALING_SIZES, type SealingBackend, type Share } from "../../types/sealing/sealing.ts";
 import { type EncodedPoint, type Group, parseEncoded } from "./group.ts";
 import type { LagrangeAtZero } from "./lagrange.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "./transcript.ts";
@@ -52,49 +52,16 @@ export interface Ciphertexts {
   open(given: Binding & { readonly sealed: Uint8Array; readonly seed: Uint8Array }): OpenResult;
 }
 
+/** Only the encryption, so that a browser's bundle leaves out the validators' part. */
+export function createSealer<Point, Scalar>(group: Group<Point, Scalar>): Pick<SealingBackend, "suite" | "seal" | "isPublicKey"> {
+  const { seal, keyOf } = createEncryption(group);
+  return { suite: group.suite, seal, isPublicKey: (publicKey) => keyOf(publicKey) !== undefined };
+}
+
 export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, lagrange: LagrangeAtZero<Scalar>): Ciphertexts {
-  /** Ḡ. */
-  const secondBase = group.fixPoint(group.pointFromHash(hashInputs(group, SEALING_TAGS.generator, [])));
-  const keyOf = createKeyParser(group);
-
-  const exponentOf = (given: Binding & { readonly seed: Uint8Array; readonly body: Uint8Array }): Scalar =>
-    hashToScalar(group, SEALING_TAGS.exponent, [given.seed, given.body, given.label, given.publicKey]);
-  const bodyKeyOf = (given: Binding & { readonly seed: Uint8Array }): Uint8Array =>
-    hashInputs(group, SEALING_TAGS.body, [given.seed, given.publicKey, given.label]).subarray(0, 32);
-  /** Masks or unmasks a seed: c ↔ σ. */
-  const hideSeed = (given: { readonly seed: Uint8Array; readonly shared: Point; readonly point: Uint8Array; readonly label: Uint8Array }) =>
-    xor(given.seed, hashInputs(group, SEALING_TAGS.seed, [group.encodePoint(given.shared), given.point, given.label]));
-
-  function challengeOf(
-    { publicKey, label }: Binding,
-    part: Pick<SealedPart, "hiddenSeed" | "body" | "point" | "secondPoint">,
-    commitments: readonly [Point, Point],
-  ): Scalar {
-    const { hiddenSeed, body, point, secondPoint } = part;
-    const [first, second] = commitments.map((commitment) => group.encodePoint(commitment)) as [Uint8Array, Uint8Array];
-    return hashToScalar(group, SEALING_TAGS.challenge, [hiddenSeed, body, label, publicKey, point, secondPoint, first, second]);
-  }
-
+  const { seal, secondBase, keyOf, exponentOf, bodyKeyOf, hideSeed, challengeOf } = createEncryption(group);
   return {
-    seal({ publicKey, label, message, randomness }) {
-      assert(randomness.length === 64, "sealing takes 64 random bytes");
-      const key = keyOf(publicKey);
-      assert(key !== undefined, "a sealing key is a point");
-      const seed = randomness.subarray(0, 32);
-      const body = group.encrypt({ key: bodyKeyOf({ seed, publicKey, label }), associated: label, text: message });
-      const exponent = exponentOf({ seed, body, label, publicKey });
-      const point = group.encodePoint(group.multiplyBase(exponent));
-      const secondPoint = group.encodePoint(group.multiply(secondBase, exponent));
-      const hiddenSeed = hideSeed({ seed, shared: group.multiply(key, exponent), point, label });
-      // The exponent commits to everything that was sealed, so the nonce is unique per statement even if the random bytes repeat.
-      const nonce = hashToScalar(group, SEALING_TAGS.sealNonce, [randomness.subarray(32), group.encodeScalar(exponent)]);
-      const challenge = challengeOf({ publicKey, label }, { hiddenSeed, body, point, secondPoint }, [
-        group.multiplyBase(nonce),
-        group.multiply(secondBase, nonce),
-      ]);
-      const response = group.addScalars(nonce, group.multiplyScalars(challenge, exponent));
-      return concatBytes([point, secondPoint, group.encodeScalar(challenge), group.encodeScalar(response), hiddenSeed, body]);
-    },
+    seal,
 
     check({ publicKey, label, sealed }) {
       const part = splitSealed(sealed);
@@ -139,8 +106,12 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
       if (part === undefined || key === undefined || seed.length !== SEALING_SIZES.seed) return false;
       const exponent = exponentOf({ seed, body: part.body, label, publicKey });
       // C3: a seed is no secret here. A peer has sent it, or the shares that give it.
-      if (!bytesEqual(group.encodePoint(group.multiplyBasePublic(exponent)), part.point)) return false;
-      const hidden = hideSeed({ seed, shared: group.multiplyPublic(key, exponent), point: part.point, label });
+      const [point, shared] = group.multiplyPairPublic?.(key, exponent) ?? [
+        group.multiplyBasePublic(exponent),
+        group.multiplyPublic(key, exponent),
+      ];
+      if (!bytesEqual(group.encodePoint(point), part.point)) return false;
+      const hidden = hideSeed({ seed, shared, point: part.point, label });
       return bytesEqual(hidden, part.hiddenSeed);
     },
 
@@ -151,6 +122,53 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
       return message === undefined ? { ok: false, reason: "badBody" } : { ok: true, message };
     },
   };
+}
+
+/** Encryption, and the steps of it that a validator repeats. */
+function createEncryption<Point, Scalar>(group: Group<Point, Scalar>) {
+  /** Ḡ. */
+  const secondBase = group.fixPoint(group.pointFromHash(hashInputs(group, SEALING_TAGS.generator, [])));
+  const keyOf = createKeyParser(group);
+
+  const exponentOf = (given: Binding & { readonly seed: Uint8Array; readonly body: Uint8Array }): Scalar =>
+    hashToScalar(group, SEALING_TAGS.exponent, [given.seed, given.body, given.label, given.publicKey]);
+  const bodyKeyOf = (given: Binding & { readonly seed: Uint8Array }): Uint8Array =>
+    hashInputs(group, SEALING_TAGS.body, [given.seed, given.publicKey, given.label]).subarray(0, 32);
+  /** Masks or unmasks a seed: c ↔ σ. */
+  const hideSeed = (given: { readonly seed: Uint8Array; readonly shared: Point; readonly point: Uint8Array; readonly label: Uint8Array }) =>
+    xor(given.seed, hashInputs(group, SEALING_TAGS.seed, [group.encodePoint(given.shared), given.point, given.label]));
+
+  function challengeOf(
+    { publicKey, label }: Binding,
+    part: Pick<SealedPart, "hiddenSeed" | "body" | "point" | "secondPoint">,
+    commitments: readonly [Point, Point],
+  ): Scalar {
+    const { hiddenSeed, body, point, secondPoint } = part;
+    const [first, second] = commitments.map((commitment) => group.encodePoint(commitment)) as [Uint8Array, Uint8Array];
+    return hashToScalar(group, SEALING_TAGS.challenge, [hiddenSeed, body, label, publicKey, point, secondPoint, first, second]);
+  }
+
+  const seal: Ciphertexts["seal"] = ({ publicKey, label, message, randomness }) => {
+    assert(randomness.length === 64, "sealing takes 64 random bytes");
+    const key = keyOf(publicKey);
+    assert(key !== undefined, "a sealing key is a point");
+    const seed = randomness.subarray(0, 32);
+    const body = group.encrypt({ key: bodyKeyOf({ seed, publicKey, label }), associated: label, text: message });
+    const exponent = exponentOf({ seed, body, label, publicKey });
+    const point = group.encodePoint(group.multiplyBase(exponent));
+    const secondPoint = group.encodePoint(group.multiply(secondBase, exponent));
+    const hiddenSeed = hideSeed({ seed, shared: group.multiply(key, exponent), point, label });
+    // The exponent commits to everything that was sealed, so the nonce is unique per statement even if the random bytes repeat.
+    const nonce = hashToScalar(group, SEALING_TAGS.sealNonce, [randomness.subarray(32), group.encodeScalar(exponent)]);
+    const challenge = challengeOf({ publicKey, label }, { hiddenSeed, body, point, secondPoint }, [
+      group.multiplyBase(nonce),
+      group.multiply(secondBase, nonce),
+    ]);
+    const response = group.addScalars(nonce, group.multiplyScalars(challenge, exponent));
+    return concatBytes([point, secondPoint, group.encodeScalar(challenge), group.encodeScalar(response), hiddenSeed, body]);
+  };
+
+  return { seal, secondBase, keyOf, exponentOf, bodyKeyOf, hideSeed, challengeOf };
 }
 
 /** Parses Y as a fixed point, and remembers the last one, since a key serves many sealed parts. */

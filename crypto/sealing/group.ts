@@ -32,10 +32,12 @@ export interface Group<Point, Scalar> {
   subtract(left: Point, right: Point): Point;
   multiplyBase(scalar: Scalar): Point;
   multiply(point: Point, scalar: Scalar): Point;
-  /** The same point, for one that `multiplyPublic` gets many times. A group may keep a table of its multiples. */
+  /** The same point, for one that is multiplied many times. A group may keep a table of its multiples. */
   fixPoint(point: Point): Point;
   multiplyBasePublic(scalar: Scalar): Point;
   multiplyPublic(point: Point, scalar: Scalar): Point;
+  /** scalar·G and scalar·point, for a group that has their encodings faster together than apart. */
+  multiplyPairPublic?(point: Point, scalar: Scalar): readonly [Point, Point];
   /** `factor` is a public integer >= 1, small enough for an evaluation point. */
   multiplySmall(point: Point, factor: number): Point;
   /** Σ scalars[i]·points[i] of as many points as scalars, at least one; all public. */

@@ -50,7 +50,7 @@ export const nobleGroup: Group<NoblePoint, bigint> = {
   subtract: (left, right) => left.subtract(right),
   multiplyBase: (scalar) => multiply(Point.BASE, scalar),
   multiply,
-  fixPoint: (point) => point,
+  fixPoint: (point) => point.precompute(),
   multiplyBasePublic: (scalar) => Point.BASE.multiplyUnsafe(scalar),
   multiplyPublic: (point, scalar) => point.multiplyUnsafe(scalar),
   multiplySmall: (point, factor) => point.multiplyUnsafe(BigInt(factor)),

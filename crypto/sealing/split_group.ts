@@ -4,19 +4,19 @@
  *  C3 Secret scalars, and the points that they yield, go to libsodium only. */
 
 import { assert } from "../../types/assert.ts";
-import { type Addends, type Coordinates, createAddends, createRunningSum } from "./curve/edwards.ts";
-import { createDecoder, createEncoder } from "./curve/encoding.ts";
+import { type Coordinates, createAddends, createRunningSum } from "./curve/edwards.ts";
+import { createDecoder, createDoubleEncoder, createEncoder } from "./curve/encoding.ts";
 import { createField } from "./curve/field.ts";
 import type { FieldModule } from "./curve/field_module.ts";
-import { productFromTable, sumOfProducts, type Term, tableOf } from "./curve/multiplication.ts";
+import { createFixedMultiplier } from "./curve/fixed_points.ts";
+import { sumOfProducts, type Term } from "./curve/multiplication.ts";
 import type { Group } from "./group.ts";
 
-/** A point has bytes or coordinates. The other form, and the table of a fixed point, are added when they are first needed. */
+/** A point has bytes or coordinates. The other form is added when it is first needed. */
 export interface SplitPoint {
   bytes: Uint8Array | undefined;
   coordinates: Coordinates | undefined;
   readonly isFixed: boolean;
-  table: Addends | undefined;
 }
 
 /** `sodium` is the group of sodium_group.ts. `module` is an instance that nothing else uses. */
@@ -25,8 +25,10 @@ export function createSplitGroup(sodium: Group<Uint8Array, Uint8Array>, module: 
   const sum = createRunningSum(field);
   const decode = createDecoder(field, sum);
   const encode = createEncoder(field, sum);
+  const encodeDoubles = createDoubleEncoder(field, sum);
   const addend = createAddends(1);
-  const [zero, one] = [sodium.scalarOf(0), sodium.scalarOf(1)];
+  const [zero, one, half] = [sodium.scalarOf(0), sodium.scalarOf(1), sodium.invertScalar(sodium.scalarOf(2))];
+  let multiplyFixed: ReturnType<typeof createFixedMultiplier> | undefined;
 
   function bytesOf(point: SplitPoint): Uint8Array {
     point.bytes ??= encode(point.coordinates as Coordinates);
@@ -56,8 +58,8 @@ export function createSplitGroup(sodium: Group<Uint8Array, Uint8Array>, module: 
 
   function multiplyPublic(point: SplitPoint, scalar: Uint8Array): SplitPoint {
     if (!point.isFixed) return fromCoordinates(sumOfProducts(sum, [termOf(point, scalar)]));
-    point.table ??= tableOf(sum, coordinatesOf(point));
-    return fromCoordinates(productFromTable(sum, point.table, scalar));
+    multiplyFixed ??= createFixedMultiplier();
+    return fromCoordinates(multiplyFixed({ bytes: bytesOf(point), coordinates: coordinatesOf(point) }, scalar));
   }
 
   const base = fixPoint(fromBytes(sodium.multiplyBase(one)));
@@ -66,7 +68,7 @@ export function createSplitGroup(sodium: Group<Uint8Array, Uint8Array>, module: 
     name: "split",
     parsePoint(bytes) {
       const coordinates = bytes.some((byte) => byte !== 0) ? decode(bytes) : undefined;
-      return coordinates && { bytes, coordinates, isFixed: false, table: undefined };
+      return coordinates && { bytes, coordinates, isFixed: false };
     },
     encodePoint: bytesOf,
     pointFromHash: (hash) => fromBytes(sodium.pointFromHash(hash)),
@@ -77,6 +79,12 @@ export function createSplitGroup(sodium: Group<Uint8Array, Uint8Array>, module: 
     fixPoint,
     multiplyBasePublic: (scalar) => multiplyPublic(base, scalar),
     multiplyPublic,
+    multiplyPairPublic(point, scalar) {
+      // A double is encoded without a square root, so half of each product is computed.
+      const halved = sodium.multiplyScalars(scalar, half);
+      const doubles = encodeDoubles(coordinatesOf(multiplyPublic(base, halved)), coordinatesOf(multiplyPublic(point, halved)));
+      return doubles ? [fromBytes(doubles[0]), fromBytes(doubles[1])] : [multiplyPublic(base, scalar), multiplyPublic(point, scalar)];
+    },
     multiplySmall: (point, factor) => multiplyPublic(point, sodium.scalarOf(factor)),
     combinePublic(points, scalars) {
       const terms = points.map((point, index) => termOf(point, scalars[index] as Uint8Array));
@@ -85,6 +93,6 @@ export function createSplitGroup(sodium: Group<Uint8Array, Uint8Array>, module: 
   };
 }
 
-const fromBytes = (bytes: Uint8Array): SplitPoint => ({ bytes, coordinates: undefined, isFixed: false, table: undefined });
-const fromCoordinates = (coordinates: Coordinates): SplitPoint => ({ bytes: undefined, coordinates, isFixed: false, table: undefined });
-const fixPoint = ({ bytes, coordinates }: SplitPoint): SplitPoint => ({ bytes, coordinates, isFixed: true, table: undefined });
+const fromBytes = (bytes: Uint8Array): SplitPoint => ({ bytes, coordinates: undefined, isFixed: false });
+const fromCoordinates = (coordinates: Coordinates): SplitPoint => ({ bytes: undefined, coordinates, isFixed: false });
+const fixPoint = ({ bytes, coordinates }: SplitPoint): SplitPoint => ({ bytes, coordinates, isFixed: true });

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:f
 import { join } from "node:path";
 import { z } from "zod";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { hedgeOf } from "../../crypto/sealing/hedge.ts";
 import { isSecp256k1Key } from "../../crypto/secp256k1.ts";
 import { accountOfKeys } from "../../node/cli/account.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../node/command/failure.ts";
@@ -58,5 +59,5 @@ export function writeSecretFile(directory: string, name: string, json: object): 
 /** It signs natively, since the SDK's portable code would take longer than all else that an order needs. */
 export function agentOf({ agentSeeds }: Pick<Settings, "agentSeeds">, kind: (typeof KINDS)[number]) {
   const seed = fromHex(agentSeeds[kind]);
-  return { id: accountOfKeys({ ed25519Seed: seed }).id, sign: createEd25519Signer(seed) };
+  return { id: accountOfKeys({ ed25519Seed: seed }).id, sign: createEd25519Signer(seed), hedge: hedgeOf(seed) };
 }

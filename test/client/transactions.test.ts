@@ -4,6 +4,7 @@
 import fc from "fast-check";
 import t from "tap";
 import { accountFromSeed, generateSeed } from "../../client/keys.ts";
+import { signerOf } from "../../client/modules/session.ts";
 import { type PreparedTransaction, type PrepareResult, signOpen } from "../../client/open.ts";
 import { encodeSigned } from "../../client/open_encoding.ts";
 import {
@@ -21,8 +22,10 @@ import {
   voidPending,
 } from "../../client/operations.ts";
 import { feeFor, type SealOptions, sealTransaction } from "../../client/seal.ts";
+import { signWith } from "../../client/signer.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { hedgeOf } from "../../crypto/sealing/hedge.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -180,6 +183,25 @@ t.test("CL2: sealTransaction: every envelope is sealed with fresh randomness; a 
   const fixed = { ...sealOptions, randomness, suite };
   t.strictSame(prepared(sealTransaction(fixed)).bytes, prepared(sealTransaction(fixed)).bytes);
 });
+
+t.test(
+  "C5: sealTransaction: with a generator that gives only zeros, the seed depends on the account's secret and on the content",
+  async (t) => {
+    t.capture(crypto, "getRandomValues", (bytes) => bytes);
+    const zeros = new Uint8Array(64);
+    const bytesOf = (change = {}) => prepared(sealTransaction({ ...sealOptions, ...change })).bytes;
+    const guessed = bytesOf({ randomness: zeros });
+    t.strictSame(bytesOf({ account: { id: alice.id, sign: alice.sign } }), guessed, "without a secret anybody can repeat the encryption");
+    t.notOk(bytesEqual(bytesOf(), guessed));
+    t.notOk(bytesEqual(bytesOf(), bytesOf({ account: { ...alice, hedge: hedgeOf(zeros.subarray(32)) } })));
+    t.equal(openSealed(ledger, bytesOf()).ok, true);
+    t.strictSame(prepared(await signWith(signerOf(alice), (account) => sealTransaction({ ...sealOptions, account }))).bytes, bytesOf());
+    const seeds = new Set();
+    const noting = { ...suite, seal: (given) => seeds.add(given.randomness.subarray(0, 32).join()) && suite.seal(given) };
+    for (const change of [{}, { nonce: 4 }, { operations: all.toReversed() }]) bytesOf({ ...change, suite: noting });
+    t.equal(seeds.size, 3);
+  },
+);
 
 t.test("CL3: sealTransaction: one operation and a hundred have one length under one size class, and both open", async (t) => {
   for (const count of [1, 100]) {

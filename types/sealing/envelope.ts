@@ -214,15 +214,19 @@ export function buildEnvelope(given: {
   /** Y of the key that `fields.keyId` names, 32 bytes. */
   readonly publicKey: Uint8Array;
   readonly randomness: Uint8Array;
+  /** C5: a secret pseudorandom function, which derives the 64 bytes from `randomness` and all that is sealed. */
+  readonly hedge?: ((input: Uint8Array) => Uint8Array) | undefined;
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly sha256: (bytes: Uint8Array) => Uint8Array;
 }): Uint8Array {
-  const { content, suite, publicKey, randomness, sign, sha256 } = given;
+  const { content, suite, publicKey, sign, sha256 } = given;
   const message = content instanceof Uint8Array ? content : encodeContent(content);
   const sizeClass = sizeClassOf(message);
   assert(sizeClass !== undefined, "a message is padded to a size class");
   const fields: EnvelopeFields = { ...given.fields, suite: suite.suite, sizeClass };
-  const sealed = suite.seal({ publicKey, label: labelOf(fields), message, randomness });
+  const label = labelOf(fields);
+  const randomness = given.hedge?.(concatBytes([given.randomness, publicKey, label, message])) ?? given.randomness;
+  const sealed = suite.seal({ publicKey, label, message, randomness });
   const unsigned = { ...fields, sealedHash: toHex(sha256(sealed)) };
   return sealedEnvelopeCodec.encode({ ...unsigned, signature: sign(envelopeSigningBytes(unsigned)), sealed });
 }

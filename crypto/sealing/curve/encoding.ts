@@ -76,3 +76,74 @@ export function createEncoder(field: Field, sum: RunningSum): (point: Coordinate
     return field.bytesOf(scratch);
   };
 }
+
+/** Encodes 2·P and 2·Q with one inversion and no square root, by the formulas of curve25519-dalek's `double_and_compress_batch`. Returns
+ *  undefined if either is the identity. */
+export function createDoubleEncoder(
+  field: Field,
+  sum: RunningSum,
+): (first: Coordinates, second: Coordinates) => readonly [Uint8Array, Uint8Array] | undefined {
+  const { multiply, square, add, subtract, allocate, zero, rootOfMinusOne } = field;
+  const { x, y, z, t } = sum.registers;
+  const allocateDouble = () => ({
+    e: allocate(),
+    f: allocate(),
+    g: allocate(),
+    h: allocate(),
+    eg: allocate(),
+    fh: allocate(),
+    efgh: allocate(),
+  });
+  const [left, right] = [allocateDouble(), allocateDouble()];
+  const [inverseOfBoth, zInv, tInv, scratch] = [allocate(), allocate(), allocate(), allocate()];
+  const [curveD, invsqrtAMinusD] = [allocate(CURVE_D), allocate(INVSQRT_A_MINUS_D)];
+
+  /** The double has the coordinates e/f and g/h. */
+  function double({ e, f, g, h, eg, fh, efgh }: typeof left, point: Coordinates): void {
+    sum.load(point);
+    add(e, y, y);
+    multiply(e, e, x);
+    square(g, x);
+    square(scratch, y);
+    add(g, g, scratch);
+    square(h, z);
+    square(scratch, t);
+    multiply(scratch, scratch, curveD);
+    add(f, h, scratch);
+    subtract(h, h, scratch);
+    multiply(eg, e, g);
+    multiply(fh, f, h);
+    multiply(efgh, eg, fh);
+  }
+
+  function encode({ e, f, g, h, eg, fh }: typeof left, other: typeof left): Uint8Array {
+    multiply(scratch, inverseOfBoth, other.efgh);
+    multiply(zInv, eg, scratch);
+    multiply(tInv, fh, scratch);
+    multiply(scratch, eg, zInv);
+    const isRotated = field.isNegative(scratch);
+    const [rotatedE, rotatedG] = isRotated ? [g, e] : [e, g];
+    if (isRotated) {
+      subtract(e, zero, e);
+      multiply(h, f, rootOfMinusOne);
+    }
+    multiply(scratch, h, rotatedE);
+    multiply(scratch, scratch, zInv);
+    if (field.isNegative(scratch)) subtract(rotatedG, zero, rotatedG);
+    multiply(scratch, rotatedG, tInv);
+    multiply(scratch, scratch, isRotated ? rootOfMinusOne : invsqrtAMinusD);
+    subtract(h, h, rotatedG);
+    multiply(scratch, scratch, h);
+    field.makeNonnegative(scratch);
+    return field.bytesOf(scratch);
+  }
+
+  return (first, second) => {
+    double(left, first);
+    double(right, second);
+    multiply(scratch, left.efgh, right.efgh);
+    if (field.isZero(scratch)) return undefined;
+    field.invert(inverseOfBoth, scratch);
+    return [encode(left, right), encode(right, left)];
+  };
+}

@@ -1,5 +1,5 @@
 /** Scalar multiplication in variable time: sums of many products with shared doublings (Straus, with digits in width-5 non-adjacent
- *  form), and products of a fixed point from a table, without doublings. Scalars are 32 little-endian bytes below 2^253. */
+ *  form). Scalars are 32 little-endian bytes below 2^253. */
 
 import { type Addends, type Coordinates, createAddends, type RunningSum } from "./edwards.ts";
 
@@ -31,39 +31,8 @@ export function sumOfProducts(sum: RunningSum, terms: readonly Term[]): Coordina
   return sum.save();
 }
 
-/** Row i holds 1 to 32 times 64^i · point. The table has 220 KB, and costs as much as six multiplications without it. */
-export function tableOf(sum: RunningSum, point: Coordinates): Addends {
-  const table = createAddends(TABLE_ROWS * ROW_LENGTH);
-  sum.load(point);
-  for (let first = 0; first < TABLE_ROWS * ROW_LENGTH; first += ROW_LENGTH) {
-    sum.saveAddend(table, first);
-    for (let column = 1; column < ROW_LENGTH; column++) {
-      sum.add(table, first);
-      sum.saveAddend(table, first + column);
-    }
-    sum.double(1);
-  }
-  return table;
-}
-
-export function productFromTable(sum: RunningSum, table: Addends, scalar: Uint8Array): Coordinates {
-  sum.clear();
-  for (let row = 0, carry = 0; row < TABLE_ROWS; row++) {
-    const window = bitsAt(scalar, row * TABLE_BITS, TABLE_BITS) + carry;
-    carry = window > ROW_LENGTH ? 1 : 0;
-    const digit = window - (carry << TABLE_BITS);
-    if (digit > 0) sum.add(table, row * ROW_LENGTH + digit - 1);
-    else if (digit < 0) sum.subtract(table, row * ROW_LENGTH - digit - 1);
-  }
-  return sum.save();
-}
-
 const SCALAR_BITS = 253;
 const SPARSE_BITS = 5;
-const TABLE_BITS = 6;
-const ROW_LENGTH = 1 << (TABLE_BITS - 1);
-/** One more bit takes the last carry. */
-const TABLE_ROWS = Math.ceil((SCALAR_BITS + 1) / TABLE_BITS);
 
 /** At most eight bits. Those beyond the scalar's end are zero. */
 function bitsAt(scalar: Uint8Array, first: number, count: number): number {

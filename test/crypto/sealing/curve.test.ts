@@ -4,8 +4,11 @@
 import fc from "fast-check";
 import t from "tap";
 import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
+import { createRunningSum } from "../../../crypto/sealing/curve/edwards.ts";
+import { createDoubleEncoder } from "../../../crypto/sealing/curve/encoding.ts";
 import { createField, type Register, wordOf } from "../../../crypto/sealing/curve/field.ts";
 import { bitsOfLimb, type FieldModule, LIMBS, MAGNITUDES_MAX, WRAP } from "../../../crypto/sealing/curve/field_module.ts";
+import { FIXED_TABLES_MAX } from "../../../crypto/sealing/curve/fixed_points.ts";
 import type { Group } from "../../../crypto/sealing/group.ts";
 import { createSplitGroup } from "../../../crypto/sealing/split_group.ts";
 import { instantiateFieldModule } from "../../../node/machine/sealing_backend.ts";
@@ -71,6 +74,7 @@ function resultsOf<Point, Scalar>(group: Group<Point, Scalar>, hashes: readonly 
   return [
     product,
     identity,
+    ...(group.multiplyPairPublic?.(q, a) ?? [group.multiplyBase(a), group.multiply(q, a)]),
     group.subtract(group.multiplyBasePublic(b), product),
     group.add(product, product),
     group.combinePublic([p, q, identity, p], [a, b, a, b]),
@@ -95,6 +99,11 @@ t.test("C4: every product of every formula stays within the bound, whatever the 
   const coordinates = Int32Array.from([...largest, ...largest, ...largest, ...largest]);
   const point = { ...group.pointFromHash(counting(64, 0)), coordinates } as Parameters<typeof group.encodePoint>[0];
   group.encodePoint(group.subtract(group.multiplySmall(point, 0xbeef), point));
+  const doubled = createField({ memory: real.memory, multiply, square, add: real.add, subtract: real.add });
+  for (const isRotated of [false, true]) {
+    const encodeDoubles = createDoubleEncoder({ ...doubled, isNegative: () => isRotated }, createRunningSum(doubled));
+    t.ok(encodeDoubles(coordinates, coordinates));
+  }
   t.ok(most > 12 && most <= MAGNITUDES_MAX, `${most}`);
 });
 
@@ -102,7 +111,7 @@ const EDGE_SCALARS = [
   ...around(17n, 17),
   ...[63n, 64n, 2n ** 251n, ORDER / 2n, ...around(2n ** 252n, 1), ...around(ORDER - 9n, 8)],
   // Every window of a table just below, at and above its carry.
-  ...[31n, 32n, 33n].map((window) => (window * (2n ** 252n - 1n)) / 63n),
+  ...[127n, 128n, 129n].map((window) => (window * (2n ** 248n - 1n)) / 255n),
 ];
 
 t.test("SP15: public arithmetic: edge scalars and the identity, the bytes of libsodium", async (t) => {
@@ -118,6 +127,19 @@ t.test("SP15: public arithmetic: any points and scalars, the bytes of libsodium"
     return resultsOf(splitGroup, hashes, values).join() === resultsOf(sodiumGroup, hashes, values).join();
   });
   holds(t, inputs, 40);
+});
+
+t.test("SP15: fixed points: more of them than tables, in turn, the bytes of libsodium", async (t) => {
+  const hashes = Array.from({ length: FIXED_TABLES_MAX + 1 }, (_, at) => counting(64, at));
+  for (const [turn, hash] of [...hashes, ...hashes].entries()) {
+    const key = splitGroup.fixPoint(splitGroup.pointFromHash(hash));
+    for (const value of [0n, ORDER - 1n, EDGE_SCALARS.at(-1 - turn)]) {
+      const scalar = littleEndian(value);
+      const expected = [sodiumGroup.multiplyBase(scalar), sodiumGroup.multiply(sodiumGroup.pointFromHash(hash), scalar)];
+      t.strictSame(splitGroup.multiplyPairPublic(key, scalar).map(splitGroup.encodePoint), expected);
+      t.strictSame(splitGroup.encodePoint(splitGroup.multiplyPublic(key, scalar)), expected[1]);
+    }
+  }
 });
 
 t.test("SP15: parsePoint: edge encodings and any bytes, the result of libsodium, and a point encodes as it came", async (t) => {
@@ -167,6 +189,7 @@ t.test("C3: sealing, shares, proofs and deals pass no secret scalar to the publi
     multiply: (point, scalar) => splitGroup.multiply(point, noted(secrets, scalar)),
     multiplyBasePublic: (scalar) => splitGroup.multiplyBasePublic(noted(seen, scalar)),
     multiplyPublic: (point, scalar) => splitGroup.multiplyPublic(point, noted(seen, scalar)),
+    multiplyPairPublic: (point, scalar) => splitGroup.multiplyPairPublic(point, noted(seen, scalar)),
     combinePublic: (points, scalars) =>
       splitGroup.combinePublic(
         points,
