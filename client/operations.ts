@@ -10,7 +10,7 @@ import { parseId } from "./keys.ts";
 export type OperationFlaw = "noOperations" | "tooManyOperations" | "operationOutOfRange";
 
 const NOBODY = "0".repeat(64) as AccountId;
-const UNUSED: Omit<Operation, "kind"> = { flags: 0, index: 0, asset: 0, account: NOBODY, amount: 0n, reference: 0 };
+export const UNUSED: Omit<Operation, "kind"> = { flags: 0, index: 0, asset: 0, account: NOBODY, amount: 0n, reference: 0 };
 
 /** An invalid id is kept, and `findOperationsError` reports it. */
 const idOf = (text: string): AccountId => parseId(text) ?? (text as AccountId);

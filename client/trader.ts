@@ -4,14 +4,25 @@
 import "./codecs.ts";
 
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { isLongKind } from "../types/modules/long_operation.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { createLightClient } from "./light_client.ts";
-import { canJoin, createJoiner, statusOfPart } from "./links/joining.ts";
+import { canJoin, createJoiner, type Joined, type Part, statusOfPart } from "./links/joining.ts";
+import { canShareCiphertext, createSealedJoiner, hasOrder, type SealedCall } from "./links/sealed_joining.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
 import { SPAN_MAX } from "./nonces.ts";
 import { createSendQueue } from "./send_queue.ts";
-import { createSender, SEND_DEADLINE_MS, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
+import {
+  createSender,
+  type DraftOptions,
+  SEND_DEADLINE_MS,
+  type SendError,
+  type SenderOptions,
+  type SendResult,
+  unanswered,
+  unsent,
+} from "./sender.ts";
 import { isCancelling } from "./sender_state.ts";
 import type { TradeProof } from "./trader_proof.ts";
 
@@ -29,8 +40,8 @@ export interface ReportedTrade extends Executed {
 }
 
 export interface TraderOptions extends SenderOptions {
-  /** True signs the open orders and quotes of one turn of the event loop as one transaction. They share its hash, fee and expiry, and
-   *  each call gets the codes of its own operations. */
+  /** True signs the orders and quotes of one turn of the event loop as one transaction, and gives encrypted ones one ciphertext. They
+   *  share its hash, fee and expiry, and each call gets the codes of its own operations. */
   readonly joinOrders?: boolean | undefined;
 }
 
@@ -38,6 +49,11 @@ export interface TraderOptions extends SenderOptions {
 type Sent =
   | Exclude<SendResult, Executed>
   | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
+
+interface SealedOrders extends SealedCall {
+  readonly operations: readonly Operation[];
+  part?: Part;
+}
 
 export interface SendOptions {
   /** By default a transaction is sealed if one of its operations may take liquidity. */
@@ -61,9 +77,26 @@ export function createTrader(options: TraderOptions): Trader {
   const light = createLightClient(options);
   const sender = createSender(options, light);
   const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
-  const join = options.joinOrders === true ? createJoiner((operations) => sendInTurn(operations, { isSealed: false })) : undefined;
+  const joinOpen = createJoiner((operations) => sendInTurn(operations, { isSealed: false }));
+  const joinSealed = createSealedJoiner<SealedOrders, Sent>((calls, { gasMax }) => {
+    const all: Operation[] = [];
+    for (const call of calls) {
+      call.part = { first: all.length, count: call.slotCount };
+      all.push(...call.operations);
+    }
+    return sendInTurn(all, { isSealed: true, gasMax });
+  });
 
-  async function sendNow(operations: readonly Operation[], how: { readonly isSealed: boolean }): Promise<Sent> {
+  async function join(operations: readonly Operation[], { isSealed }: { readonly isSealed: boolean }): Promise<Joined<Sent>> {
+    if (!isSealed) return canJoin(operations) ? joinOpen(operations) : undefined;
+    // GW2: the operation of a module could exceed the allowance, and fail all that follow it.
+    if (!canShareCiphertext(operations) || !hasOrder(operations) || operations.some(({ kind }) => isLongKind(kind))) return undefined;
+    const call: SealedOrders = { operations, slotCount: operations.length };
+    const result = await joinSealed(call);
+    return { result, part: call.part as Part };
+  }
+
+  async function sendNow(operations: readonly Operation[], how: DraftOptions): Promise<Sent> {
     const first = await sender.prepare(operations, how);
     if ("type" in first) return first;
     const result = await sender.follow(first, { via: rpc });
@@ -79,7 +112,7 @@ export function createTrader(options: TraderOptions): Trader {
     isCancelling(operations) ? sendNow(operations, how) : inTurn(operations, () => sendNow(operations, how));
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
-    const joined = join !== undefined && !isSealed && canJoin(operations) ? await join(operations) : undefined;
+    const joined = options.joinOrders === true ? await join(operations, { isSealed }) : undefined;
     const sent = joined?.result ?? (await sendInTurn(operations, { isSealed }));
     if (sent.type !== "executed") return sent;
     const { result, prove } = sent;

@@ -20,8 +20,8 @@ import type {
   ProvableReceipt,
   ReadOptions,
   Receipt,
+  ResumeOptions,
   TransactionOptions,
-  WaitOptions,
 } from "./interface.ts";
 import { withJoinedOrders } from "./joined.ts";
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
@@ -47,7 +47,7 @@ export interface Client {
   /** Sends operations such as `transfer(…)`, or those of modules, in one transaction, and waits until the result is proven. */
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<ProvableReceipt>;
   /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
-  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<ProvableReceipt>;
+  resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<ProvableReceipt>;
   /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word. */
   watch(options?: WatchOptions): AsyncGenerator<WatchedEvent, void, undefined>;
   /** On a testnet: opens and funds an account. */
@@ -78,7 +78,7 @@ export function createClient(
 export function createClient(options?: ClientOptions): Client;
 export function createClient(options: ClientOptions = {}): Client {
   const session = createSession(options);
-  const transactions = options.joinOrders === true ? withJoinedOrders(createTransactions(session)) : createTransactions(session);
+  const transactions = withJoinedOrders(createTransactions(session), session);
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods: Omit<Client, "use"> = {

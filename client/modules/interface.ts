@@ -6,6 +6,7 @@ import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/
 import type { InferShape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import type { FeeOptions } from "../fees.ts";
+import type { Part } from "../links/joining.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure } from "./failures.ts";
 
@@ -28,8 +29,20 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
   readonly expiresAfter?: number | undefined;
   /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. It is called again, with
    *  the same nonce, if no node took the transaction because its offer was too low, and with a new nonce after the
-   *  transaction has failed for too little gas. */
-  readonly onSigned?: ((transaction: PreparedTransaction) => unknown) | undefined;
+   *  transaction has failed for too little gas. With `join`, store `part` too. */
+  readonly onSigned?: ((transaction: PreparedTransaction & Pick<ResumeOptions, "part">) => unknown) | undefined;
+}
+
+export interface ResumeOptions extends WaitOptions {
+  /** A call's slots in a transaction that it shares with others, as `onSigned` got them. The result is then that of these slots. */
+  readonly part?: Part | undefined;
+}
+
+export interface JoinOptions {
+  /** Calls that are made in one turn of the event loop with the same object always share a ciphertext, such as an order and its stop. */
+  readonly group?: object | undefined;
+  /** Is called just before the first `onSigned` of any call in the transaction. If it throws, the others are signed without this call. */
+  readonly check?: (() => void) | undefined;
 }
 
 export interface TransactionOptions extends OperationOptions {
@@ -37,6 +50,14 @@ export interface TransactionOptions extends OperationOptions {
   readonly atomic?: boolean | undefined;
   /** Signs with this nonce and not the next free one. Of all transactions with one sender and nonce, at most one is ever executed. */
   readonly nonce?: number | undefined;
+  /** Lets an encrypted order or trigger share a ciphertext with the key's others that are due, also with `onSigned` or `signal`, and
+   *  without `joinOrders`. `{}` is enough. The call still gets its own result. */
+  readonly join?: JoinOptions | undefined;
+  /** For extensions: the slots that an encrypted order would need more if it had a deposit. With it, even 0, the deposit does not show in
+   *  the envelope or in any request (CL47). Cold money is then revived only for `debits`. */
+  readonly spareSlots?: number | undefined;
+  /** For extensions: gets a node's report of the result, while the call waits for its proof. */
+  readonly onReported?: ((result: OperationResult) => void) | undefined;
   /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (FE17). */
   readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;
   /** For extensions: the numbers of the assets that modules will take from the sender. Its cold money in them is revived first (CS14). */

@@ -8,11 +8,21 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { envelopeOf } from "../follow.ts";
 import type { Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
+import { isUnsigned } from "../operations.ts";
 import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
 import { createSendQueue } from "../send_queue.ts";
-import { createSender, type Draft, EXPIRES_AFTER, type Followed, type Following, followSigned, type Sender } from "../sender.ts";
+import {
+  createSender,
+  type Draft,
+  type DraftOptions,
+  EXPIRES_AFTER,
+  type Followed,
+  type Following,
+  followSigned,
+  type Sender,
+} from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
-import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
+import type { ModuleOperation, OperationResult, ResumeOptions, TransactionOptions, WaitOptions } from "./interface.ts";
 import { withProve } from "./later_proof.ts";
 import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
@@ -25,10 +35,14 @@ import { type EncodedOperations, encodeOperations } from "./transactions.ts";
 
 export interface Transactions {
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<OperationResult>;
+  /** `send` for operations that are encoded already. With more gas than `gasMax` they are not sent, as `tooManyOperations`. */
+  sendEncoded(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult>;
   readonly sendAsIs: SendAsIs;
   /** CL17: submits bytes that may have been submitted before, and waits for their result. */
-  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<OperationResult>;
+  resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<OperationResult>;
 }
+
+type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax">;
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
@@ -37,7 +51,7 @@ const PRIORITY_IN_FLIGHT_MAX = 32;
 /** CL43: the share of a request's deadline for which the call after a failed transaction waits for another node. */
 const SUSPECT_WAIT_SHARE = 0.05;
 
-type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
+type Sent = Naming & WaitOptions & Pick<Offers, "earlier"> & Pick<TransactionOptions, "onReported">;
 
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
@@ -84,7 +98,7 @@ export function createTransactions(session: Session): Transactions {
     options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
     if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
-    const result = await resultOf(session, followed, { ...how, signal });
+    const result = await resultOf(session, followed, { ...how, signal, onReported: options.onReported });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
     if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError")
@@ -92,7 +106,7 @@ export function createTransactions(session: Session): Transactions {
     return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 
-  function sendEncoded({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
+  function sendNow({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
     let last: PreparedTransaction | undefined;
     const onFollowed = (transaction: PreparedTransaction): void => {
       last = transaction;
@@ -108,19 +122,18 @@ export function createTransactions(session: Session): Transactions {
     return sendWithGas({ session, slots, options, send, wasSealed, prove: () => awaitResult(session, last as PreparedTransaction, how) });
   }
 
+  function sendEncoded(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
+    const send = () => sendNow(encoded, options);
+    return options.urgent === true ? inPriorityTurn(send) : inTurn(encoded.slots, send);
+  }
+
   return {
     sendAsIs,
+    sendEncoded,
     async send(operations, options = {}) {
-      const { urgent = false, atomic = !urgent, expiresAfter = EXPIRES_AFTER } = options;
-      if (session.signer === undefined) return notSent(fail("noAccount"));
-      if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
-        return notSent(fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`));
-      if (options.nonce !== undefined && !(Number.isSafeInteger(options.nonce) && options.nonce >= 0))
-        return notSent(fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1."));
-      const encoded = encodeOperations(operations, { isAtomic: atomic });
-      if (!encoded.ok) return notSent(encoded);
-      const send = () => sendEncoded(encoded, options);
-      return urgent ? inPriorityTurn(send) : inTurn(encoded.slots, send);
+      const { urgent = false, atomic = !urgent } = options;
+      const encoded = findOptionsError(session, options) ?? encodeOperations(operations, { isAtomic: atomic });
+      return encoded.ok ? sendEncoded(encoded, options) : notSent(encoded);
     },
     async resume(given, options) {
       const bytes = given instanceof Uint8Array ? given : given?.bytes;
@@ -134,11 +147,23 @@ export function createTransactions(session: Session): Transactions {
   };
 }
 
+function findOptionsError(
+  { signer }: Session,
+  { expiresAfter = EXPIRES_AFTER, nonce, spareSlots = 0 }: TransactionOptions,
+): Failure | undefined {
+  if (signer === undefined) return fail("noAccount");
+  if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
+    return fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`);
+  if (nonce !== undefined && !(Number.isSafeInteger(nonce) && nonce >= 0))
+    return fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1.");
+  return isUnsigned(spareSlots, 8) ? undefined : fail("badInput", "`spareSlots` must be a whole number from 0 to 255.");
+}
+
 interface Drafting {
   readonly session: Session;
   readonly senders: Map<Node, Sender>;
   readonly encoded: EncodedOperations;
-  readonly options: Parameters<SendAsIs>[1];
+  readonly options: Parameters<SendAsIs>[1] & SendingOptions;
 }
 
 type Drafted = { readonly ok: true; readonly draft: Draft } | Failure;
@@ -193,6 +218,8 @@ async function draftAt(
     nextNonce: options.nextNonce,
     nonce: options.nonce,
     isRepeated: true,
+    spareSlots: options.spareSlots,
+    gasMax: options.gasMax,
   });
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
@@ -208,7 +235,7 @@ const defaultLifetime = (isSealed: boolean): number =>
 /** A signer may wait for a person, so only the caller's signal limits it. */
 async function sign(
   draft: Draft,
-  { onSigned, signal }: TransactionOptions,
+  { onSigned, join, signal }: TransactionOptions,
 ): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
   const aborted = Promise.withResolvers<undefined>();
   const abort = (): void => aborted.resolve(undefined);
@@ -224,6 +251,7 @@ async function sign(
   }
   if (transaction === undefined) return unanswered({ type: "aborted" });
   if ("type" in transaction) return withAdvice(transaction);
+  join?.check?.();
   await onSigned?.(transaction);
   return { ok: true, transaction };
 }
@@ -262,15 +290,16 @@ async function resultOf(session: Session, { result: followed, transaction, earli
     const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
     return { ...unfinished, reason, advice: `${advice} ${others}` };
   }
-  const outcome: Outcome | Failure = prove
-    ? await proveReported(session, { transaction: relayed, status: followed.status, signal })
-    : { ok: true, status: followed.status, proven: "none" };
+  const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
+  const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given });
+  const explain = (outcome: Outcome) => withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
+  const reported = { ok: true, status: followed.status, proven: "none" } as const;
+  if (prove) how.onReported?.(explain(reported));
+  const outcome = prove ? await proveReported(session, { transaction: relayed, status: followed.status, signal }) : reported;
   if (!outcome.ok) {
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };
   }
   session.seen.noteWritten({ height: outcome.status.height, isProven: outcome.proven !== "none" });
-  const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
-  const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given });
-  return withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
+  return explain(outcome);
 }

@@ -32,7 +32,8 @@ export interface ClientOptions
   readonly fetch?: Fetch | undefined;
   /** False uses HTTP alone. Default: transactions and fills take an order link, if the node offers one and `fetch` is the runtime's. */
   readonly orderLinks?: boolean | undefined;
-  /** True signs the open orders and quotes of one turn of the event loop as one transaction. They share its hash, fee and expiry. */
+  /** True signs the orders and quotes of one turn of the event loop as one transaction, and gives encrypted ones one ciphertext. They
+   *  share its hash, fee and expiry. */
   readonly joinOrders?: boolean | undefined;
 }
 

@@ -24,11 +24,12 @@ interface Request {
 
 /** A symbol, so that it travels with a request's options to `send`, and is no option that users can give. */
 const CALL = /* @__PURE__ */ Symbol("call");
-const openTurns = /* @__PURE__ */ new WeakMap<Session, Turn>();
+/** Encrypted orders have turns of their own, so that their reads delay no other. */
+const TURNS = { open: /* @__PURE__ */ new WeakMap<Session, Turn>(), sealed: /* @__PURE__ */ new WeakMap<Session, Turn>() };
 
 export const callOf = (options: object): Call | undefined => (options as { readonly [CALL]?: Call })[CALL];
 
-/** Wraps a method that sends one order or quote. A sealed one is never joined, so it delays no other. */
+/** Wraps a method that sends one order or quote. */
 export function joinable<Given extends Request, Result>(
   session: Session | undefined,
   kind: "order" | "quote",
@@ -37,8 +38,8 @@ export function joinable<Given extends Request, Result>(
   if (session?.options.joinOrders !== true) return method;
   return (request) => {
     if (typeof request !== "object" || request === null) return method(request);
-    if (request.sealed ?? (kind === "order" && request.mode !== "postOnly")) return method(request);
-    const call = enter(openTurns.get(session) ?? beginTurn(session));
+    const turns = (request.sealed ?? (kind === "order" && request.mode !== "postOnly")) ? TURNS.sealed : TURNS.open;
+    const call = enter(turns.get(session) ?? beginTurn(turns, session));
     return method({ ...request, [CALL]: call }).finally(() => void call.ready());
   };
 }
@@ -51,12 +52,12 @@ export function sharedRead<Value>(request: object, key: string, read: () => Prom
   return value;
 }
 
-function beginTurn(session: Session): Turn {
+function beginTurn(turns: WeakMap<Session, Turn>, session: Session): Turn {
   const turn: Turn = { releases: [], reads: new Map(), awaited: new Set() };
   turn.awaited.add(turn);
-  openTurns.set(session, turn);
+  turns.set(session, turn);
   atTurnEnd(() => {
-    openTurns.delete(session);
+    turns.delete(session);
     stopAwaiting(turn, turn);
   });
   return turn;

@@ -73,13 +73,15 @@ export function createWake(session: Session, send: SendAsIs): Wake {
     return batches.length > 0;
   }
 
-  return async (slots, draft, { signal, feeCap, urgent, debits = [] }) => {
+  return async (slots, draft, { signal, feeCap, urgent, debits = [], spareSlots }) => {
     const account = session.signer?.id;
     if (account === undefined || (draft !== undefined && (draft.own.lease === undefined || urgent === true))) return false;
     const { feeAsset } = (await chainOf(session)).genesis.parameters;
     const options = { signal, feeCap, sealed: false, atomic: false, prove: false };
     // The slots do not show how many units a deposit into the markets or a module's operation takes.
-    const uncounted = [...debits, ...slots.filter(({ kind }) => kind === MARKET_OPERATION_KINDS.deposit).map(({ asset }) => asset)];
+    // CL47: a search for cold money would show that an encrypted order has a deposit.
+    const deposits = spareSlots === undefined ? slots.filter(({ kind }) => kind === MARKET_OPERATION_KINDS.deposit) : [];
+    const uncounted = [...debits, ...deposits.map(({ asset }) => asset)];
     const assets = new Set([...uncounted, ...slots.filter(({ kind }) => DEBITS.includes(kind)).map(({ asset }) => asset)]);
     if (draft !== undefined && !uncounted.includes(feeAsset) && canPay(draft, slots, feeAsset)) assets.delete(feeAsset);
     else assets.add(feeAsset);

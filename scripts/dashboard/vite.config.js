@@ -123,7 +123,7 @@ const withoutUnusedMethods = {
         .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
-    return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace("options.joinOrders === true", "false");
+    return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace(/withJoinedOrders\((.*), session\)/, "$1");
   },
 };
 

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
+import { createRpc, createTrader, placeOrder, testnetAccount } from "../../../client/index.ts";
 import { FAST, serveVenue } from "./served_venue.ts";
 
 t.setTimeout(240_000);
@@ -60,4 +61,72 @@ t.test("OL14: the orders and quotes of one turn share a signature, whenever thei
   t.match(await slow, { status: "open", remaining: "3.000" }, "the first call is executed first, although it reads more");
   t.match(await sameId, { reason: "orderExists", receipt: { hash: await hashOf(slow) } });
   t.equal(asked.filter((url) => /\/book\b/.test(url)).length, 1);
+
+  await t.test("OL16: encrypted orders share a ciphertext, and each has its own result", (t) => shareCiphertexts(t, venue, market));
+  await t.test("OL16: a call with `join` stores, leaves and resumes alone", (t) => joinByCall(t, venue, market));
 });
+
+async function shareCiphertexts(t, venue, market: number): Promise<void> {
+  const { markets, margin } = venue.clientOf(1, { joinOrders: true });
+  const order = { market, size: "2", price: "9" };
+  const [first, failed, last] = await Promise.all([
+    markets.buy({ ...order, id: 20 }),
+    markets.buy({ ...order, id: 7 }).catch((error) => error),
+    markets.buy({ ...order, id: 21, ...FAST }),
+  ]);
+  const { hash } = first.receipt;
+  t.match(first, { status: "open", receipt: { proven: "result", results: ["ok"], status: { lane: "sealed", codeName: "ok" } } });
+  t.match(failed, { reason: "orderExists", receipt: { hash, results: ["orderExists"] } });
+  t.match(last, { status: "open", receipt: { hash, proven: "none" } }, "it does not wait for its neighbour's proof");
+  t.match(await last.receipt.prove(), { proven: "result", results: ["ok"] });
+
+  const bracket = { market: "BTC-PERP", size: "0.01", price: "49000", stopLoss: "45000", ...FAST };
+  const hashes = await Promise.all([1, 2, 3, 4].map(() => hashOf(margin.buy(bracket))));
+  t.equal(new Set(hashes).size, 2, "four stops of 64 gas do not fit beside their entries");
+
+  const { chainId } = await venue.clientOf(1).chain();
+  const rpc = createRpc({ baseUrl: venue.net.url, deadlineMs: 30_000 });
+  const trader = createTrader({ rpc, chainId, account: testnetAccount(1), joinOrders: true });
+  const sent = await Promise.all([7, 22].map((id) => trader.send([placeOrder({ market, side: "buy", price: 900, size: 2_000, id })])));
+  const { height, index } = sent[0].status;
+  t.match(sent, [
+    { status: { lane: "sealed", operationCodeNames: ["orderExists"] } },
+    { status: { height, index, codeName: "ok", operationCodeNames: ["ok"] } },
+  ]);
+}
+
+async function joinByCall(t, venue, market: number): Promise<void> {
+  const client = venue.clientOf(1);
+  const stored = new Map();
+  const send = (id: number, options = {}) =>
+    client.send([placeOrder({ market, side: "buy", price: 900, size: 2_000, id })], {
+      join: {},
+      onSigned: (signed) => stored.set(id, signed),
+      ...options,
+    });
+  const refuse = (message: string) => () => {
+    throw new Error(message);
+  };
+  const leaving = new AbortController();
+  const calls = [
+    send(7),
+    send(30),
+    send(31, { join: { check: refuse("unwanted") } }),
+    send(32, { onSigned: refuse("disk full") }),
+    send(33, { signal: leaving.signal }),
+  ].map((call) => call.catch((error) => error));
+  leaving.abort();
+  const [failed, placed, ...left] = await Promise.all(calls);
+  t.match([failed, placed], [{ reason: "orderExists" }, { hash: failed.receipt.hash, results: ["ok"] }]);
+  t.match(left, [{ message: "unwanted" }, { message: "disk full" }, { type: "notSent" }]);
+  const open = await client.markets.orders();
+  t.strictSame(
+    open.flatMap(({ id }) => (id >= 30 && id < 40 ? id : [])),
+    [30],
+  );
+
+  const resume = (id: number, part = stored.get(id).part) => venue.clientOf(1).resume(stored.get(id).bytes, { part });
+  t.match(await resume(30), { hash: placed.hash, proven: "result", results: ["ok"] });
+  await t.rejects(resume(7), { reason: "orderExists" });
+  await t.rejects(resume(30, { first: 2, count: 1 }), { reason: "badInput" });
+}
