@@ -51,8 +51,9 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
 
 t.test("E8: a penalty in the step that ends an epoch hits the offender, and not whoever gets its index", async (t) => {
   // In this seed the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes its index.
+  // The revision is part of the genesis, so another one gives another run.
   const events = [];
-  const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed: 1003 };
+  const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed: 1003, revision: 2 };
   const { violation } = runScenario(scenario, { observers: [(event) => events.push(event)] });
   t.equal(violation, undefined);
   const endsEpoch = ({ atUs, validator }) =>
