@@ -111,8 +111,9 @@ export function canRetry(failure: RpcFailure): boolean {
 /** A proxy's response has no code of its own, and says nothing about the chain. */
 export const isOfNode = (failure: RpcFailure): boolean => failure.type === "refused" && failure.code !== `http${failure.httpStatus}`;
 
+/** The node itself says that it has no such thing, or no such route. */
 export const isNotFound = (answer: Answer<unknown>): boolean =>
-  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404;
+  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404 && isOfNode(answer.failure);
 
 /** How long the node asked the caller to wait, or 0 if it did not say. */
 export function retryAfterMsOf(failure: RpcFailure): number {

@@ -5,7 +5,7 @@ import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { fitsGenesis } from "../genesis_assets.ts";
-import { type Answer, isNotFound, isOfNode, malformed } from "../http.ts";
+import { type Answer, isNotFound, malformed } from "../http.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
@@ -182,8 +182,7 @@ export function requireVersion2({ version = 1 }: Catalog, what: string): void {
   if (version < 2) throw inputError(`${what} need version 2 of the markets, which an upgrade plan activates. This chain has version 1.`);
 }
 
-export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> =>
-  !answer.ok && isNotFound(answer) && isOfNode(answer.failure) ? { ok: true, value: undefined } : answer;
+export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);
 
 /** A number is refused, because 2000 could be meant as lots or as whole units. */
 export function decimalOf(value: string, name: string): string {

@@ -141,9 +141,10 @@ t.test("rpc.catalog: a node without the route gives the assets of its genesis, a
       deadlineMs: 5_000,
       fetch: async (url, init) => (url.includes("/assets") ? assets() : app.request(url, init)),
     }).catalog();
-  t.match(await catalogWith(() => new Response(null, { status: 404 })), {
+  t.match(await catalogWith(() => Response.json({ error: { code: "notFound" } }, { status: 404 })), {
     value: { assets: [{ symbol: `asset ${FEE_ASSET}`, isNamed: false }] },
   });
+  t.match(await catalogWith(() => new Response(null, { status: 404 })), { ok: false }, "a proxy's 404 says nothing about the node");
   const page = { height: 1, feeAsset: 1, assets: [{ asset: 1, symbol: "<b>", decimals: 0, issuer: ISSUER }], next: null };
   t.match(await catalogWith(() => Response.json(page)), { ok: false, failure: { type: "malformed" } });
   t.match(await catalogWith(() => Response.json({ ...page, assets: [], next: 5 })), { failure: { message: /does not end/ } });
