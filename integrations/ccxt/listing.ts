@@ -28,6 +28,7 @@ export class Listing {
     await this.#readChanges(candidates.filter(({ isContract, market }) => isContract && !this.#changes.has(market)));
     this.#current = new Map();
     for (const old of candidates.toReversed()) {
+      if (isSettled(old) && this.#changes.get(old.market) === undefined) this.#inferChange(old, undated);
       const successor = this.#changes.get(old.market)?.successor;
       const next = isClosedSpot(old) ? newest.get(plainSymbolOf(old)) : undated.find(({ market }) => market === successor);
       const current = next && this.currentOf(next);
@@ -75,6 +76,14 @@ export class Listing {
       const change = orThrow(read, { what: "The changes of ticks could not be read" }).value.events[0]?.fields;
       if (change !== undefined || isSettled(each)) this.#changes.set(each.market, change);
     }
+  }
+
+  /** A node may lack the event, as after a state sync. The successor is then the perpetual that has taken the old one's symbol. */
+  #inferChange({ market }: MarketInfo, undated: readonly MarketInfo[]): void {
+    const known = this.markets.find((each) => each.market === market && !isSettled(each));
+    const next = known && undated.find((each) => each.market > market && plainSymbolOf(each) === plainSymbolOf(known));
+    if (known === undefined || next === undefined) return;
+    this.#changes.set(market, { successor: next.market, lot: known.lot, sizeDecimals: known.base.decimals });
   }
 
   #withUnits(market: MarketInfo): MarketInfo {

@@ -43,6 +43,17 @@ t.test("CL42: a position and its stop keep their symbol in each block of the mov
   t.hasStrict(await bot.cancelAllOrders(PERP), [{ id: stop.id, status: "canceled" }]);
 });
 
+t.test("CL42: a position keeps its symbol if the node lacks the event of the new tick", WITH_CCXT, async (t) => {
+  const { fixture, faults, configOf, bot } = await openTraded(t);
+  const { fetch } = configOf(2).options.client;
+  faults.answer = (url, init) =>
+    url.includes("where.market=") && !url.includes("=999") ? fetch(url.replace(/where.market=\d+/, "where.market=999"), init) : undefined;
+  fixture.second();
+  t.hasStrict(await bot.fetchPosition(PERP), { symbol: PERP, contracts: 2, entryPrice: 99.99 });
+  t.hasStrict(await bot.fetchMyTrades(PERP), [{ symbol: PERP, amount: 2, price: 99.99 }]);
+  t.hasStrict(await bot.createOrder(PERP, "limit", "buy", 1, 99.94), { symbol: PERP, status: "open", price: 99.95 });
+});
+
 t.test("CL42: earlier orders and trades keep their symbol and their units, also after a restart", WITH_CCXT, async (t) => {
   const { fixture, bot, openBot, bids } = await openTraded(t);
   fixture.second();
