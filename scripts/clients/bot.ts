@@ -92,7 +92,9 @@ export class Bot {
       const order = this.#newOrder("postOnly", "buy", -2 * SPREAD_STEPS);
       const placed = await this.#place(order);
       const told = placed.type === "done" ? await this.#cancel(order) : placed;
-      return told.type === "done" ? [] : `order ${order.number}: ${describeTold(told)}`;
+      // A stop that has fired sells in every block until it is filled, and removes the bids of its own account.
+      const isRemoved = told.type === "ended" && this.options.record.order(order.number).isSelfTradePrevented;
+      return told.type === "done" || isRemoved ? [] : `order ${order.number}: ${describeTold(told)}`;
     });
     return (await Promise.all(probes)).flat()[0];
   }

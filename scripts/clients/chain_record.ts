@@ -26,6 +26,8 @@ export interface OrderRecord {
   readonly fills: { readonly height: number; readonly lots: number }[];
   /** By height, what was open after that block. More than one entry is a fault. */
   readonly open: Map<number, readonly OpenState[]>;
+  /** The chain removed it because another order of its account would have traded with it. */
+  isSelfTradePrevented?: true;
 }
 
 export class AccountRecord {
@@ -141,6 +143,7 @@ export class ChainRecord {
         assert(number !== undefined, "every order of a bot was recorded when it was placed");
         account.eventKeys.push(eventKeyOf({ height, index, type: event.type }));
         if (event.type === "gone") this.#log(account, number, `removes ${event.size} from the book (${event.why})`);
+        if (event.type === "gone" && event.why === "sameOwner") account.order(number).isSelfTradePrevented = true;
         if (event.type !== "fill") continue;
         account.order(number).fills.push({ height, lots: event.size });
         if (party === event.seller) account.soldLots[height] = (account.soldLots[height] ?? 0) + event.size;
