@@ -9,6 +9,8 @@ export const releaseUpgrade: ProcessScenario = {
   purpose: "A network of an older release is upgraded to this one, one validator after the other, and the chain goes on.",
   validators: VALIDATORS,
   takesCheckout: true,
+  // At the usual load a slow machine has no processor time left in which a restarted validator could catch up.
+  load: 4,
   prepare(checkout) {
     const upgraded = new Set<number>();
     return {

@@ -45,5 +45,5 @@ async function withOwnLoad(
   const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
   const all = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
   const active = all?.flatMap(({ name, state, parameters = {} }) => (state === undefined ? [] : { name, api: state.api, parameters }));
-  return { ...mixed, active };
+  return { ...mixed, active, traffic: scripted.load === undefined ? undefined : { load: scripted.load } };
 }

@@ -23,7 +23,7 @@ export interface ProcessScenario {
   readonly parameters?: Values;
   /** Runs on a testnet with these options of modules, such as `{ shards: "2" }`, and with the same checks. */
   readonly traffic?: Readonly<Record<string, string | boolean>>;
-  /** With `traffic`: plain transfers a second beside it. Left out: 20, which is about as many blocks. */
+  /** With `traffic` or a checkout: plain transfers a second. Left out: 20, which is about as many blocks. */
   readonly load?: number;
   /** With `traffic`: its validators alternate between Node and Deno wherever both are installed, unless `--runtime` is given. */
   readonly mixesRuntimes?: true;
