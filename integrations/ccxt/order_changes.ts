@@ -6,11 +6,13 @@ import { ClientError } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
 import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
 import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
+import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
 import { type Account, EMPTY_ACCOUNT, type Plan, planChange, planPlacement, sealingOf } from "../../modules/margin/client/planner.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
+import { groupsOf, isEntry } from "../orders/secrecy.ts";
 import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
 import { findMovedTrigger, requireOpen } from "./cancels.ts";
 import { type Connection, typeOf } from "./connection.ts";
@@ -24,6 +26,7 @@ import {
   type OrderRequest,
   readOrder,
   TIME_IN_FORCE,
+  TRIGGER_PREFIX,
   TRIGGER_PRICES,
 } from "./order_request.ts";
 import { findNamed, orderOf } from "./order_status.ts";
@@ -60,31 +63,58 @@ export async function createOrder(
   price?: Decimal,
   params: Params = {},
 ): Promise<Structure> {
-  const found = await send(connection, placingOf(await prepareListed(connection, { symbol, type, side, amount, price, params })));
+  const { entries } = connection.lookup.sent;
+  const request = readOrder({ type, side, amount, price, params });
+  const place = async (): Promise<Found> => send(connection, placingOf(await prepareListed(connection, { symbol, params }, request)));
+  if (request.trigger !== undefined) await entries.ended();
+  const found = await (isEntry(request) ? entries.add(place()) : place());
   const refusal = refusalOf(found);
   const advice = HINTS[found.why ?? ""] ?? "";
   if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
 }
 
-/** Sends none unless all are valid. Each is a transaction of its own, so one that the chain refuses is returned as rejected (CL23). */
+/** Sends none unless all are valid. Each succeeds or fails alone, and one that the chain refuses is returned as rejected (CL23). */
 export async function createOrders(connection: Connection, orders: readonly ListedOrder[], params: Params = {}): Promise<Structure[]> {
   if (!Array.isArray(orders as unknown) || orders.length > ORDERS_MAX || orders.some((each) => typeof each !== "object" || each === null))
     throw new Refusal("BadRequest", `needs a list of at most ${ORDERS_MAX} orders, such as [{ symbol, type, side, amount, price }].`);
-  const all = await Promise.all(orders.map((each) => prepareListed(connection, { ...each, params: { ...params, ...each.params } })));
+  const listed = orders.map((each) => ({ ...each, params: { ...params, ...each.params } }));
+  const requests = listed.map(readOrder);
+  const { entries } = connection.lookup.sent;
+  const earlier = entries.isEmpty || requests.every(({ trigger }) => trigger === undefined) ? undefined : entries.ended();
+  const preparing = Promise.all(listed.map((each, at) => prepareListed(connection, each, requests[at] as OrderRequest)));
+  const placing = preparing.then((all) => placeAll(connection, all, earlier));
+  const found = await (requests.some(isEntry) ? entries.add(placing) : placing);
+  return Promise.all(found.map((each) => orderOf(connection, each)));
+}
+
+/** OM16, OM17: the takers share ciphertexts, and a trigger travels with those of its market or waits for all. `earlier` resolves when the
+ *  orders of earlier calls have ended, and is undefined if there are none. */
+function placeAll(connection: Connection, all: readonly Prepared[], earlier: Promise<void> | undefined): Promise<Found[]> {
+  const groups = groupsOf(earlier === undefined ? all : []);
   async function place(terms: Prepared): Promise<Found> {
+    const group = terms.mode === "postOnly" ? undefined : groups.get(terms.market);
     try {
-      return await send(connection, placingOf(terms));
+      return await send(connection, { ...placingOf(terms), ...(group && { group, sealed: undefined }) });
     } catch (error) {
       if (error instanceof ClientError) return { terms, state: "rejected", why: error.message };
       throw error;
     }
   }
-  return Promise.all(all.map(async (terms) => orderOf(connection, await place(terms))));
+  const own = new PendingEntries();
+  const begun = all.map((terms) => {
+    if (terms.trigger !== undefined && !groups.has(terms.market)) return undefined;
+    return isEntry(terms) ? own.add(place(terms)) : place(terms);
+  });
+  const entriesEnded = Promise.all([earlier, own.ended()]);
+  return Promise.all(all.map((terms, at) => begun[at] ?? entriesEnded.then(() => place(terms))));
 }
 
-async function prepareListed(connection: Connection, { symbol, params = {}, ...given }: ListedOrder): Promise<Prepared> {
-  const request = readOrder({ ...given, params });
+async function prepareListed(
+  connection: Connection,
+  { symbol, params }: { readonly symbol: string; readonly params: Params },
+  request: OrderRequest,
+): Promise<Prepared> {
   const market = await connection.market(symbol);
   return prepare(connection, { market, account: await connection.account(typeOf(market), params), request });
 }
@@ -110,6 +140,17 @@ export async function editOrder(
   price?: Decimal,
   params: Params = {},
 ): Promise<Structure> {
+  const { entries } = connection.lookup.sent;
+  const editing = () => edit(connection, id, { symbol, type, side, amount, price, params });
+  const isTrigger = String(id).startsWith(TRIGGER_PREFIX) || TRIGGER_PRICES.some((key) => isGiven(params[key]));
+  if (!isTrigger) return entries.add(editing());
+  // OM16: a new size may be that of an order on its way. Its reads would show the market, so it waits before them.
+  if (isGiven(amount)) await entries.ended();
+  return editing();
+}
+
+async function edit(connection: Connection, id: string, given: ListedOrder & OrderArguments): Promise<Structure> {
+  const { symbol, type, side, amount, price, params } = given;
   await connection.market(symbol);
   const { terms: named, outcome } = await requireOpen(connection, await findNamed(connection, { id, symbol, params }));
   // CL42: a trigger counts in the ticks of its own market, which around a new tick may not be the symbol's.

@@ -53,7 +53,7 @@ const PARAMS = [
   "slippage",
   "subaccount",
 ];
-const TRIGGER_PREFIX = "trigger-";
+export const TRIGGER_PREFIX = "trigger-";
 
 export const isGiven = (value: unknown): boolean => value !== undefined && value !== null;
 

@@ -8,7 +8,7 @@ import { lotsOf, ticksOf } from "./numbers.ts";
 import { ERRORS } from "./order_errors.ts";
 import { WHOLE_POSITION } from "./order_views.ts";
 
-/** HG9: the order layer seals all but post-only orders and triggers. */
+/** HG9: the order layer seals all orders but post-only ones. */
 const MODES = { Gtc: "limit", Alo: "postOnly", Ioc: "immediateOrCancel", FrontendMarket: "immediateOrCancel" } as const;
 const TICKS_MAX = 2 ** 30 - 1;
 /** Hyperliquid's tolerance for a market trigger. */

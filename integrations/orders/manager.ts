@@ -5,15 +5,16 @@ import { pause } from "../../client/events.ts";
 import { cancelAfter } from "../../client/market_operations.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import type { ClientError } from "../../client/modules/errors.ts";
-import type { Receipt } from "../../client/modules/interface.ts";
+import type { Receipt, TransactionOptions } from "../../client/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { type FeeReserve, isClosing } from "./fee_reserve.ts";
 import { Follower } from "./follower.ts";
-import { HISTORY_GAP, isLive, type Order, type Refusal, type Request } from "./order.ts";
+import { HISTORY_GAP, isLive, type Order, type Placing, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
 import { type Outcome, outcomeOf } from "./outcome.ts";
 import { type Plan, plansOf } from "./plans.ts";
+import { arrange, type Call } from "./secrecy.ts";
 import { cancelOperationOf, isWaitingTrigger, type Operations, type Placement, sealingOf, type Terms } from "./terms.ts";
 import type { Venue } from "./venue.ts";
 
@@ -57,9 +58,10 @@ interface Cancel<Data> {
   readonly placement: Placement;
 }
 
-interface Placing<Data> {
-  readonly order: Order<Data>;
-  readonly request: Request<Data>;
+/** The terms of a call's requests, and whether the chain can make an order smaller. */
+interface Prepared {
+  readonly terms: readonly (Terms | undefined)[];
+  readonly canShrink: boolean;
 }
 
 export class OrderManager<Data> {
@@ -76,6 +78,8 @@ export class OrderManager<Data> {
   /** Undefined unless a commit is under way. */
   #committing: Promise<void> | undefined;
   #eventsTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Ends the wait of a trigger (OM16). */
+  #triggerTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: ManagerOptions<Data>) {
     this.#options = options;
@@ -90,7 +94,7 @@ export class OrderManager<Data> {
     this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => this.#commitEvents(change) });
     const { live, due, triggers } = this.orders;
     for (const reserve of options.reserves ?? []) reserve.countOrders = () => ({ live: live.size, due: due.size, triggers: triggers.size });
-    options.signal.addEventListener("abort", () => clearTimeout(this.#eventsTimer));
+    options.signal.addEventListener("abort", () => [this.#eventsTimer, this.#triggerTimer].forEach(clearTimeout));
   }
 
   /** The last block whose events are applied. */
@@ -170,6 +174,7 @@ export class OrderManager<Data> {
 
   #advance(): void {
     const cancels: Cancel<Data>[] = [];
+    const calls: Call<Data>[] = [];
     const exitIds = new Set<number>();
     for (const order of this.orders.due) {
       const { request, placement } = order;
@@ -180,11 +185,10 @@ export class OrderManager<Data> {
       const exits = request.type === "place" ? this.#pendingExitsOf(order) : [];
       for (const exit of exits) exitIds.add(exit.order.id);
       // What is signed has a nonce already, which a new transaction must not take.
-      if (request.signed === undefined && this.#placing.size >= PLACING_MAX) continue;
-      const all = [{ order, request }, ...exits];
-      const ids = all.map((each) => each.order.id);
-      this.#run(this.#placing, ids, this.#place(all));
+      if (request.signed === undefined && this.#placing.size + calls.length >= PLACING_MAX) continue;
+      calls.push({ all: [{ order, request }, ...exits] });
     }
+    this.#begin(calls);
     // The failure of a transaction names one reason, so the cancel of a trigger goes alone.
     const keyOf = ({ placement }: Cancel<Data>) => (isWaitingTrigger(placement) ? placement : this.#venueOf(placement));
     for (const all of Map.groupBy(cancels, keyOf).values())
@@ -193,6 +197,20 @@ export class OrderManager<Data> {
         const ids = batch.map(({ placement }) => placement.id);
         this.#run(this.#cancelling, ids, this.#cancel(batch));
       }
+  }
+
+  /** OM17: the calls reach the SDK in one turn of the event loop, however long each takes to prepare, so that it can join them. */
+  #begin(calls: readonly Call<Data>[]): void {
+    const { begun, untilMs } = arrange(calls, this.orders.due);
+    clearTimeout(this.#triggerTimer);
+    if (begun.length < calls.length) this.#triggerTimer = setTimeout(() => this.#advanceSoon(), untilMs - Date.now());
+    const preparing = begun.map(({ all }) => (all[0].request.signed === undefined ? this.#prepare(all) : undefined));
+    const allPrepared = Promise.allSettled(preparing);
+    for (const [at, call] of begun.entries()) {
+      const sending = preparing[at]?.then((prepared) => allPrepared.then(() => this.#signAndSend(call, prepared)));
+      const ids = call.all.map(({ order }) => order.id);
+      this.#run(this.#placing, ids, this.#place(call, sending));
+    }
   }
 
   #pendingExitsOf({ exitIds = [] }: Order<Data>): Placing<Data>[] {
@@ -221,16 +239,16 @@ export class OrderManager<Data> {
     return this.#options.reserves?.find(({ signer }) => signer === this.#venueOf(terms).signer);
   }
 
-  /** All are placed by one transaction. */
-  async #place(all: readonly Placing<Data>[]): Promise<void> {
-    const { request: first } = all[0] as Placing<Data>;
+  /** Without `sending`, the call was signed before. */
+  async #place({ all }: Call<Data>, sending: Promise<Receipt> | undefined): Promise<void> {
+    const { request: first } = all[0];
     const resume = () => {
       assert(first.signed !== undefined, "only a signed transaction is undecided");
-      const { placement, bytes } = first.signed;
-      return this.#venueOf(placement).resume(fromHex(bytes), { prove: false, signal: this.#options.signal });
+      const { placement, bytes, part } = first.signed;
+      return this.#venueOf(placement).resume(fromHex(bytes), { part, prove: false, signal: this.#options.signal });
     };
     // OM1: what was signed once is never signed again.
-    const outcome = await this.#outcomeOf(first.signed === undefined ? this.#signAndSend(all) : resume(), resume);
+    const outcome = await this.#outcomeOf(sending ?? resume(), resume);
     const refusal = refusalOf(outcome);
     const unanswered = () => all.filter(({ order, request }) => order.request === request);
     const signed = unanswered().flatMap(({ request }) => request.signed?.placement ?? []);
@@ -251,33 +269,39 @@ export class OrderManager<Data> {
     });
   }
 
-  async #signAndSend(all: readonly Placing<Data>[]): Promise<Receipt> {
-    const { venue, store, prepare, signal } = this.#options;
+  async #prepare(all: Call<Data>["all"]): Promise<Prepared> {
+    const { venue, prepare, signal } = this.#options;
     const terms = await Promise.all(all.map(({ order, request }) => request.terms ?? prepare?.(order, request)));
     const canShrink = all.some(({ request }) => request.type === "replace") && (await venue.rules()).shrinking;
     const reserve = terms[0] && this.#reserveOf(terms[0]);
     const refusal = reserve === undefined || terms.every(isClosing) ? undefined : await reserve.check(signal);
     if (refusal !== undefined) throw notSent(refusal.reason, refusal.text);
     reserve?.noteSent(all.length);
-    all.forEach(requireWanted);
+    return { terms, canShrink };
+  }
+
+  #signAndSend({ all, group }: Call<Data>, { terms, canShrink }: Prepared): Promise<Receipt> {
+    const { store, signal } = this.#options;
+    const check = (): void => all.forEach(requireWanted);
+    check();
     const orders = all.map(({ order }) => order);
     const planning = { known: this.orders, canShrink, marginVersion: this.#follower.marginVersion, nextId: () => store.nextId() };
     const plans = plansOf(orders, terms, planning).map((plan, at) => ({ ...(all[at] as Placing<Data>), ...plan }));
     const { height } = this.#follower;
-    const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): Promise<void> => {
-      // A slow node may have taken long over the draft.
-      all.forEach(requireWanted);
-      return this.#commit(() => {
+    const onSigned: TransactionOptions["onSigned"] = ({ bytes, part }) =>
+      this.#commit(() => {
         for (const { order, request, placement } of plans) {
-          request.signed = { bytes: toHex(bytes), placement, height };
+          request.signed = { bytes: toHex(bytes), part, placement, height };
           this.orders.save(order);
         }
       });
-    };
     const operations = plans.flatMap((plan) => plan.operations);
     // OM4: a change in place cannot take.
-    const sealed = sealingOf(plans.flatMap(({ placement, isInPlace }) => (isInPlace ? [] : placement)));
-    return this.#venueOf((plans[0] as Plan).placement).send(operations, { sealed, prove: false, onSigned, signal });
+    const placed = plans.flatMap(({ placement, isInPlace }) => (isInPlace ? [] : placement));
+    const sealed = group !== undefined && placed.length > 0 ? undefined : sealingOf(placed);
+    // It is checked again, since a slow node may take long over the draft.
+    const options = { sealed, join: { group, check }, prove: false, onSigned, signal };
+    return this.#venueOf((plans[0] as Plan).placement).send(operations, options);
   }
 
   /** A cancel can safely be signed twice, so its bytes are not stored. */

@@ -1,5 +1,6 @@
 /** An order as it is stored, and the updates that report its changes. `Data` is what an adapter keeps with it, and must survive JSON. */
 
+import type { Part } from "../../client/links/joining.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
 import type { Placement, Terms } from "./terms.ts";
 
@@ -23,8 +24,15 @@ export interface Asked<Data> {
 export interface Request<Data> extends Asked<Data> {
   readonly type: "place" | "replace" | "cancel";
   readonly sentMs: number;
-  /** OM1: the transaction in hex, stored before any node sees it. No block up to `height` has it. */
-  signed?: { readonly bytes: string; readonly placement: Placement; readonly height: number };
+  /** OM1: the transaction in hex, stored before any node sees it. No block up to `height` has it. `part` has this request's slots, if
+   *  it shares the transaction (OM17). */
+  signed?: { readonly bytes: string; readonly part?: Part | undefined; readonly placement: Placement; readonly height: number };
+}
+
+/** An order, and its request to place or replace it. */
+export interface Placing<Data> {
+  readonly order: Order<Data>;
+  readonly request: Request<Data>;
 }
 
 export interface Order<Data> {

@@ -5,6 +5,7 @@ import { notSent } from "../../client/markets/orders.ts";
 import type { Client } from "../../client/modules/client.ts";
 import type { ClientError } from "../../client/modules/errors.ts";
 import { EXPIRES_AFTER_MAX } from "../../client/modules/relay.ts";
+import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { outcomeOf } from "./outcome.ts";
 import type { Operations, Terms } from "./terms.ts";
@@ -37,6 +38,8 @@ export interface Sending {
   /** It amends an order with the same id, which stays if the transaction fails. */
   readonly isSameId: boolean;
   readonly sealed: false | undefined;
+  /** OM16: calls with the same one share a ciphertext. */
+  readonly group?: object | undefined;
   readonly prove: boolean | undefined;
 }
 
@@ -54,6 +57,7 @@ export const withSubaccount = <Order extends KnownOrder>(order: Order) => ({ ...
 const keyOf = ({ account, isTrigger, id }: OrderName): string => `${account.owner} ${account.number} ${isTrigger} ${id}`;
 
 export class SentOrders {
+  readonly entries = new PendingEntries();
   readonly #known = new Map<string, KnownOrder>();
   readonly #pending = new Map<string, Pending>();
   /** Those whose call has not returned. */
@@ -71,7 +75,7 @@ export class SentOrders {
   }
 
   /** OM1: throws ClientError only if the order can never take effect. */
-  async send(sender: Pick<Client, "send">, { order, operations, isSameId, sealed, prove }: Sending): Promise<"pending" | "open"> {
+  async send(sender: Pick<Client, "send">, { order, operations, isSameId, sealed, group, prove }: Sending): Promise<"pending" | "open"> {
     const key = keyOf(order);
     if (this.#pending.has(key) || this.#sending.has(key)) throw notSent("orderOnItsWay", "has an order with this id on its way.");
     if (this.#pending.size >= PENDING_MAX)
@@ -79,7 +83,7 @@ export class SentOrders {
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     this.#sending.set(key, { order, ended });
     try {
-      const outcome = await outcomeOf(sender.send(operations, { sealed, prove }));
+      const outcome = await outcomeOf(sender.send(operations, { sealed, join: { group }, prove }));
       if (outcome.type === "failed") throw outcome.error;
       if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });
       else this.#pending.set(key, { order, isSameId, error: outcome.error });

@@ -108,7 +108,7 @@ export function cancelAllTriggersOf(
 }
 
 /** OM4: the option `sealed` of a transaction that places these. Undefined seals it if the chain can. */
-export const sealingOf = (all: readonly Pick<Terms, "mode" | "trigger">[]): false | undefined =>
+export const sealingOf = (all: readonly (Pick<Terms, "mode"> & { readonly trigger?: object | undefined })[]): false | undefined =>
   all.some(({ mode, trigger }) => mode !== "postOnly" && trigger === undefined) ? undefined : false;
 
 /** X16: the cancel names the open size, so a fill that comes first fails the whole change. */

@@ -17,6 +17,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../api.ts";
 import { FOR_AMENDING, FOR_PLACING, unusedExitsOf } from "../client/earlier_chains.ts";
 import { placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
+import { PendingEntries } from "../client/pending_entries.ts";
 import { cancelTriggerOf, type Operations, type Plan, planChange, planPlacement, type Rules, sealingOf } from "../client/planner.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
@@ -38,6 +39,8 @@ const MOVE_WORDS = { freeTooLow: "Less than that is available in Spot. Move less
 /** A key keeps its client, which knows the working node, the sealing key and the block of the last action. */
 const connections = new WeakMap<Nodes, Map<string, Connection>>();
 
+const entriesOf = new WeakMap<Client, PendingEntries>();
+
 export const identify = (seed: string): AccountId | undefined => signerOf({ type: "seed", seed })?.id;
 
 export async function perform(task: SignedTask, nodes: Nodes): Promise<Sent> {
@@ -58,7 +61,7 @@ export function performWith(client: Client, { key, subaccount, act }: SignedTask
   const sender = { context, owner: key.type === "agent" ? key.owner : context.account, subaccount };
   return act.type === "move"
     ? doneOf(move(sender, act), MOVE_WORDS)
-    : doneOf(trade(sender, act.groups), subaccount === 0 ? {} : MARGIN_WORDS);
+    : doneOf(tradeInTurn(sender, act.groups), subaccount === 0 ? {} : MARGIN_WORDS);
 }
 
 function connectionOf(nodes: Nodes, { id, signingKey }: Signer): Connection {
@@ -75,6 +78,19 @@ function connectionOf(nodes: Nodes, { id, signingKey }: Signer): Connection {
   const connection = { client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign } }), signers };
   connections.set(nodes, byKey.set(`${id} ${signingKey}`, connection));
   return connection;
+}
+
+/** OM16: a trigger that is new or grows waits for the orders of earlier actions, unless it is encrypted with one of its own. */
+async function tradeInTurn(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
+  const { client } = sender.context;
+  const entries = entriesOf.get(client) ?? new PendingEntries();
+  entriesOf.set(client, entries);
+  const steps = groups.flat();
+  const changes = steps.flatMap((step) => (step.type === "amend" ? step.change : []));
+  if (steps.some(({ type }) => type === "place") || changes.some(({ next }) => next.trigger === undefined))
+    return entries.add(trade(sender, groups));
+  if (steps.some(({ type }) => type === "placeTrigger") || changes.some(({ old, next }) => next.size > old.size)) await entries.ended();
+  return trade(sender, groups);
 }
 
 async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {

@@ -97,6 +97,7 @@ export class LedgerVenue {
   async send(operations, options) {
     const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
     this.signed.push({ operations: encodeOperations(operations, { isAtomic: !options.urgent }).slots, options });
+    options.join?.check();
     await options.onSigned?.({ bytes });
     return this.resume(bytes, options);
   }

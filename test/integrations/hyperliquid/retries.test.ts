@@ -6,36 +6,15 @@ import { secp256k1PublicKeyOf } from "../../../crypto/secp256k1.ts";
 import { configurationsOf } from "../../../integrations/hyperliquid/configurations.ts";
 import { startGateway } from "../../../integrations/hyperliquid/gateway.ts";
 import { BTC, USD } from "../../../modules/margin/test/margin_fixture.ts";
-import { marketsOf } from "../../../modules/markets/state/index.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { FAST, openVenue, seedOf } from "../ccxt/local_venue.ts";
-import { gapError, until } from "../fix/ledger_venue.ts";
-import { orderEventsOf } from "../orders/margin_venue.ts";
+import { until } from "../fix/ledger_venue.ts";
+import { watchOf } from "../orders/margin_venue.ts";
 import { botOf, cloidOf, limit, orderAction } from "./bot.ts";
 
 t.setTimeout(240_000);
 
 const OPEN = { sealed: false, ...FAST };
-
-/** That node stores no blocks, so the events of the subaccount come from the ledger. */
-function watchOf(ledger, subaccount, faults) {
-  const { execute } = ledger;
-  const events = new Map();
-  const nameOf = (slot) => (marketsOf(ledger).subaccount(subaccount).slot === slot ? subaccount : undefined);
-  ledger.execute = (block) => {
-    const result = execute(block);
-    events.set(block.height, orderEventsOf(block, result, nameOf));
-    return result;
-  };
-  return async function* ({ from, onHeight, signal }) {
-    for (let height = from; !signal.aborted; height++) {
-      const own = await until(() => (signal.aborted ? [] : !faults.isStreamCut && events.get(height)));
-      if (height < faults.oldestHeight) throw gapError(faults.oldestHeight);
-      yield* own;
-      onHeight(height);
-    }
-  };
-}
 
 async function openGateway(t: Test) {
   const { fixture, faults, clientOf } = openVenue(t, { revision: 2, version: 2 });

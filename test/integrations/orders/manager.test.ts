@@ -2,8 +2,10 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
+import { ClientError } from "../../../client/modules/errors.ts";
 import { isLive } from "../../../integrations/orders/order.ts";
 import { reductionEndOf } from "../../../integrations/orders/reductions.ts";
+import { TRIGGER_WAIT_MS_MAX } from "../../../modules/margin/client/pending_entries.ts";
 import { BTC, order } from "../../../modules/margin/test/margin_fixture.ts";
 import { until } from "../fix/ledger_venue.ts";
 import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
@@ -233,5 +235,55 @@ t.test("OM8: with `eventsWaitMs`, orders that follow each other take one sync ea
   const { orders, crash } = await startManager(t, venue);
   await until(() => orders.due.size === 0);
   t.strictSame([orders.live.size, venue.openOrders.length], [3, 3]);
+  crash();
+});
+
+/** The first `count` streams fail as behind a proxy that responds with 404, or with the node's own `code`. */
+function refuseStreams(venue: MarginVenue, { count, code = "http404" }): { tries: number } {
+  const [seen, watch] = [{ tries: 0 }, venue.watch.bind(venue)];
+  const cause = { type: "refused", httpStatus: 404, code, message: "Not found" };
+  venue.watch = async function* (options) {
+    if (++seen.tries <= count) throw new ClientError("crash", { type: "read", reason: "unanswered", cause });
+    yield* watch(options);
+  };
+  return seen;
+}
+
+t.test("OM2: a proxy's 404 for the first stream ends the gateway only the third time, and the node's own at once", async (t) => {
+  const venue = new MarginVenue(t);
+  refuseStreams(venue, { count: 2 });
+  const { orders, crash, failed } = await startManager(t, venue);
+  t.equal(await Promise.race([orders.place({ terms: BUY, data: "" }).result, failed]), undefined);
+  crash();
+  for (const [code, tries] of Object.entries({ http404: 3, notFound: 1 })) {
+    const seen = refuseStreams(venue, { count: 9, code });
+    await (await startManager(t, venue, { name: code })).failed;
+    t.equal(seen.tries, tries, code);
+  }
+});
+
+t.test("OM16: a new or larger stop waits for earlier takers, but not for later ones or past its limit", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, crash } = await startManager(t, venue);
+  const stops = [1, 2].map(() => orders.place({ terms: STOP, data: "" }));
+  await resultsOf(stops);
+  const [moved, grown] = stops.map((each) => each.order);
+  venue.isPaused = true;
+  const entry = orders.place({ terms: BUY, data: "" });
+  await until(() => entry.order.request.signed);
+  const waiting = [orders.place({ terms: STOP, data: "" }), orders.replace(grown, { terms: { ...STOP, size: 200 }, data: "" })];
+  orders.replace(moved, { terms: { ...STOP, trigger: { kind: "stop", price: 9_800 } }, data: "" });
+  await until(() => moved.request.signed);
+  t.notOk(waiting.some(({ order }) => order.request.signed));
+  await until(() => Date.now() > grown.request.sentMs);
+  venue.block();
+  const later = orders.place({ terms: BUY, data: "" });
+  await until(() => waiting.every(({ order }) => order.request.signed));
+  t.equal(later.order.state, "pending");
+  const sentMs = Date.now() - TRIGGER_WAIT_MS_MAX + 50;
+  const stuck = orders.place({ terms: BUY, data: "", sentMs });
+  const last = orders.place({ terms: STOP, data: "", sentMs });
+  await until(() => last.order.request.signed);
+  t.match([stuck.order.state, venue.signed.at(-1).options], ["pending", { sealed: false }]);
   crash();
 });

@@ -12,7 +12,7 @@ import { BTC, idOf, TRADERS } from "../../../modules/margin/test/margin_fixture.
 import { marginFillsRoute, triggerHistoryRoute } from "../../../modules/margin/wire/history_routes.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { marketsOf } from "../../../modules/markets/state/index.ts";
-import { gapError } from "../fix/ledger_venue.ts";
+import { gapError, until } from "../fix/ledger_venue.ts";
 
 export const BUY = { market: BTC, subaccount: 0, side: "buy", price: 9_900, size: 100, mode: "limit", isReduceOnly: false } as const;
 
@@ -22,6 +22,26 @@ export function orderEventsOf(block, result, nameOf) {
   const ofTriggers = triggerChangesOf({ ...block, payloads: updatePayloadsOf(result.moduleEvents ?? []) });
   const all = [...ofTriggers.map((fields) => ({ ...fields, type: "trigger" })), ...ofMarkets];
   return all.sort((left, right) => (left.marketIndex ?? left.index) - (right.marketIndex ?? right.index));
+}
+
+/** The node of local_venue.ts stores no blocks, so the events of the subaccount come from the ledger. */
+export function watchOf(ledger, subaccount, faults) {
+  const { execute } = ledger;
+  const events = new Map();
+  const nameOf = (slot) => (marketsOf(ledger).subaccount(subaccount).slot === slot ? subaccount : undefined);
+  ledger.execute = (block) => {
+    const result = execute(block);
+    events.set(block.height, orderEventsOf(block, result, nameOf));
+    return result;
+  };
+  return async function* ({ from, onHeight, signal }) {
+    for (let height = from; !signal.aborted; height++) {
+      const own = await until(() => (signal.aborted ? [] : !faults.isStreamCut && events.get(height)));
+      if (height < faults.oldestHeight) throw gapError(faults.oldestHeight);
+      yield* own;
+      onHeight(height);
+    }
+  };
 }
 
 export class MarginVenue {
@@ -89,6 +109,7 @@ export class MarginVenue {
   async send(operations, options) {
     const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
     this.signed.push({ slots: encodeOperations(operations, { isAtomic: !options.urgent }).slots, options });
+    options.join?.check();
     await options.onSigned?.({ bytes });
     return this.resume(bytes);
   }
