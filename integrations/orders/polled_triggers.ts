@@ -30,6 +30,8 @@ export class PolledTriggers<Data> {
   /** As last read. */
   marginVersion: number;
   readonly #options: PollingOptions<Data>;
+  /** For a trigger that has moved, the height of the state that gave its size. */
+  readonly #sizeHeights = new WeakMap<Order<Data>, number>();
 
   constructor(options: PollingOptions<Data>, marginVersion: number) {
     this.#options = options;
@@ -71,7 +73,11 @@ export class PolledTriggers<Data> {
     for (const { id, event } of steps) {
       const order = orders.persistentOf(id);
       if (order !== undefined && order.placement === undefined) orders.accept(order, event.timeMs);
-      if (event.type !== "fill" || order?.request?.signed === undefined) continue;
+      if (event.type !== "fill" || order === undefined) continue;
+      // A state that was read ahead of the events allows for this fill already.
+      if (order.placement !== undefined && event.height <= (this.#sizeHeights.get(order) ?? 0))
+        order.placement = { ...order.placement, size: event.size + order.placement.size };
+      if (order.request?.signed === undefined) continue;
       // The chain does not refuse a replacement that this fill overtakes, so its whole size will be open.
       const { signed } = order.request;
       order.request.signed = { ...signed, placement: { ...signed.placement, size: signed.placement.size + event.size } };
@@ -107,7 +113,7 @@ export class PolledTriggers<Data> {
       );
       const { height, triggers } = await venue.waitingTriggers(subaccount, this.#options.eventsHeight());
       const withId = (id: number | undefined) => triggers.find((each) => each.id === id);
-      for (const order of own) this.#noteMove(order, withId(order.placement?.id));
+      for (const order of own) if (this.#noteMove(order, withId(order.placement?.id))) this.#sizeHeights.set(order, height);
       for (const { order, id } of versions) {
         const orderId = withId(id)?.orderId;
         if (orderId === undefined) endedHeight = Math.max(endedHeight, height);
@@ -117,10 +123,12 @@ export class PolledTriggers<Data> {
     return endedHeight;
   }
 
-  #noteMove(order: Order<Data>, state: TriggerState | undefined): void {
+  /** Returns whether it has moved. */
+  #noteMove(order: Order<Data>, state: TriggerState | undefined): boolean {
     const { orders, commit } = this.#options;
-    if (state !== undefined && orders.triggers.has(order) && state.market > (order.placement?.market ?? state.market))
-      commit(() => restateTrigger(orders, order, state, Date.now()));
+    const hasMoved = state !== undefined && orders.triggers.has(order) && state.market > (order.placement?.market ?? state.market);
+    if (hasMoved) commit(() => restateTrigger(orders, order, state, Date.now()));
+    return hasMoved;
   }
 
   #noteOrderId(order: Order<Data>, orderId: number): void {

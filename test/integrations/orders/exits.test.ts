@@ -145,6 +145,18 @@ testVersions("OM6: a cancel reaches a stop that a new tick has just moved", asyn
   t.same([await orders.cancel(stop, { data: "" }).result, triggerPricesOf(fixture)], [undefined, []]);
 });
 
+testVersions("OM11: a fill before a new tick counts once, also if the gateway learns of the move first", async (t, version) => {
+  const { fixture, manager, orders, crash } = await startLong(t, version);
+  t.teardown(crash);
+  const { order: stop, result } = orders.place(STOP);
+  await result;
+  fixture.second({ [BTC]: 9_750 }, [bid(30, 9_750)]);
+  fixture.must(["venue", op("setTick", { market: BTC, tick: 5, priceDecimals: 2, lot: 1, sizeDecimals: 2 })]);
+  fixture.second();
+  await manager.reach(fixture.ledger.height);
+  t.same([stop.placement.market > BTC, stop.filledLots, stop.placement.size], [true, 30, 100]);
+});
+
 for (const version of [1, 2, 3])
   t.test(`OM12: on version ${version}, a stop that was resized after a partial take-profit protects the rest`, async (t) => {
     const { fixture, manager, orders, crash } = await startLong(t, version);
