@@ -252,3 +252,6 @@ function parseJson(text: string): unknown {
     return undefined;
   }
 }
+
+/** Takes a node's own "notFound" for the value undefined. */
+export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);

@@ -6,12 +6,14 @@ import "./codecs.ts";
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind } from "../types/modules/long_operation.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
+import type { Answer } from "./http.ts";
 import { createLightClient } from "./light_client.ts";
 import { canJoin, createJoiner, type Joined, type Part, statusOfPart } from "./links/joining.ts";
 import { canShareCiphertext, createSealedJoiner, hasOrder, type SealedCall } from "./links/sealed_joining.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
 import { SPAN_MAX } from "./nonces.ts";
+import { type BestPrices, bestPricesIn, createPretradeReader } from "./pretrade.ts";
 import { createSendQueue } from "./send_queue.ts";
 import {
   createSender,
@@ -76,6 +78,7 @@ export function createTrader(options: TraderOptions): Trader {
   const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
   const light = createLightClient(options);
   const sender = createSender(options, light);
+  const readPretrade = createPretradeReader();
   const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
   const joinOpen = createJoiner((operations) => sendInTurn(operations, { isSealed: false }));
   const joinSealed = createSealedJoiner<SealedOrders, Sent>((calls, { gasMax }) => {
@@ -121,10 +124,18 @@ export function createTrader(options: TraderOptions): Trader {
     return Object.defineProperty({ ...result, status, proven: "none" }, "prove", { value: prove }) as ReportedTrade;
   }
 
+  /** CL47: only a market that does not exist is named for an encrypted order, so that the node says what is wrong. */
+  async function bestPricesOf(market: number, { isSealed = true }: SendOptions = {}): Promise<Answer<BestPrices>> {
+    const all = isSealed ? await readPretrade(rpc, {}) : undefined;
+    if (all?.ok === false) return all;
+    const isListed = all !== undefined && market >= 1 && market <= all.value.lastMarket;
+    return isListed ? { ok: true, value: bestPricesIn(all.value, market) } : rpc.book({ market, depth: 1 });
+  }
+
   return {
     send,
     async take({ slippagePpm = SLIPPAGE_PPM, ...order }, how) {
-      const book = await rpc.book({ market: order.market, depth: 1 });
+      const book = await bestPricesOf(order.market, how);
       if (!book.ok) return unanswered(book.failure);
       const best = bestPriceFor(order.side, book.value);
       if (best === undefined) return unsent("emptyBook");

@@ -5,12 +5,13 @@ import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { fitsGenesis } from "../genesis_assets.ts";
-import { type Answer, isNotFound, malformed } from "../http.ts";
+import { malformed, orUndefined } from "../http.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, ProvableReceipt, ReadOptions, TransactionOptions } from "../modules/interface.ts";
+import { type BestPrices, bestPricesIn, createPretradeReader, type Pretrade, type PretradeQuery } from "../pretrade.ts";
 import { InputError } from "../units.ts";
 import { withExpiredSeries } from "./expired_series.ts";
 
@@ -38,13 +39,19 @@ const CODES = Object.fromEntries(
 
 /** For so long a symbol is taken to name the same market, without asking. */
 const SYMBOL_TRUSTED_MS = 1_000;
+/** The shortest response that has the number of the last market. */
+const ANY_PRICES = { market: 1 };
 
 export class MarketsContext {
   readonly client: Client;
   #catalog: Catalog | undefined;
   #catalogMs = 0;
-  /** By market, the last check of whether a successor has taken its symbol. */
-  readonly #checks = new Map<number, { readonly atMs: number; readonly done: Promise<void> }>();
+  /** The highest market of the chain when the catalog was last found complete. */
+  #lastMarket = 0;
+  #renewing: Promise<Catalog> | undefined;
+  /** The last check of whether a successor has taken a symbol. */
+  #check: { readonly atMs: number; readonly done: Promise<unknown> } | undefined;
+  readonly #askPretrade = createPretradeReader();
   #quoteNumber = 0;
   /** Of the markets. Unlike the catalog it is not forgotten after a failure, since it never falls. */
   #version = 1;
@@ -60,19 +67,13 @@ export class MarketsContext {
   }
 
   async readCatalog(how?: ReadOptions): Promise<Catalog> {
-    return this.#keep(await this.#fetchCatalog(how));
-  }
-
-  async #fetchCatalog(how: ReadOptions | undefined): Promise<Catalog> {
     const { genesis } = await this.client.chain();
-    return this.client.read(async (rpc) => {
+    const catalog = await this.client.read(async (rpc) => {
       const answer = await rpc.catalog();
       return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
     }, how);
-  }
-
-  #keep(catalog: Catalog): Catalog {
     this.#catalog = catalog;
+    this.#lastMarket = catalog.markets.at(-1)?.market ?? 0;
     this.#catalogMs = performance.now();
     this.#version = catalog.version ?? 1;
     return catalog;
@@ -111,31 +112,67 @@ export class MarketsContext {
     const known = await this.lookUp(find, how);
     const atMs = performance.now();
     if (typeof name === "number" || known.series !== undefined || atMs - this.#catalogMs < SYMBOL_TRUSTED_MS) return known;
-    const last = this.#checks.get(known.market);
-    const check = last !== undefined && atMs - last.atMs < SYMBOL_TRUSTED_MS ? last : { atMs, done: this.#findSuccessor(known, how) };
-    this.#checks.set(known.market, check);
-    await check.done;
+    if (this.#check === undefined || atMs - this.#check.atMs >= SYMBOL_TRUSTED_MS) {
+      // A failure is left to the caller's own request.
+      const done = this.#readPretrade(ANY_PRICES, how).catch((error: unknown) =>
+        error instanceof ClientError ? undefined : Promise.reject(error),
+      );
+      this.#check = { atMs, done };
+    }
+    await this.#check.done;
     return this.lookUp(find, how);
   }
 
-  /** Runs `read` while the symbol is checked, which saves an order a round trip. It runs again if the market was replaced. */
-  async readInMarket<T>(name: MarketName, read: (market: MarketInfo) => Promise<T>): Promise<T> {
-    const known = this.#catalog?.markets.find(({ symbol }) => symbol === name);
-    const early = known && read(known);
-    const [market] = await Promise.all([this.market(name), Promise.allSettled([early])]);
-    return early !== undefined && market.market === known?.market ? early : read(market);
+  /** CL47: the best prices of a market, from a request that does not name it. */
+  async bestPrices(market: number): Promise<BestPrices> {
+    return bestPricesIn(await this.#readPretrade({}), market);
   }
 
-  /** A replaced market has no orders, so one short read rules out most. A failure is left to the caller's own request. */
-  async #findSuccessor({ market, symbol }: MarketInfo, how: ReadOptions | undefined): Promise<void> {
-    try {
-      const book = await this.client.read(async (rpc) => orUndefined(await rpc.book({ market, depth: 1 })), how);
-      if (book !== undefined && book.bids.length + book.asks.length > 0) return;
-      const catalog = await this.#fetchCatalog(how);
-      if (catalog.markets.some((each) => each.symbol === symbol && each.market > market)) this.#keep(catalog);
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-    }
+  /** CL47: all that an order needs, in one request. Unless `isOpen`, that does not name the market. `share` may give the response of
+   *  another call with the same key. */
+  async readForOrder(
+    order: OfSubaccount & { readonly market: MarketName },
+    how: Pick<PretradeQuery, "needsMoney"> & {
+      readonly isOpen: boolean;
+      readonly share?: ((key: string, read: () => Promise<Pretrade>) => Promise<Pretrade>) | undefined;
+    },
+  ): Promise<Pretrade & { readonly market: MarketInfo; readonly book: BestPrices; readonly owner: SubaccountId }> {
+    const { isOpen, needsMoney, share = (_, read) => read() } = how;
+    const own = this.own(order);
+    const read = (market: number | undefined) =>
+      share(`${own.number} ${market} ${needsMoney}`, () => this.#readPretrade({ own, market, needsMoney }));
+    const named = isOpen
+      ? this.#catalog?.markets.find(({ symbol, market }) => order.market === symbol || order.market === market)
+      : undefined;
+    const reading = read(named?.market);
+    const [{ markets }] = await Promise.all([this.#catalog ?? this.#renewCatalog(), Promise.allSettled([reading])]);
+    // On a chain without markets, the search says more than the failed read.
+    if (markets.length === 0) await this.market(order.market);
+    const first = await reading;
+    // The read has checked the symbol, so this makes no request.
+    const market = await this.market(order.market);
+    const state = named === undefined || named.market === market.market ? first : await read(market.market);
+    return { ...state, market, book: bestPricesIn(state, market.market), owner: state.serves ?? own };
+  }
+
+  /** Reads the catalog again if the chain has a new market, whichever market the caller means. */
+  async #readPretrade(query: PretradeQuery, how?: ReadOptions): Promise<Pretrade> {
+    const state = await this.client.read((rpc) => this.#askPretrade(rpc, query), how);
+    if (this.#catalog === undefined) return state;
+    if (state.lastMarket !== this.#lastMarket) await this.#renewCatalog(how);
+    // The catalog may leave out the last market.
+    this.#lastMarket = state.lastMarket;
+    this.#catalogMs = performance.now();
+    return state;
+  }
+
+  /** Orders that overlap share one read. A cancel makes its own, which waits for less (CL44). */
+  #renewCatalog(how?: ReadOptions): Promise<Catalog> {
+    if (how !== undefined) return this.readCatalog(how);
+    this.#renewing ??= this.readCatalog().finally(() => {
+      this.#renewing = undefined;
+    });
+    return this.#renewing;
   }
 
   /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */
@@ -182,7 +219,7 @@ export function requireVersion2({ version = 1 }: Catalog, what: string): void {
   if (version < 2) throw inputError(`${what} need version 2 of the markets, which an upgrade plan activates. This chain has version 1.`);
 }
 
-export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);
+export { orUndefined };
 
 /** A number is refused, because 2000 could be meant as lots or as whole units. */
 export function decimalOf(value: string, name: string): string {

@@ -1,29 +1,29 @@
 /** Orders in decimals, and the deposits and withdrawals that go with them. */
 
+import { TRANSACTION_KINDS } from "../../types/application.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS, isCancellableId, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
 import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import {
-  findTradedAsset,
-  formatAmount,
-  formatGrains,
-  formatPrice,
-  formatSize,
-  type MarketInfo,
-  parseGrains,
-  type TradedAsset,
-} from "../catalog.ts";
-import type { BookAnswer, SubaccountAnswer } from "../market_answers.ts";
-import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
+import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
+import { cancelAllOrders, cancelOrder, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
-import type { ModuleOperation, OperationOptions, ProvableReceipt, Receipt, TransactionOptions, WaitOptions } from "../modules/interface.ts";
+import type {
+  ModuleOperation,
+  OperationOptions,
+  OperationResult,
+  ProvableReceipt,
+  Receipt,
+  TransactionOptions,
+  WaitOptions,
+} from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
-import { sharedRead } from "../modules/turns.ts";
+import { callOf, shareWithTurn } from "../modules/turns.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { gatheringOf, transferOf } from "../shards/holdings.ts";
+import type { BestPrices, Pretrade } from "../pretrade.ts";
+import { gatheringOf } from "../shards/holdings.ts";
 import { parsePercent } from "../units.ts";
 import { cancelById, URGENT } from "./cancel.ts";
 import {
@@ -37,6 +37,8 @@ import {
   SEND_KEYS,
   wholeNumberOf,
 } from "./context.ts";
+import { depositOf, type Funding, notSent, planFunding, requireFunds, unitsOf } from "./funding.ts";
+import { PendingOrders } from "./pending_orders.ts";
 import { type OrderView, orderViewOf } from "./views.ts";
 
 export interface OrderTerms extends OfSubaccount {
@@ -57,7 +59,7 @@ export interface OrderRequest extends OrderTerms, OperationOptions {
   /** The block time at which the order expires, in ms since 1970. */
   readonly tillMs?: number | undefined;
   /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. On a
-   *  chain with shards an earlier one may bring it to the market's shard. */
+   *  chain with shards an earlier one may bring it to the market's shard, which shows its asset and amount before the order is final. */
   readonly deposit?: boolean | undefined;
 }
 
@@ -91,6 +93,7 @@ const ORDER_KEYS = [...TERMS_KEYS, "mode", "id", "tillMs", "deposit", ...SEND_KE
  *  moved to another shard. */
 const RACES = ["subaccountExists", "freeTooLow", "otherShard"];
 const ATTEMPTS_MAX = 3;
+const IS_PUBLIC = "The order was encrypted and is public now, so it was not sent again. Others may trade ahead of another one like it.";
 const PREVIEW_DEPTH = 100;
 const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
 
@@ -99,12 +102,15 @@ type SentOperation = Operation | ModuleOperation;
 type Replaced = Readonly<Record<"price" | "size", number>>;
 
 let lastId = 0;
+const pendingOrders = /* @__PURE__ */ new WeakMap<MarketsContext, PendingOrders>();
 
 export async function preview(context: MarketsContext, terms: OrderTerms & { readonly side: Side }): Promise<OrderPreview> {
   checkKeys(terms, [...TERMS_KEYS, "side"], 'preview({ market: "ETH/USD", side: "buy", size: "0.5" })');
   const held = context.client.account === undefined ? undefined : await context.subaccount(await context.tradedFor(terms));
   const market = await context.market(terms.market);
-  return previewIn(market, { ...terms, held, book: await bookOf(context, market, { side: terms.side, depth: PREVIEW_DEPTH }) });
+  requireSpot(market, terms.side);
+  const book = await context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH }));
+  return previewIn(market, { ...terms, held, book });
 }
 
 /** X16: `replaced` is the open order with the same id, in ticks and lots. The transaction cancels it first. */
@@ -115,47 +121,93 @@ export async function placeDecimalOrder(
   replaced?: Replaced,
 ): Promise<OrderResult> {
   checkKeys(request, ORDER_KEYS, `${side}({ market: "ETH/USD", size: "0.5", price: "99.50" })`);
-  const { market: name, size, price, slippage, subaccount, mode: given, id: chosen, tillMs = 0, deposit: mayDeposit, ...how } = request;
+  const { market: _, size, price, slippage, subaccount, mode: given, id: chosen, tillMs = 0, deposit, ...how } = request;
   const mode = modeOf(request);
   lastId = Math.max(lastId + 1, Date.now());
   const order = { side, mode, id: wholeNumberOf(chosen ?? lastId, "id", ORDER_ID_MAX), tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53) };
-  const trading = context.tradedFor({ subaccount });
-  const reading = context.readInMarket(name, async (market) => ({
-    market,
-    book: await sharedRead(request, `spot book ${market.market}`, () => bookOf(context, market, { side, depth: 1 })),
-  }));
-  const holding = () => (mayDeposit === false ? undefined : trading.then((owner) => context.subaccount(owner)));
-  let [owner, { market, book }, held] = await Promise.all([trading, reading, holding()]);
-  // X10: an agent never moves money.
-  const isFunding = mayDeposit !== false && owner.owner === context.account;
+  const options = { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) };
   for (let attempt = 1; ; attempt++) {
-    if (attempt > 1) [book, held] = await Promise.all([bookOf(context, market, { side, depth: 1 }), holding()]);
-    const { shard } = book;
-    const { ticks, lots, reserve } = previewIn(market, { side, size, price, slippage, held, book });
-    const grains = Math.max(0, reserve.grains - (replaced === undefined ? 0 : reserveOf(market, { ...replaced, side })));
-    const gathering = gatheringOf(owner, { held, to: shard ?? HUB, asset: reserve.asset.asset, grains });
-    const missing = isFunding ? gathering.missing : 0;
-    const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
-    // SH24: money reaches another shard after that block's matching, so it needs a transaction before the order's.
-    const earlier: SentOperation[] = mayDeposit === false || gathering.missing > missing ? [] : [...gathering.transfers];
-    const isOnHub = (shard ?? HUB) === HUB;
-    if (!isOnHub && missing > 0)
-      earlier.push(...funding, transferOf(owner, { from: HUB, to: shard ?? HUB, asset: reserve.asset.asset, grains: missing }));
-    const mayRace = isFunding || (shard !== undefined && mayDeposit !== false);
-    const placing = placeOrder({ ...order, subaccount: owner.number, market: market.market, price: ticks, size: lots });
+    const { market, owner, terms, funding, mayRace, end } = await planOrder(context, { side, request, replaced, isFirst: attempt === 1 });
+    const { hold, earlier, before, spareSlots, available, promised } = funding;
+    const { asset } = terms.reserve;
+    const own = { subaccount: owner.number, market: market.market, id: order.id };
+    const old = replaced === undefined ? [] : [cancelOrder({ ...own, openSize: replaced.size })];
+    const operations = [...before, ...old, placeOrder({ ...order, ...own, price: terms.ticks, size: terms.lots })];
+    const outcome = followOutcome(context, market, { ...owner, ...order });
+    let isSealed = false;
     try {
-      const options = { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) };
-      if (earlier.length > 0) await sendAndProveRace(context, earlier, beforehand(options));
-      const old = replaced && cancelOrder({ subaccount: owner.number, market: market.market, id: order.id, openSize: replaced.size });
-      const operations = [...(isOnHub ? funding : []), ...(old === undefined ? [] : [old]), placing];
-      const receipt = await (mayRace ? sendAndProveRace(context, operations, options) : context.send(operations, options));
-      const deposited = missing > 0 ? `${formatGrains(reserve.asset, missing)} ${reserve.asset.symbol}` : undefined;
-      return { ...(await outcomeOf(context, market, { ...owner, ...order, height: receipt.height })), deposited, receipt };
+      // CL47: reading one balance would show the side of an encrypted order.
+      const isChecked = hold.deposited > 0 && (available !== undefined || options.sealed === false);
+      const isCold = isChecked && (await requireFunds(context, asset, { needed: unitsOf(asset, hold.deposited), available, promised }));
+      if (earlier.length > 0) await sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true });
+      const receipt = await sendAndProveRace(context, operations, {
+        ...options,
+        ...(options.sealed === false ? {} : { spareSlots, debits: isCold ? [asset.asset] : undefined }),
+        onReported: outcome.onReported,
+        onFollowed({ bytes }) {
+          isSealed = bytes[0] !== TRANSACTION_KINDS.open;
+        },
+        isRepeated: () => mayRace && !isSealed,
+      });
+      end({ height: receipt.height, isInDoubt: false });
+      const deposited = hold.deposited > 0 ? `${formatGrains(asset, hold.deposited)} ${asset.symbol}` : undefined;
+      return { ...(await outcome.after(receipt)), deposited, receipt };
     } catch (error) {
+      const height = error instanceof ClientError ? error.mayHappenUntil : "never";
+      end(height === "never" ? undefined : { height, isInDoubt: true });
+      if (isSealed && isRace(error)) throw asPublic(error);
       // CL21: it is proven that the transaction did nothing, so another one cannot place the order twice.
-      if (!isRace(error, "result") || !mayRace || attempt === ATTEMPTS_MAX) throw error;
+      if (!isRace(error) || error.receipt?.proven !== "result" || !mayRace || attempt === ATTEMPTS_MAX) throw error;
     }
   }
+}
+
+interface Planning {
+  readonly side: Side;
+  readonly request: OrderRequest;
+  readonly replaced: Replaced | undefined;
+  /** It may share the read of its turn (OL14). */
+  readonly isFirst: boolean;
+}
+
+interface PlannedOrder {
+  readonly market: MarketInfo;
+  readonly owner: SubaccountId;
+  readonly terms: OrderPreview;
+  readonly funding: Funding;
+  /** Its funding rests on a state that another order or a move of its market can outdate. */
+  readonly mayRace: boolean;
+  /** Ends the order's hold on its money. */
+  readonly end: ReturnType<PendingOrders["add"]>;
+}
+
+/** Reads, and notes the money that the order will take. */
+async function planOrder(context: MarketsContext, planning: Planning): Promise<PlannedOrder> {
+  const { side, request, replaced, isFirst } = planning;
+  const { size, price, slippage, sealed = request.mode !== "postOnly", deposit: mayDeposit = true } = request;
+  const pending = pendingOrders.get(context) ?? new PendingOrders();
+  pendingOrders.set(context, pending);
+  const how = { isOpen: !sealed, needsMoney: mayDeposit, share: isFirst ? shareWithTurn(request) : undefined };
+  const planned = await pending.withState(
+    () => context.readForOrder(request, how),
+    (state, unseenIn): PlannedOrder | { readonly opening: Promise<void> } => {
+      const { market, owner, book, subaccount: held } = state;
+      requireSpot(market, side);
+      const terms = previewIn(market, { side, size, price, slippage, held, book });
+      const grains = Math.max(0, terms.reserve.grains - (replaced === undefined ? 0 : reserveOf(market, { ...replaced, side })));
+      const means = mayDeposit === false ? "none" : owner.owner === context.account ? "deposit" : "transfers";
+      const { opening, ...unseen } = unseenIn(owner.number);
+      if (held === undefined && opening !== undefined) return { opening };
+      const funding = planFunding({ owner, asset: terms.reserve.asset, grains, shard: book.shard ?? HUB, means }, state, unseen);
+      const mayRace = means === "deposit" || (means === "transfers" && state.hasShards);
+      return { market, owner, terms, funding, mayRace, end: pending.add(funding.hold) };
+    },
+  );
+  if (!("opening" in planned)) return planned;
+  // Only one order can open the subaccount, and its turn must not wait for this one.
+  void callOf(request)?.ready();
+  await planned.opening;
+  return planOrder(context, { ...planning, isFirst: false });
 }
 
 function reserveOf(market: MarketInfo, { side, price, size }: Replaced & { readonly side: Side }): number {
@@ -166,23 +218,27 @@ function reserveOf(market: MarketInfo, { side, price, size }: Replaced & { reado
 /** The options of the transfers that prepare an order or a withdrawal. They may span shards, so they cannot be linked (SH2). */
 const beforehand = ({ onSigned: _, fee: __, ...options }: OperationOptions): TransactionOptions => ({ ...options, atomic: false });
 
-const isRace = (error: unknown, proven: Receipt["proven"]): boolean =>
-  error instanceof ClientError && error.receipt?.proven === proven && RACES.includes(error.reason);
+const isRace = (error: unknown): error is ClientError =>
+  error instanceof ClientError && error.type === "executed" && RACES.includes(error.reason);
+
+const asPublic = ({ message, type, reason, advice, receipt }: ClientError): ClientError =>
+  new ClientError(`${message} ${IS_PUBLIC}`, { type, reason, advice: `${advice} ${IS_PUBLIC}`, ...(receipt && { receipt }) });
 
 /** A failure after which the order would be signed again is proven also with `prove: false`. */
 async function sendAndProveRace(
   context: MarketsContext,
   operations: readonly SentOperation[],
-  options: TransactionOptions,
+  { isRepeated, ...options }: TransactionOptions & { isRepeated(): boolean },
 ): Promise<ProvableReceipt> {
   let signed: PreparedTransaction | undefined;
   function onFollowed(transaction: PreparedTransaction): void {
     signed = transaction;
+    options.onFollowed?.(transaction);
   }
   try {
     return await context.send(operations, { ...options, onFollowed });
   } catch (error) {
-    if (signed === undefined || !isRace(error, "none")) throw error;
+    if (signed === undefined || !isRace(error) || error.receipt?.proven !== "none" || !isRepeated()) throw error;
     return context.client.resume(signed, { prove: true, signal: options.signal });
   }
 }
@@ -248,7 +304,10 @@ export async function move(context: MarketsContext, direction: "deposit" | "with
   const asset = await context.lookUp((catalog) => findTradedAsset(catalog, name));
   const grains = asInput(() => parseGrains(asset, decimalOf(amount, "amount")));
   const held = await context.subaccount(own);
-  if (direction === "deposit") return context.send(await fundingOf(context, { asset, grains, held, subaccount: own.number }), how);
+  if (direction === "deposit") {
+    await requireFunds(context, asset, { needed: unitsOf(asset, grains) });
+    return context.send(depositOf({ subaccount: own.number, asset, grains, isNew: held === undefined }), how);
+  }
   const { transfers, missing } = gatheringOf(own, { held, to: HUB, asset: asset.asset, grains });
   if (missing > 0) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, grains - missing)} ${asset.symbol} free.`);
   if (transfers.length > 0) await context.send(transfers, beforehand({ sealed: false, ...how }));
@@ -264,20 +323,15 @@ export function modeOf({ mode, price, slippage }: Pick<OrderRequest, "mode" | "p
   return price === undefined ? "immediateOrCancel" : (mode ?? "limit");
 }
 
-async function bookOf(
-  { client }: MarketsContext,
-  market: MarketInfo,
-  { side, depth }: { readonly side: Side; readonly depth: number },
-): Promise<BookAnswer> {
+function requireSpot(market: MarketInfo, side: Side): void {
   if (market.series !== undefined) throw inputError(`${notPerpetual(market)}.`);
   if (market.isContract)
     throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone perp ${side}\`, or with client.use(margin).`);
-  return await client.read((rpc) => rpc.book({ market: market.market, depth }));
 }
 
 function previewIn(
   market: MarketInfo,
-  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly book: BookAnswer },
+  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: Pretrade["subaccount"]; readonly book: BestPrices },
 ): OrderPreview {
   const { side, size, price, slippage, held, book } = given;
   return asInput(() =>
@@ -297,23 +351,6 @@ function previewIn(
 export const notPerpetual = ({ symbol, series }: MarketInfo): string =>
   `${symbol} is a ${series?.kind}; trade it with \`sealstone options\`, or with client.use(options)`;
 
-/** The deposit, after the operation that opens the subaccount if it is new. */
-async function fundingOf(
-  context: MarketsContext,
-  given: { readonly asset: TradedAsset; readonly grains: number; readonly held: SubaccountAnswer | undefined; readonly subaccount: number },
-): Promise<readonly Operation[]> {
-  const { asset, grains, held, subaccount } = given;
-  const needed = BigInt(grains) * 10n ** BigInt(asset.grainDigits);
-  const available = await fundsIn(context, asset, needed);
-  // L7: an issuer may overdraw its account.
-  if (available < needed && asset.issuer !== context.account)
-    throw notSent(
-      "fundsTooLow",
-      `This needs a deposit of ${formatAmount(asset, needed)}, and the account has ${formatAmount(asset, available)}.`,
-    );
-  return [...(held === undefined ? [openSubaccount({ subaccount })] : []), deposit({ subaccount, asset: asset.asset, grains })];
-}
-
 /** CL28: a node answers from the events of the order's block. One of an earlier release waits for its index, and until then may report
  *  an earlier order with the same id. */
 export async function outcomeOf(
@@ -332,14 +369,20 @@ export async function outcomeOf(
   return { market: market.market, symbol: market.symbol, id, side, status: "accepted" };
 }
 
-const holdingIn = (held: SubaccountAnswer | undefined, { asset }: TradedAsset) => held?.holdings.find((each) => each.asset === asset);
-
-/** CS14: cold money counts if it is needed, since sending the deposit revives it. */
-async function fundsIn({ client, account }: MarketsContext, { asset }: TradedAsset, needed: bigint): Promise<bigint> {
-  const { available = 0n, lease } = await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }));
-  if (available >= needed || available < 0n || lease === undefined) return available;
-  return (await client.cold({ asset })).amounts.reduce((sum, { units }) => sum + units, available);
+/** CL28: reads the order's outcome as soon as a node reports its block, while the proof is awaited. */
+export function followOutcome(context: MarketsContext, market: MarketInfo, order: Omit<Parameters<typeof outcomeOf>[2], "height">) {
+  let early: { readonly height: number; readonly outcome: ReturnType<typeof outcomeOf> } | undefined;
+  const after = ({ height }: Pick<Receipt, "height">) =>
+    early?.height === height ? early.outcome : outcomeOf(context, market, { ...order, height });
+  function onReported(result: OperationResult): void {
+    if (!result.ok) return;
+    early = { height: result.height, outcome: after(result) };
+    // Nobody awaits it if the report was false.
+    void Promise.allSettled([early.outcome]);
+  }
+  return { onReported, after };
 }
 
-/** With the name of the result code that the ledger would have returned. */
-export const notSent = (reason: string, advice: string): ClientError => new ClientError(advice, { type: "notSent", reason, advice });
+const holdingIn = (held: Pretrade["subaccount"], { asset }: TradedAsset) => held?.holdings.find((each) => each.asset === asset);
+
+export { notSent };

@@ -52,6 +52,11 @@ export function sharedRead<Value>(request: object, key: string, read: () => Prom
   return value;
 }
 
+export const shareWithTurn =
+  (request: object) =>
+  <Value>(key: string, read: () => Promise<Value>): Promise<Value> =>
+    sharedRead(request, key, read);
+
 function beginTurn(turns: WeakMap<Session, Turn>, session: Session): Turn {
   const turn: Turn = { releases: [], reads: new Map(), awaited: new Set() };
   turn.awaited.add(turn);

@@ -24,7 +24,7 @@ async function connect(t: Test) {
   }
   const rpc = {
     catalog: () => respond("catalog", catalogOf({ assets }, { assets, markets: node.markets })),
-    book: ({ market }) => respond("book", { bids: market === node.markets.length ? [{ price: 1, size: 1 }] : [], asks: [] }),
+    call: () => respond("pretrade", { lastMarket: node.markets.length, prices: [] }),
     agent: () => respond("agent", undefined),
     subaccount: () => respond("subaccount", undefined),
   };
@@ -43,7 +43,7 @@ t.test("X333: a cancel checks its symbol beside its other read, and once a secon
   const { node, context } = await connect(t);
   node.nowMs = 1_000;
   await cancel(context, { market: "ETH/USD", id: 7 });
-  t.same(node.steps.splice(0), ["request", "request", "agent", "book"]);
+  t.same(node.steps.splice(0), ["request", "request", "agent", "pretrade"]);
   await cancel(context, { market: "ETH/USD", id: 8 });
   t.same(node.steps, ["request", "agent"]);
 });

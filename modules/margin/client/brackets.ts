@@ -36,7 +36,10 @@ export async function preview(context: MarginContext, request: PreviewRequest): 
   const keys = ["market", "side", "size", "value", "leverage", "price", "slippage", "reduceOnly", "owner", "subaccount"];
   checkKeys(request, keys, 'preview({ market: "BTC-PERP", side: "buy", value: "500" })');
   const isAnonymous = request.owner === undefined && context.client.account === undefined;
-  const state = await stateOf(context, request.market, isAnonymous ? undefined : await context.accountOf(request));
+  const state = await stateOf(context, request.market, {
+    account: isAnonymous ? undefined : await context.accountOf(request),
+    readBook: readDepth,
+  });
   return asInput(() => previewPosition(state, termsOf(request)));
 }
 
@@ -49,7 +52,10 @@ export async function placePerpetual(context: MarginContext, side: Side, request
   if (!hasBracket && !isSized) return place(context, side, { ...order, size: order.size as string });
   const account = await context.accountOf(request);
   // It says what to do if the subaccount holds no margin.
-  const [state] = await Promise.all([stateOf(context, request.market, account), context.funded(account)]);
+  const [state] = await Promise.all([
+    stateOf(context, request.market, { account, readBook: bookReaderFor(request) }),
+    context.funded(account),
+  ]);
   const { market } = state;
   const { size, sizeMax, isCovered } = asInput(() => previewPosition(state, termsOf({ ...request, side })));
   if (leverage !== undefined && !isCovered && order.reduceOnly !== true)
@@ -130,10 +136,28 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   return { ...result, triggers: triggers.map((each) => triggerViewOf(market, each)) };
 }
 
-async function stateOf(context: MarginContext, name: MarketName, account: MarginAccountId | undefined): Promise<MarginState> {
+type ReadBook = (context: MarginContext, market: number) => Promise<MarginState["book"]>;
+
+const readDepth: ReadBook = ({ client }, market) => client.read((rpc) => rpc.book({ market, depth: PREVIEW_DEPTH }));
+
+/** CL47: no request names the market of an encrypted order. Only the largest order depends on the depth, so that reads every book. */
+function bookReaderFor({ sealed, mode, size, leverage }: PerpetualOrder): ReadBook {
+  if (!(sealed ?? mode !== "postOnly")) return readDepth;
+  if (leverage === undefined && !String(size).includes("%")) return (context, market) => context.bestPrices(market);
+  return async (context, market) => {
+    const all = (await context.contracts()).map((each) => each.market);
+    return (await Promise.all(all.map((each) => readDepth(context, each))))[all.indexOf(market)];
+  };
+}
+
+async function stateOf(
+  context: MarginContext,
+  name: MarketName,
+  { account, readBook }: { readonly account: MarginAccountId | undefined; readonly readBook: ReadBook },
+): Promise<MarginState> {
   const { market, stored: contract } = await context.contract(name);
   const [book, health, fees] = await Promise.all([
-    context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH })),
+    readBook(context, market.market),
     account && context.health(account),
     account && feeTiersOf(context, account),
   ]);

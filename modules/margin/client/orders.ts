@@ -6,12 +6,12 @@ import { previewOrder } from "../../../client/market_preview.ts";
 import { cancelById, onFailure, URGENT } from "../../../client/markets/cancel.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { requireFeature } from "../../../client/markets/features.ts";
-import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../../../client/markets/orders.ts";
+import { followOutcome, modeOf, notSent, type OrderRequest, type OrderResult, type outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
-import { sharedRead } from "../../../client/modules/turns.ts";
+import { shareWithTurn } from "../../../client/modules/turns.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
@@ -69,13 +69,11 @@ export async function place(
   lastOrderId = Math.max(lastOrderId + 1, Date.now());
   const id = wholeNumberOf(chosen ?? lastOrderId, "id", ORDER_ID_MAX);
   const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
-  const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
-  const [book, { quote, lots: position }] = await Promise.all([
-    sharedRead(request, `contract book ${market.market}`, () =>
-      context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
-    ),
-    context.position(account, market.market),
-  ]);
+  const sealed = how.sealed ?? (mode === "postOnly" ? false : undefined);
+  const reading = { isOpen: sealed === false, share: shareWithTurn(request) };
+  const { market, book, owner } = await context.readForOrder({ market: name, subaccount }, reading);
+  const account = { owner: owner.owner, subaccount: owner.number };
+  const { quote, lots: position } = await context.position(account, market.market);
   if (quote.asset !== market.quote.asset)
     throw inputError(
       `${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`,
@@ -93,13 +91,9 @@ export async function place(
     }),
   );
   const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
-  const receipt = await context.send(join(placing, { id, ticks, lots }), {
-    ...how,
-    ...(codes && { codes }),
-    sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
-  });
-  const placed = { owner: account.owner, number: account.subaccount, id, side, height: receipt.height };
-  return { ...(await outcomeOf(context, market, placed)), receipt };
+  const { onReported, after } = followOutcome(context, market, { ...owner, id, side });
+  const receipt = await context.send(join(placing, { id, ticks, lots }), { ...how, ...(codes && { codes }), sealed, onReported });
+  return { ...(await after(receipt)), receipt };
 }
 
 export async function close(context: MarginContext, request: Closing): Promise<MarginOrderResult> {

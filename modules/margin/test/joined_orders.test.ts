@@ -53,14 +53,14 @@ t.test("OL14: the orders and quotes of one turn share a signature, whenever thei
   t.notOk(hashes.has(await hashOf(withDeposit)));
   await refused;
 
-  // By number, since the check of a symbol may read the book too.
+  // By number, since the check of a symbol may read prices too.
   const { market } = await withDeposit;
   asked.length = 0;
   const slow = markets.buy({ ...SPOT, market, id: 7, size: "3", price: "9.1", deposit: true });
-  const sameId = markets.buy({ ...SPOT, market, id: 7, price: "9.2" }).catch((error) => error);
-  t.match(await slow, { status: "open", remaining: "3.000" }, "the first call is executed first, although it reads more");
+  const sameId = markets.buy({ ...SPOT, market, id: 7, price: "9.2", deposit: true }).catch((error) => error);
+  t.match(await slow, { status: "open", remaining: "3.000" }, "the first call is executed first");
   t.match(await sameId, { reason: "orderExists", receipt: { hash: await hashOf(slow) } });
-  t.equal(asked.filter((url) => /\/book\b/.test(url)).length, 1);
+  t.equal(asked.filter((url) => /\/pretrade\b/.test(url)).length, 1);
 
   await t.test("OL16: encrypted orders share a ciphertext, and each has its own result", (t) => shareCiphertexts(t, venue, market));
   await t.test("OL16: a call with `join` stores, leaves and resumes alone", (t) => joinByCall(t, venue, market));

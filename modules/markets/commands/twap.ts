@@ -4,6 +4,7 @@
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, findMarket, formatSize, type MarketInfo, type OrderResult, parsePrice, parseSize } from "../../../client/index.ts";
+import { bestPricesIn, createPretradeReader } from "../../../client/pretrade.ts";
 import { duration, type InputOf, integer, oneOf } from "../../../node/cli/command_input.ts";
 import { answered, rpcOf } from "../../../node/cli/node_option.ts";
 import { asUsage, readCatalog } from "../../../node/cli/trading.ts";
@@ -84,13 +85,15 @@ export async function followTwap(input: InputOf<typeof TWAP> & { readonly reduce
   const startMs = performance.now();
   const msUntil = (slice: number): number => Math.max(0, startMs + (slice * input.duration) / slices - performance.now());
   const wait = (ms: number): Promise<boolean> => pause(ms, true, { signal: ending.signal }).catch(() => false);
+  const readPretrade = createPretradeReader();
   const steps = runTwap({
     market,
     lots,
     slices,
     waitFor: (slice) => wait(msUntil(slice)),
     async lotsMin() {
-      const book = answered(await rpcOf(input).book({ market: market.market, depth: 1 }), input);
+      // CL47: a request for one book would announce each slice.
+      const book = bestPricesIn(answered(await readPretrade(rpcOf(input), {}), input), market.market);
       const best = (side === "buy" ? book.asks : book.bids)[0]?.price;
       return best === undefined || (side === "buy" ? best > (limit ?? best) : best < (limit ?? best)) ? undefined : lotsMinAt(best);
     },

@@ -3,6 +3,7 @@
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import type { SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { options } from "../../options/api.ts";
+import type { CurrentMarkets } from "./service.ts";
 
 /** The fields that such a query must have in each row. `symbol` is that of the price feed. */
 type Row = Readonly<Record<"market" | "sizeDecimals" | "takerPpm" | "makerPpm" | "rebatePpm", number>> & { readonly symbol: string };
@@ -27,4 +28,11 @@ export function seriesTermsOf({ declared }: NodeCore, market: number): SeriesTer
   const module = declared?.active.find(({ api }) => api.id === options.id && api.name === options.name);
   const row = module?.tables.series?.get({ market }) as SeriesTerms | undefined;
   return row && { perpetual: row.perpetual, kind: row.kind, strike: row.strike, expiryMs: row.expiryMs };
+}
+
+/** Undefined unless the market is a perpetual in auction. Other references lag or are estimates, so no limit should follow them. */
+export function auctionMarkOf({ reader, timeMs }: Pick<CurrentMarkets, "reader" | "timeMs">, market: number, core: NodeCore) {
+  if (reader.market(market)?.clearing === undefined) return undefined;
+  const conditions = reader.conditions({ market, timeMs });
+  return conditions?.auction === undefined || seriesTermsOf(core, market) !== undefined ? undefined : conditions.reference;
 }

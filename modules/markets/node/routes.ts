@@ -7,6 +7,7 @@ import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/h
 import { Height } from "../../../types/ids.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
+import { pretradeRoute } from "../../../types/markets/pretrade_route.ts";
 import {
   agentRoute,
   bookRoute,
@@ -22,9 +23,10 @@ import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { candlesOf } from "./candles.ts";
-import { contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
+import { auctionMarkOf, contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
 import type { MarketHistory } from "./market_history.ts";
+import { createPretrade } from "./pretrade.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
 /** The latest trades of a market come from so many heights. */
@@ -95,13 +97,6 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   ];
 }
 
-/** Undefined unless the market is a perpetual in auction. Other references lag or are estimates, so no limit should follow them. */
-function auctionMarkOf({ reader, timeMs }: Pick<CurrentMarkets, "reader" | "timeMs">, market: number, core: MarketsView["core"]) {
-  if (reader.market(market)?.clearing === undefined) return undefined;
-  const conditions = reader.conditions({ market, timeMs });
-  return conditions?.auction === undefined || seriesTermsOf(core, market) !== undefined ? undefined : conditions.reference;
-}
-
 /** A market's figures for the last 24 hours (X62). */
 export async function tickerOf(
   { reader, timeMs, history }: Pick<CurrentMarkets, "reader" | "timeMs"> & { readonly history: Asked<MarketHistory> },
@@ -142,7 +137,9 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, core: M
 
 function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
+  const pretradeOf = createPretrade(view);
   return [
+    serveMarkets(pretradeRoute, (input, current, height) => ({ height, ...pretradeOf(input, current, height) })),
     // Anybody may ask which subaccount an agent serves, and with which rights (X10).
     serveMarkets(agentRoute, ({ id }, { reader }, height) => {
       const agent = reader.agent(id);

@@ -9,7 +9,7 @@ import { activeSince } from "../../../node/history/recording.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
-import type { ChainId } from "../../../types/ids.ts";
+import type { AccountId, ChainId } from "../../../types/ids.ts";
 import type { MarketParameters, MarketsReader } from "../../../types/markets/markets.ts";
 import type { MarketsPlan } from "../../../types/markets/markets_plan.ts";
 import type { FastChoice } from "../../../types/rpc/values.ts";
@@ -54,6 +54,8 @@ export interface CurrentMarkets extends ReceiptHistory {
   readonly reader: MarketsReader;
   /** The time of that block. */
   readonly timeMs: number;
+  /** What an account can spend, in the smallest unit. */
+  readonly availableOf: (key: { readonly account: AccountId; readonly asset: number }) => bigint;
   readonly depth: DepthLog;
   readonly byOwner: OwnerEvents;
   /** Undefined: this node keeps no history. */
@@ -91,6 +93,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
   let lastNames: NotedBlock["names"] = new Map();
   let edge: NotedBlock["edge"];
   const byOwner = new OwnerEvents(() => kept?.call);
+  const availableOf: CurrentMarkets["availableOf"] = (key) => ledger.query("account", key).record?.available ?? 0n;
 
   function openIfDue(): typeof kept {
     if (isSettled) return kept;
@@ -154,7 +157,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       const reader = marketsOf(ledger);
       const certified = (choice: FastChoice) => withMarkets(context.certified(choice));
       const histories = { history: openIfDue()?.ask, accounts: accountsIfDue(), streamed: kept?.call };
-      return reader && { reader, timeMs: ledger.query("timeMs"), depth, byOwner, certified, ...histories };
+      return reader && { reader, timeMs: ledger.query("timeMs"), availableOf, depth, byOwner, certified, ...histories };
     },
   };
 }
