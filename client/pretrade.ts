@@ -8,7 +8,7 @@ import type { ResponseOf } from "../types/rpc/route.ts";
 import { select } from "../types/schema/index.ts";
 import { HUB } from "../types/shards/limits.ts";
 import { shardsRoute } from "../types/shards/routes.ts";
-import { type Answer, isNotFound, orUndefined } from "./http.ts";
+import { type Answer, orUndefined } from "./http.ts";
 import type { BookAnswer, SubaccountAnswer } from "./market_answers.ts";
 import type { Rpc } from "./rpc.ts";
 
@@ -52,7 +52,8 @@ export function createPretradeReader(): (rpc: Node, query: PretradeQuery) => Pro
     if (performance.now() < earlierUntilMs) return readFromEarlier(rpc, query);
     const { own, market } = query;
     const answer = await rpc.call(pretradeRoute, { account: own?.owner, subaccount: own?.number, market });
-    if (answer.ok || !isNotFound(answer)) return answer;
+    // A proxy may pass only the routes that it knows.
+    if (answer.ok || answer.failure.type !== "refused" || answer.failure.httpStatus !== 404) return answer;
     const earlier = await readFromEarlier(rpc, query);
     if (earlier.ok) earlierUntilMs = performance.now() + EARLIER_MS;
     return earlier;

@@ -16,6 +16,7 @@ import { margin as api } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
+import { PendingEntries } from "./pending_entries.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import type { MarginAccountId, Output, StoredContract } from "./views.ts";
 
@@ -45,6 +46,7 @@ const CODES = {
 
 export class MarginContext extends MarketsContext {
   readonly module: ModuleClient<typeof api>;
+  readonly entries = new PendingEntries();
 
   constructor(client: Client) {
     super(client);

@@ -116,9 +116,17 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       setTopUp: (request) => accounts.setTopUp(context, request),
       closeAccount: (request) => accounts.closeAccount(context, request),
       preview: (order) => brackets.preview(context, order),
-      buy: joinable(session, "order", (order) => brackets.placePerpetual(context, "buy", order)),
-      sell: joinable(session, "order", (order) => brackets.placePerpetual(context, "sell", order)),
-      amend: (change) => brackets.amendPerpetual(context, change),
+      buy: joinable(
+        session,
+        "order",
+        asEntry(context, (order) => brackets.placePerpetual(context, "buy", order)),
+      ),
+      sell: joinable(
+        session,
+        "order",
+        asEntry(context, (order) => brackets.placePerpetual(context, "sell", order)),
+      ),
+      amend: asEntry(context, (change) => brackets.amendPerpetual(context, change)),
       close: joinable(session, "order", (order) => orders.close(context, order)),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
       quote: joinable(session, "quote", (request) => quote(context, request)),
@@ -146,3 +154,11 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     };
   },
 };
+
+/** OM16: notes a call that may encrypt an order, so that a trigger waits for it. */
+function asEntry<Request extends Pick<orders.MarginOrder, "sealed" | "mode">, Result>(
+  { entries }: MarginContext,
+  method: (request: Request) => Promise<Result>,
+): (request: Request) => Promise<Result> {
+  return (request) => ((request?.sealed ?? request?.mode !== "postOnly") ? entries.add(method(request)) : method(request));
+}

@@ -161,6 +161,8 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
   const placed = { ...placedOfTrigger({ ...asked, id }, account.subaccount), persists };
   const { operations, after } = planPlacement(placed, { marginVersion: version });
+  // OM16: it would give away an encrypted order that is on its way.
+  await context.entries.ended();
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 
@@ -181,6 +183,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   checkTrigger(next, 0);
   const change = { old: placedOfTrigger(old, subaccount), next: placedOfTrigger(next, subaccount), keepsSize: size === undefined };
   const { operations, after } = planChange({ ...health, orders }, change, { marginVersion, shrinking: false }, {});
+  if (next.size > old.size) await context.entries.ended();
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 

@@ -45,6 +45,17 @@ t.test("encrypted orders", async (t) => {
 
   await t.test("CL47: their requests and envelopes are alike", (t) => compareRuns(t, venue));
   await t.test("CL21: none is sent again once it is public", (t) => race(t, venue));
+  await t.test("OM16: a readable stop waits for the order before it", async (t) => {
+    const steps = [];
+    const order = { market: "BTC-PERP", size: "0.01", ...FAST };
+    const onSigned = () => steps.push("stop");
+    await Promise.all([
+      trader.margin.trigger({ ...order, kind: "stop", side: "sell", triggerPrice: "45000", reduceOnly: false, onSigned }),
+      // On a busy machine the price may be stale, which fails the order.
+      Promise.allSettled([trader.margin.buy({ ...order, price: "49000" })]).then(() => steps.push("entry")),
+    ]).catch((error) => t.equal(error.reason, "marketClosed"));
+    t.strictSame(steps, ["entry", "stop"]);
+  });
 });
 
 async function compareRuns(t, venue): Promise<void> {
