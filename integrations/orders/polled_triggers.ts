@@ -3,7 +3,7 @@
 import { pause } from "../../client/events.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import { type Order, subaccountOf } from "./order.ts";
+import { type Order, openLotsOf, subaccountOf } from "./order.ts";
 import type { Orders, Step } from "./orders.ts";
 import { readUntilAnswered } from "./retry.ts";
 import { isWaitingTrigger, type Placement } from "./terms.ts";
@@ -32,6 +32,8 @@ export class PolledTriggers<Data> {
   readonly #options: PollingOptions<Data>;
   /** For a trigger that has moved, the height of the state that gave its size. */
   readonly #sizeHeights = new WeakMap<Order<Data>, number>();
+  /** For an exit's version, its size in the last poll, and the height of the first poll with that size. */
+  readonly #polledSizes = new WeakMap<Placement, { readonly size: number; readonly height: number }>();
 
   constructor(options: PollingOptions<Data>, marginVersion: number) {
     this.#options = options;
@@ -114,6 +116,7 @@ export class PolledTriggers<Data> {
       const { height, triggers } = await venue.waitingTriggers(subaccount, this.#options.eventsHeight());
       const withId = (id: number | undefined) => triggers.find((each) => each.id === id);
       for (const order of own) if (this.#noteMove(order, withId(order.placement?.id))) this.#sizeHeights.set(order, height);
+      for (const order of own) this.#noteCut(order, withId(order.placement?.id), height);
       for (const { order, id } of versions) {
         const orderId = withId(id)?.orderId;
         if (orderId === undefined) endedHeight = Math.max(endedHeight, height);
@@ -129,6 +132,19 @@ export class PolledTriggers<Data> {
     const hasMoved = state !== undefined && orders.triggers.has(order) && state.market > (order.placement?.market ?? state.market);
     if (hasMoved) commit(() => restateTrigger(orders, order, state, Date.now()));
     return hasMoved;
+  }
+
+  /** X264: the chain cuts an exit when its entry ends or its sibling fills. A size counts once it has held across the applied events. */
+  #noteCut(order: Order<Data>, state: TriggerState | undefined, height: number): void {
+    const { orders, commit, eventsHeight } = this.#options;
+    const { placement } = order;
+    if (state === undefined || placement?.entryId === undefined || order.request !== undefined || !orders.triggers.has(order)) return;
+    const last = this.#polledSizes.get(placement);
+    const since = last?.size === state.size ? last : { size: state.size, height };
+    this.#polledSizes.set(placement, since);
+    const isCurrent = since.height <= eventsHeight() && eventsHeight() <= height && !orders.isRebuilding;
+    if (isCurrent && !state.followsPosition && state.size < openLotsOf(order))
+      commit(() => restateTrigger(orders, order, state, Date.now()));
   }
 
   #noteOrderId(order: Order<Data>, orderId: number): void {

@@ -1,8 +1,9 @@
 /** Compares a gateway's orders with the chain's state, where events are missing (OM14, OM15). It never reports a fill. */
 
+import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import { type Order, subaccountOf } from "./order.ts";
 import type { Orders } from "./orders.ts";
-import { isWaitingTrigger } from "./terms.ts";
+import { isWaitingTrigger, type Placement } from "./terms.ts";
 import { acceptTrigger, isTriggerOf, restateTrigger } from "./trigger_changes.ts";
 import type { RestingOrder, TriggerState, Venue } from "./venue.ts";
 
@@ -38,6 +39,7 @@ function compareTriggers<Data>(
   const timeMs = Date.now();
   for (const state of triggers) acceptTrigger(orders, state, timeMs);
   for (const order of own) {
+    if (order.placement === undefined && firedOrderOf(orders, order.request?.signed?.placement, book)) orders.accept(order, timeMs);
     if (order.placement === undefined || !isWaitingTrigger(order.placement)) continue;
     const state = triggers.find((each) => isTriggerOf(order.placement, each));
     if (state !== undefined) {
@@ -45,12 +47,23 @@ function compareTriggers<Data>(
       restateTrigger(orders, order, state, timeMs);
       if (state.hasFired) orders.applyFiring(order, timeMs);
     } else if (book !== undefined) {
-      const resting = book.find(({ id }) => orders.ofChainId(id) === order);
+      const resting = book.find(({ id }) => orders.ofChainId(id) === order) ?? firedOrderOf(orders, order.placement, book);
       if (resting === undefined) orders.endUnknown(order);
       else if (resting.id === order.request?.signed?.placement.id) orders.accept(order, timeMs);
       else orders.applyTriggerEnd(order, { why: "fired", orderId: resting.id, timeMs });
     }
   }
+}
+
+/** Only an event gives the id under which a stop-limit rests. Without that event, its order is known by its terms. */
+function firedOrderOf<Data>(
+  orders: Orders<Data>,
+  trigger: Placement | undefined,
+  book: readonly RestingOrder[] = [],
+): RestingOrder | undefined {
+  if (trigger === undefined || !isWaitingTrigger(trigger) || trigger.mode !== "limit") return undefined;
+  const fitting = book.filter((each) => (["market", "side", "price"] as const).every((key) => each[key] === trigger[key]));
+  return fitting.find(({ id, size }) => size <= trigger.size && originOfOrderId(id) === "trigger" && orders.ofChainId(id) === undefined);
 }
 
 function compareBook<Data>(orders: Orders<Data>, own: readonly Order<Data>[], book: readonly RestingOrder[]): void {

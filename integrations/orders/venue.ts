@@ -19,7 +19,7 @@ import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import type { Infer } from "../../types/schema/index.ts";
-import type { Rules } from "./terms.ts";
+import type { Rules, Terms } from "./terms.ts";
 
 /** The methods throw ClientError. */
 export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
@@ -57,7 +57,7 @@ export interface TriggerState extends Pick<TriggerChange, "subaccount" | "id" | 
   readonly orderId?: number | undefined;
 }
 
-export type RestingOrder = Readonly<Record<"id" | "price" | "size", number>>;
+export type RestingOrder = Readonly<Record<"id" | "market" | "price" | "size", number>> & { readonly side: Terms["side"] };
 export type FillsPage = Infer<typeof marginFillsRoute.response>;
 
 const codes = Object.fromEntries(

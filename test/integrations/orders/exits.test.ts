@@ -145,6 +145,19 @@ testVersions("OM6: a cancel reaches a stop that a new tick has just moved", asyn
   t.same([await orders.cancel(stop, { data: "" }).result, triggerPricesOf(fixture)], [undefined, []]);
 });
 
+testVersions("OM12: exits get the size that their entry has filled, once it has ended", async (t, version) => {
+  const { fixture, orders, crash } = await startLong(t, version);
+  t.teardown(crash);
+  const [entry, ...exits] = await placeBracket(orders);
+  fixture.must(["bob", order("sell", 40, 9_900)]);
+  await orders.cancel(entry, { data: "" }).result;
+  await until(() => exits.every(({ placement }) => placement.size !== 100));
+  t.same(
+    exits.map(({ state, placement }) => `${state} ${placement.size}`),
+    ["open 40", "open 40"],
+  );
+});
+
 testVersions("OM11: a fill before a new tick counts once, also if the gateway learns of the move first", async (t, version) => {
   const { fixture, manager, orders, crash } = await startLong(t, version);
   t.teardown(crash);

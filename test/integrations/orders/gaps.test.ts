@@ -126,6 +126,23 @@ for (const version of [2, 3]) {
       t.same([fixture.sizeOf("alice"), summaries(stop)], [0, [["filled", lots, 0, false]]]);
     });
 
+  t.test(`OM14: on version ${version}, a stop-limit that was placed and has fired in the gap is open, and can be cancelled`, async (t) => {
+    const { venue, fixture, orders, crash, restart } = await open(t, version);
+    fixture.trade("alice", "bob", 500);
+    venue.isPaused = true;
+    const { order: stop } = orders.place({ terms: { ...STOP, mode: "limit", price: 9_790 }, data: "" });
+    await until(() => venue.signed[0]?.isSubmitted);
+    crash();
+    venue.block();
+    fixture.second({ [BTC]: 9_750 });
+    venue.skipBlocks();
+    Object.assign(venue, { isPaused: false, hasLostResults: true });
+    const next = await restart();
+    t.same(next.summaries(stop), [["open", 0, 100, false]]);
+    venue.hasLostResults = false;
+    t.same([await next.orders.cancel(next.orders.get(stop.id), { data: "" }).result, venue.openOrders], [undefined, []]);
+  });
+
   t.test(`OM14: on version ${version}, stops that have fired in the gap`, async (t) => {
     const { venue, fixture, place, crash, restart } = await open(t, version);
     fixture.trade("alice", "bob", 500);
@@ -134,8 +151,7 @@ for (const version of [2, 3]) {
     crash();
     fixture.second({ [BTC]: 9_750 }, [["carol", order("buy", 130, 9_750, { mode: "postOnly" })]]);
     venue.skipBlocks();
-    // Only an event gives the id under which a stop-limit rests.
-    const resting = version === 3 ? ["open", 0, 100, false] : ["unknown", 0, 0, true];
+    const resting = ["open", 0, 100, false];
     t.same((await restart()).summaries(...all), [["unknown", 0, 0, true], ["open", 0, 70, true], resting]);
   });
 }
