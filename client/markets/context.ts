@@ -159,9 +159,10 @@ export class MarketsContext {
   async #readPretrade(query: PretradeQuery, how?: ReadOptions): Promise<Pretrade> {
     const state = await this.client.read((rpc) => this.#askPretrade(rpc, query), how);
     if (this.#catalog === undefined) return state;
+    const mayBeOlder = this.#renewing !== undefined;
     if (state.lastMarket !== this.#lastMarket) await this.#renewCatalog(how);
     // The catalog may leave out the last market.
-    this.#lastMarket = state.lastMarket;
+    if (!mayBeOlder) this.#lastMarket = state.lastMarket;
     this.#catalogMs = performance.now();
     return state;
   }

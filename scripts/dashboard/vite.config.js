@@ -113,6 +113,23 @@ const withoutConstantChecks = {
     /\/(types\/.*|modules\/\w+\/(api|wire\/.*))\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined,
 };
 
+/** Pages name markets by number, and take prices and balances from their subscriptions. So they need no read before an order (CL47).
+ *  Nor do they quote, or read history through a client. */
+const withoutPretrade = {
+  name: "without-pretrade",
+  enforce: "pre",
+  transform(code, id) {
+    // Only hidden pools use this context, to prove a listing.
+    if (id.endsWith("/modules/margin/client/context.ts"))
+      return code.replace(/^ {2}(async )?(version|operation|triggerPlacer|#operationOf)\([^]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm, "");
+    if (!id.endsWith("/client/markets/context.ts")) return undefined;
+    return code
+      .replace(/^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|lookUpPast|\w+Number)[(<][^]*?\n {2}\}\n/gm, "")
+      .replace(/^( {2}async lookUpMarket\(.*\n)[^]*?\n {2}\}\n/m, "$1return this.lookUp(find, how);}\n")
+      .replace(/^ {2}readonly #askPretrade .*\n/m, "");
+  },
+};
+
 /** A bundler keeps every method of a client. The dashboard's clients neither call these nor join orders. */
 const withoutUnusedMethods = {
   name: "without-unused-methods",
@@ -170,6 +187,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutHints,
     withoutRevisionWarnings,
     withoutConstantChecks,
+    withoutPretrade,
     ...plugins,
   ],
   build: {
