@@ -190,6 +190,8 @@ export class Lookup {
     if (outcome !== undefined && (outcome.status !== "open" || known !== undefined))
       return foundOf(known?.market === outcome.market ? known : { ...name, market: outcome.market, side: outcome.side }, outcome);
     const resting = (await this.#margin.subaccount(name.account))?.orders.find(({ id }) => id === name.id);
+    // Without its events, only the book has the size.
+    if (resting !== undefined && outcome === undefined) return this.#foundOfResting(name.account, resting);
     if (resting !== undefined) return { terms: this.#termsOfResting(name.account, resting), state: "open", outcome };
     if (outcome !== undefined) return foundOf({ ...name, market: outcome.market, side: outcome.side }, outcome);
     if (known === undefined) return undefined;

@@ -276,3 +276,10 @@ t.test("AM4: on version 2, only a change of a trigger asks for the version again
   await perps.amendTrigger({ id, triggerPrice: "97", ...FAST });
   t.equal(reads, 1);
 });
+
+t.test("an order of another program has its size, also if the node lacks its events", { skip: skipWithout("ccxt") }, async (t) => {
+  const { perps, faults, openBot } = await openLong(t);
+  const { id } = await perps.buy({ ...OWN, size: "2", price: "99" });
+  faults.answer = (url) => (/\/orders\/\d+/.test(url) ? Response.json({ error: { code: "notFound" } }, { status: 404 }) : undefined);
+  t.hasStrict(await (await openBot()).fetchOrder(String(id), PERP), { status: "open", price: 99, remaining: 2 });
+});
