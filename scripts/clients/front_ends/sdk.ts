@@ -18,9 +18,11 @@ import {
   type Told,
   type View,
 } from "../front_end.ts";
+import { sleep } from "../runtime/clock.ts";
+import type { World } from "../world.ts";
 import { reasonOf, toldOf } from "./outcomes.ts";
 
-export function openSdk({ options, random, isSpot, symbol: market }: Access): FrontEnd {
+export function openSdk({ options, random, isSpot, symbol: market }: Access, world: World): FrontEnd {
   const client = createClient({ ...options, joinOrders: random.chance(0.3) })
     .use(markets)
     .use(margin);
@@ -57,7 +59,7 @@ export function openSdk({ options, random, isSpot, symbol: market }: Access): Fr
     // A stop-limit that has fired is an order with another id.
     kinds: ALL_KINDS.filter((kind) => kind !== "stopLimit"),
     hasBrackets: true,
-    events: follow(client),
+    events: follow(client, world),
     place: (order) => settle(place(order)),
     cancel: (order) => settle(isTrigger(order) ? client.margin.cancelTrigger(named(order)) : trading.cancel(named(order)), order),
     cancelAll: () => settle(trading.cancel({ prove: false })),
@@ -72,13 +74,20 @@ export function openSdk({ options, random, isSpot, symbol: market }: Access): Fr
   };
 }
 
-function follow(client: Client): NonNullable<FrontEnd["events"]> {
+function follow(client: Client, world: World): NonNullable<FrontEnd["events"]> {
   const events = { keys: [] as string[], hasEnded: false };
   async function read(): Promise<void> {
     for await (const event of client.watch({ account: client.account, from: 1, types: ["fill", "rested", "gone"] }))
       if ("index" in event) events.keys.push(eventKeyOf(event));
   }
+  /** CL13: a 404 before the stream has ever worked looks like a wrong address. The caller is told, and starts it again. */
+  async function readAgain(error: unknown): Promise<void> {
+    if (events.keys.length > 0 || world.wireFaults.size === 0 || Object(Object(error).cause).httpStatus !== 404) throw error;
+    await sleep(1_000);
+    await read().catch(readAgain);
+  }
   void read()
+    .catch(readAgain)
     .catch(reasonOf)
     .then(() => Object.assign(events, { hasEnded: true }));
   return events;
