@@ -93,7 +93,7 @@ export class Bot {
       const placed = await this.#place(order);
       const told = placed.type === "done" ? await this.#cancel(order) : placed;
       // A stop that has fired sells in every block until it is filled, and removes the bids of its own account.
-      const isRemoved = told.type === "ended" && this.options.record.order(order.number).isSelfTradePrevented;
+      const isRemoved = told.type !== "undecided" && this.options.record.order(order.number).isSelfTradePrevented;
       return told.type === "done" || isRemoved ? [] : `order ${order.number}: ${describeTold(told)}`;
     });
     return (await Promise.all(probes)).flat()[0];
