@@ -22,10 +22,10 @@ import { moduleFile } from "../node/command/module_file.ts";
 import { PROJECT_ROOT } from "../node/command/paths.ts";
 import { printResult } from "../node/command/result.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
-import { APPLICATION, BOTS, type Project, ROLLUP } from "./init_projects.ts";
+import { APPLICATION, BOTS, BUILDER, type Project, ROLLUP } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
-type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true; readonly venue?: true };
+type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true; readonly venue?: true; readonly builder?: true };
 
 /** In the package, the compiled project lies in `dist/`. */
 const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
@@ -55,11 +55,14 @@ export function addInit(program: Command): void {
     .option("--bots", "write a market maker and a backstop for perpetuals instead")
     .addOption(new Option("--rollup", "write a rollup that follows a namespace instead").conflicts("bots"))
     .addOption(new Option("--venue", "write a venue.yaml, which describes a trading venue, instead").conflicts(["bots", "rollup"]))
-    .action(async (directory: string | undefined, { json, bots, rollup, venue }: InitChoice) => {
+    .addOption(
+      new Option("--builder", "write a block builder that backruns, and a sandwich attack, instead").conflicts(["bots", "rollup", "venue"]),
+    )
+    .action(async (directory: string | undefined, { json, bots, rollup, venue, builder }: InitChoice) => {
       const path = directory ?? ".";
       const ofVenue =
         venue && (await (await import("./init_venue.ts")).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
-      const result = initProject(path, ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? APPLICATION);
+      const result = initProject(path, ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text: [text, ofVenue?.advice ?? []].flat().join("\n\n"), pipe: "text" });
     });

@@ -91,3 +91,27 @@ program verifies and executes them. It needs Node 24.15 or later.
 Anybody can append anything, so treat an invalid entry as void. Compute only from the entries.
 `,
 };
+
+export const BUILDER: Project = {
+  examples: { "builder.ts": "builder.ts", "sandwich_builder.ts": "sandwich_builder.ts", "sandwich.ts": "sandwich.ts" },
+  scripts: {
+    check: "tsc",
+    simulate: "sealstone simulate --builder builder.ts --seeds 3",
+    testnet: "sealstone testnet up --builder builder.ts --workload markets:count=1",
+    sandwich: "node sandwich.ts",
+  },
+  first: ["simulate", "sandwich"],
+  readme: `# A block builder for Sealstone
+
+\`builder.ts\` builds blocks, and backruns large unencrypted orders. It needs Node 24.15 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm run simulate\` | runs the builder in simulated clusters under faults |
+| \`npm run testnet\` | starts validators, a market and the builder, until \`npx sealstone testnet down\` |
+| \`npm run sandwich\` | runs \`sandwich_builder.ts\` against a trader, with unencrypted and with encrypted orders |
+| \`npm run check\` | checks the types |
+
+The guide is \`node_modules/sealstone/docs/build/writing-builders.md\`.
+`,
+};

@@ -240,6 +240,7 @@ export class ClusterRun {
   finish({ isCutShort }: { readonly isCutShort: () => boolean }): ClusterResult {
     const { nowUs } = this.#cluster.scheduler;
     this.#enter("end", this.#core);
+    for (const desk of this.#desks) desk.close();
     this.#event = undefined;
     const cutShort = isCutShort() && this.#scenario.expect !== "break" ? "the run ended at the first violation" : undefined;
     if (cutShort === undefined) for (const checker of this.#checkers) this.#note(checker, checker.finish?.(nowUs));
@@ -255,7 +256,7 @@ export class ClusterRun {
         origins: this.#fixture.unfolded.origins,
         byzantine: this.#cluster.counts.byzantine.map((count) => ({ count })),
         signerFaults: this.#signerFaults?.effects() ?? [],
-        builders: this.#desks.map(({ dishonestBids }) => ({ count: dishonestBids })),
+        builders: this.#desks.map(({ dishonestBids, failureKinds }) => ({ count: dishonestBids + failureKinds })),
       }),
     };
   }

@@ -130,6 +130,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
   checkStory(values);
+  checkBuilder(values);
   checkCombined(values);
   checkSigners(values);
   const { finality = "standard" } = values;
@@ -179,6 +180,11 @@ function checkClients(values: Readonly<Record<string, unknown>>): void {
   const allowed = ["clients", "seed", "seeds", "minutes", "keep", "keep-going", "allow-inconclusive", "junit", "json"];
   const other = Object.keys(values).find((name) => !allowed.includes(name));
   if (values.clients === true && other !== undefined) throw usage(`--clients chooses its own runs, so it does not go with --${other}`);
+}
+
+function checkBuilder(values: Readonly<Record<string, unknown>>): void {
+  const other = ["story", "costs", "profit", "strategies", "search", "attacks", "no-consensus"].find((name) => values[name] !== undefined);
+  if (values.builder !== undefined && other !== undefined) throw usage(`--builder goes with seeds or --scenario, not with --${other}`);
 }
 
 function checkStory(values: Readonly<Record<string, unknown>>): void {

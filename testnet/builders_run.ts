@@ -29,6 +29,8 @@ export interface BuildersContext {
 
 export interface BuildersRun extends Omit<BuildersResult, "bundles"> {
   readonly traffic: BundleWorkload;
+  /** BF5: prints how the builders' files have failed. */
+  sayFailures(): void;
 }
 
 /** Starts and registers the builders, then gives them private bundles beside the public load. */
@@ -43,7 +45,8 @@ export async function beginBuilders(context: BuildersContext, files: NetworkFile
   const accounts = files.accounts.slice(from, from + count);
   const traffic = createBundleWorkload(shared, { perSecond: options.bundles, accounts });
   traffic.start();
-  return { traffic, bids: 0, registrations, killedAt: undefined };
+  const { sayBuilderFailures } = await import("./builder_failures.ts");
+  return { traffic, sayFailures: () => sayBuilderFailures(files, output.say), bids: 0, registrations, killedAt: undefined };
 }
 
 /** Adds the builders' bid count to the run. If no builder is up, the run is returned unchanged. */

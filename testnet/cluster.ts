@@ -195,6 +195,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       finality: options.finality,
       revision: options.revision,
       applicationFile: options.applicationFile,
+      builderFile: options.builderFile,
       application,
       accounts,
       receipts: options.receipts,

@@ -42,6 +42,8 @@ export interface EmbeddedOptions {
   readonly regions?: string | undefined;
   /** The number of registered builders. Defaults to 0. */
   readonly builders?: number | undefined;
+  /** The file of your own builder, as a path or a file URL. It is the first of `builders`, which then defaults to 1. */
+  readonly builder?: string | URL | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */
   readonly load?: number | undefined;
   /** One or several workloads as `--workload` takes them, such as "markets:count=2". "all" is light traffic of every module. */

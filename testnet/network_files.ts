@@ -31,6 +31,7 @@ import { hashedPlanOf } from "../types/modules/hashed_plan.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import type { SealingBackend } from "../types/sealing/sealing.ts";
+import { type BuilderChoice, builderChoiceOf, type GivenBuilder } from "./builder_plans.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
@@ -44,8 +45,7 @@ export interface ValidatorFiles {
   readonly configPath: string;
 }
 
-export interface BuilderFiles extends FundedAccount {
-  readonly strategy: "plain" | "aggressive";
+export interface BuilderFiles extends FundedAccount, BuilderChoice {
   readonly index: number;
   readonly configPath: string;
 }
@@ -100,14 +100,6 @@ export interface GivenMembers {
   readonly seeds: readonly Uint8Array[];
 }
 
-export interface GivenBuilder {
-  /** The seed of the builder's Ed25519 key. */
-  readonly seed: Uint8Array;
-  readonly strategy: "plain" | "aggressive";
-  /** Its bids name a transaction that nobody holds. */
-  readonly bidsUnheld: boolean;
-}
-
 /** A venue file's chain, in place of the testnet's own. */
 export interface VenueChain {
   /** Of its fee asset. */
@@ -124,6 +116,7 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly takesBids: boolean;
   readonly application: ApplicationName;
   readonly applicationFile?: string | undefined;
+  readonly builderFile?: string | undefined;
   /** The modules that genesis activates, unless `chain` has a plan. A function gets the result of `operatorOf`. */
   readonly plan?: UpgradePlan | ((operator: AccountId) => Promise<UpgradePlan | undefined>) | undefined;
   readonly accounts: number;
@@ -166,7 +159,8 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const keys = Array.from({ length: plan.validators }, (_, index) => keysOf((plan.chain?.members ?? plan.chain)?.seeds?.[index]));
   const builderKeys = Array.from({ length: plan.builders }, (_, index) => keysOf(plan.chain?.builders[index]?.seed));
   assert(issuer !== undefined, "the first derived account is the issuer");
-  const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...strategyIn(plan.chain, index) }));
+  const chosen = { given: plan.chain?.builders, builderFile: plan.builderFile };
+  const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...builderChoiceOf(index, chosen) }));
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
   const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
   const owners = { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts };
@@ -237,6 +231,7 @@ export async function writeConfigurations(
         ...(index < genesisCount ? { validator: index } : {}),
         addresses: [addressOf(await portFor(node, index))],
       }));
+      const { strategy, file = found?.builder?.file } = files.builders[node - count] ?? {};
       const config: ConfigFile = {
         genesis: "../genesis.json",
         keyFile: "keys.json",
@@ -252,7 +247,7 @@ export async function writeConfigurations(
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },
         ...(node < count
           ? { bids: files.takesBids, ...(files.signatures && { signatures: files.signatures }) }
-          : { builder: { strategy: files.builders[node - count]?.strategy, ...found?.builder, endpoint: { address: "127.0.0.1", port } } }),
+          : { builder: { strategy, ...found?.builder, file, endpoint: { address: "127.0.0.1", port } } }),
       };
       return writeFile(configPath, `${JSON.stringify(config, undefined, 2)}\n`);
     }),
@@ -291,14 +286,6 @@ async function writeMembersFiles(
   await Promise.all(nodes.map(({ configPath }) => writeFile(configPath, text)));
 }
 
-function strategyIn(chain: GivenChain | undefined, builder: number): Partial<BuilderFiles> {
-  const given = chain?.builders[builder];
-  return given === undefined ? {} : { strategy: given.strategy };
-}
-
-/** Both strategies compete as soon as there are two builders. */
-const strategyOf = (builder: number): "plain" | "aggressive" => (builder % 2 === 0 ? "plain" : "aggressive");
-
 /** Accounts as a function of one seed: account i signs with SHA-256(seed ‖ i). */
 export function deriveAccounts(runSeed: Uint8Array, count: number): FundedAccount[] {
   return Array.from({ length: count }, (_, index) => {
@@ -317,7 +304,7 @@ export function builderFilesOf(directory: string, index: number, { ed25519Seed: 
     index,
     account,
     seed,
-    strategy: strategyOf(index),
+    ...builderChoiceOf(index, {}),
     firstNonce: FIRST_NONCE,
     configPath: join(directory, `b${index}`, "config.json"),
   };

@@ -1,5 +1,6 @@
 /** Parses the command line of the testnet. Each error says what is allowed. */
 
+import { BUILDER_OPTION } from "../node/builder/file_option.ts";
 import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../node/command/finality_option.ts";
@@ -8,6 +9,7 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../node/
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../simulator/verdict/verdict.ts";
+import { BUILDERS_MAX, type BuildersChoice, buildersOf } from "./builder_option.ts";
 import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/options.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
@@ -21,7 +23,8 @@ import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "./regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
 export interface TestnetOptions
-  extends SignaturesChoice,
+  extends BuildersChoice,
+    SignaturesChoice,
     FinalityChoice,
     RevisionChoice,
     ClustersChoice,
@@ -32,8 +35,6 @@ export interface TestnetOptions
   readonly load: number;
   /** Sealed transactions per second that are submitted; 0: none. */
   readonly sealed: number;
-  /** Builders that bid for blocks; 0: every proposer builds itself. */
-  readonly builders: number;
   /** Private bundles per second that the builders get; 0: none. */
   readonly bundles: number;
   /** Traffic of modules. It replaces the default load. */
@@ -70,7 +71,6 @@ export const TESTNET_VALIDATORS_MAX = 64;
 const LOAD_MAX = 1_000_000;
 /** One process seals all of them, in less than 1 ms each. */
 const SEALED_MAX = 1_000;
-export const BUILDERS_MAX = 16;
 /** Less than one builder accepts per second. */
 const BUNDLES_MAX = 400;
 const LOAD_PER_BUNDLE = 10;
@@ -105,6 +105,7 @@ const WORKLOAD_OPTIONS = {
     value: "N",
     about: `registered builders that bid for blocks, up to ${BUILDERS_MAX} (default: 0)`,
   },
+  ...BUILDER_OPTION,
   bundles: {
     type: "string",
     value: "N",
@@ -176,7 +177,7 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
   const workload = planWorkload(modules, values, { application, kept, ...clusters });
   const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: workload.modulePlans.length === 0 ? 20 : 0 });
-  const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
+  const builders = buildersOf(values, kept?.builders);
   const validators = integerOf(values.validators, {
     name: "--validators",
     min: 1,
@@ -188,12 +189,12 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
     ...regionsOf(values, validators),
     load,
     sealed: integerOf(values.sealed, { name: "--sealed", min: 0, max: SEALED_MAX, fallback: 0 }),
-    builders,
+    ...builders,
     bundles: integerOf(values.bundles, {
       name: "--bundles",
       min: 0,
       max: BUNDLES_MAX,
-      fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
+      fallback: builders.builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
     ...workload,
     ...clusters,
@@ -257,6 +258,7 @@ function requireKept(options: TestnetOptions, kept: KeptNetwork): void {
       ? []
       : [receipts ? "--receipts (its genesis has no root over results)" : "--no-receipts (its genesis has that root)"],
     application === kept.application ? [] : [`--application ${application} (it runs ${kept.application})`],
+    options.builderFile === undefined ? [] : ["--builder (b0/config.json says what it runs)"],
     parameters === undefined ? [] : ["--parameters (its genesis has fixed them)"],
   ].flat();
   if (contradictions.length === 0) return;

@@ -21,6 +21,8 @@ export interface Layout {
   readonly mixesThreads?: boolean;
   /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
   readonly applicationFile?: string | undefined;
+  /** Absolute: the file of the first builder. */
+  readonly builderFile?: string | undefined;
   readonly runtime: RuntimeChoice;
   /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
   readonly control?: { readonly socket: string; readonly token: string };

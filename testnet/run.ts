@@ -131,6 +131,7 @@ async function prepare(context: RunContext, parts: Parts): Promise<Watched & { r
     directory: parts.directory,
     validators: options.validators,
     builders: options.builders,
+    builderFile: options.builderFile,
     takesBids: !options.noBids,
     signatures: options.signatures,
     finality: options.finality,

@@ -29,6 +29,7 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   }
   await stopWorkload(parts);
   if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
+  parts.builders?.sayFailures();
   evidence.excused = await settle({
     loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),
     monitor,

@@ -7,6 +7,7 @@
  *  T5 Before packing, up to `measuredMax` bundles are simulated one by one, new ones first. That includes bundles for later heights,
  *  since only a measured bundle keeps its slot in a full pool. */
 
+import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { hasBundle, type OfferedBid, promiseOf } from "../../types/blocks/bid.ts";
 import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.ts";
@@ -15,11 +16,12 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import { AUCTION_LIMITS } from "./auction.ts";
 import { type Bundle, type BundleContents, type BundleId, type BundleStatus, nonceKeyOf } from "./bundle.ts";
 import { type AddBundleResult, BUNDLE_POOL_LIMITS, type BundlePool, createBundlePool } from "./bundle_pool.ts";
+import { createFileBuilder, type FileBuilder } from "./file_builder.ts";
 import type { BlockBuilder, BuilderLimits, BuilderOptions, BuilderStatus, ConsiderRequest, FinalOutcome } from "./interface.ts";
 import { makeBid, termsOf } from "./make_bid.ts";
-import { measure, type Packed, pack, type SimulateGroups, TAIL_LIMITS } from "./packing.ts";
+import { type BidContents, contentsOf, measure, type Packed, type PackRequest, pack, type SimulateGroups, TAIL_LIMITS } from "./packing.ts";
 import { settleBundles } from "./settlement.ts";
-import { LOSSES_WINDOW } from "./strategy.ts";
+import { type BidSituation, LOSSES_WINDOW } from "./strategy.ts";
 
 export const BUILDER_LIMITS: BuilderLimits = {
   expiryViews: 4,
@@ -50,6 +52,8 @@ interface MadeBid {
   readonly offered: OfferedBid;
   readonly gain: bigint;
   readonly bundles: readonly Bundle[];
+  /** The transactions of all its groups. */
+  readonly grouped: readonly ParsedTransaction[];
   /** The latest view whose leader was sent the bid. */
   sentView: View;
 }
@@ -57,6 +61,7 @@ interface MadeBid {
 class BiddingBuilder implements BlockBuilder {
   readonly #options: BuilderOptions;
   readonly #pool: BundlePool;
+  readonly #file: FileBuilder | undefined;
   /** Bids for blocks that are not final, in the order in which they were made. */
   readonly #made = new Map<BidHash, MadeBid>();
   /** For each recent block that we bid for, whether we won it. */
@@ -68,19 +73,22 @@ class BiddingBuilder implements BlockBuilder {
   constructor(options: BuilderOptions) {
     this.#options = options;
     this.#pool = createBundlePool(options.limits.bundles);
+    const { user, account, domain, sign } = options;
+    this.#file = user && createFileBuilder(user, { account, chainId: domain.chainId, sign });
   }
 
   get status(): BuilderStatus {
-    const { account, strategy } = this.#options;
+    const { account, strategy, user } = this.#options;
     const { count, bytes } = this.#pool;
     return {
       account,
-      strategy: strategy.name,
+      strategy: user?.file.name ?? strategy.name,
       finalHeight: this.#finalHeight,
       ...this.#counts,
       recentLosses: this.#recentLosses(),
       bundles: { count, bytes },
       open: this.#made.size,
+      ...(this.#file && { lastFailure: this.#file.lastFailure }),
     };
   }
 
@@ -102,12 +110,16 @@ class BiddingBuilder implements BlockBuilder {
     const bids = this.#bidsAt(height);
     const standing = this.#standing({ opportunity, keyId: material.key?.keyId, spendable: material.spendable });
     if (bids.length >= limits.bidsMax) return this.#send(standing, opportunity);
-    const packed = this.#pack(request);
     const { parentHash } = opportunity;
     const count = bids.filter(({ offered }) => offered.bid.parentHash === parentHash).length;
     const previous = standing && { value: promiseOf(standing.offered.bid), gain: standing.gain, count };
-    const situation = { gain: packed.gain, spendable: material.spendable, previous, losses: this.#recentLosses() };
-    const value = strategy.valueOf(situation);
+    const situation = { spendable: material.spendable, previous, losses: this.#recentLosses() };
+    const composed = this.#compose(request, situation);
+    if (composed === undefined) return this.#send(standing, opportunity);
+    const { contents: packed, bid } = composed;
+    // A file that always returns the same bid would use up the bids of T2.
+    if (bid !== undefined && bid === previous?.value) return this.#send(standing, opportunity);
+    const value = bid ?? strategy.valueOf({ ...situation, gain: packed.gain });
     if (value === undefined || value < 1n) {
       if (standing === undefined) this.#noteNoBid(packed);
       return this.#send(standing, opportunity);
@@ -176,47 +188,51 @@ class BiddingBuilder implements BlockBuilder {
     for (const bundle of next) this.#pool.noteMeasured(bundle.id, measure(bundle, simulate));
   }
 
-  #pack(request: ConsiderRequest): Packed {
+  #compose(request: ConsiderRequest, situation: Omit<BidSituation, "gain">): ReturnType<FileBuilder["compose"]> {
     const { opportunity, material } = request;
     const { height } = opportunity;
     const { limits, suite } = this.#options;
-    const reserved = this.#reservedBy(material);
+    const promised = this.#reservedBy(material);
+    const reserved = new Set(promised.map(nonceKeyOf));
     const isReserved = (bundle: Bundle): boolean => bundle.transactions.some((each) => reserved.has(nonceKeyOf(each)));
-    const packed = pack({
+    const available: PackRequest = {
       height,
       transactions: material.transactions.filter((transaction) => !reserved.has(nonceKeyOf(transaction))),
       bundles: this.#pool.candidates({ height, countMax: limits.candidatesMax, isExcluded: isReserved }),
       canSeal: suite !== undefined && material.key !== undefined,
       limits: limits.tail,
       simulate: simulateFor(request),
-    });
+    };
+    if (this.#file === undefined) return { contents: contentsOf(this.#pack(available)), bid: undefined };
+    const terms = { ...situation, timeMs: request.nowMs };
+    return this.#file.compose({ ...available, terms, reserved: promised, pack: () => this.#pack(available) });
+  }
+
+  #pack(request: PackRequest): Packed {
+    const packed = pack(request);
     for (const { bundle, gain } of packed.groups) this.#pool.noteMeasured(bundle.id, { gain });
     for (const [id, reason] of packed.left) this.#pool.noteMeasured(id, { reason });
     return packed;
   }
 
   /** Records why no bid was made. Otherwise a searcher would only learn that its bundle expired. */
-  #noteNoBid({ groups, gain }: Packed): void {
-    for (const { bundle } of groups) this.#pool.noteMeasured(bundle.id, { reason: { type: "noBid", gain } });
+  #noteNoBid({ bundles, gain }: BidContents): void {
+    for (const bundle of bundles) this.#pool.noteMeasured(bundle.id, { reason: { type: "noBid", gain } });
   }
 
-  /** The nonces used by our bundles in unexecuted ancestors (T3). */
-  #reservedBy({ ancestorBids }: BuildingMaterial): ReadonlySet<string> {
-    const keys = new Set<string>();
-    for (const bidHash of ancestorBids) {
-      for (const { transactions } of this.#made.get(bidHash)?.bundles ?? []) for (const each of transactions) keys.add(nonceKeyOf(each));
-    }
-    return keys;
+  /** The transactions of our groups in unexecuted ancestors (T3). */
+  #reservedBy({ ancestorBids }: BuildingMaterial): readonly ParsedTransaction[] {
+    return ancestorBids.flatMap((bidHash) => this.#made.get(bidHash)?.grouped ?? []);
   }
 
-  #bid({ opportunity, material, nowMs, randomness }: ConsiderRequest, packed: Packed, offer: bigint): OfferedBid {
+  #bid({ opportunity, material, nowMs, randomness }: ConsiderRequest, packed: BidContents, offer: bigint): OfferedBid {
     const sequence = Math.max(this.#sequence + 1, nowMs * SEQUENCES_PER_MS);
     assert(Number.isSafeInteger(sequence), "T1: the clock is a time of this age");
     this.#sequence = sequence;
-    const terms = termsOf({ offer, gain: packed.gain, rules: material.rules });
+    const terms = termsOf({ offer, gain: packed.gain < 0n ? 0n : packed.gain, rules: material.rules });
     const { offered, bidHash } = makeBid(this.#options, { opportunity, packed, sequence, terms, key: material.key, randomness });
-    const bundles = packed.groups.map(({ bundle }) => bundle);
-    this.#made.set(bidHash, { offered, gain: packed.gain, bundles, sentView: opportunity.view });
+    const { bundles } = packed;
+    this.#made.set(bidHash, { offered, gain: packed.gain, bundles, grouped: packed.groups.flat(), sentView: opportunity.view });
     for (const { id } of bundles) this.#pool.noteOffered(id, { height: opportunity.height, sequence, value: offer });
     this.#counts.bids++;
     return offered;

@@ -11,6 +11,7 @@ import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { BundleContents, BundleId, BundleStatus } from "./bundle.ts";
 import type { AddBundleResult, BundlePoolLimits } from "./bundle_pool.ts";
+import type { FileOptions, NotedFailure } from "./file_builder.ts";
 import type { Strategy } from "./strategy.ts";
 import type { TailLimits } from "./tail.ts";
 
@@ -38,6 +39,8 @@ export interface BuilderOptions {
   /** Signs with the account's Ed25519 key. */
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly strategy: Strategy;
+  /** A user's file that composes the blocks. The strategy then bids only where the file names no bid. */
+  readonly user?: FileOptions | undefined;
   readonly limits: BuilderLimits;
 }
 
@@ -79,6 +82,7 @@ export interface BuilderStatus {
   readonly bundles: { readonly count: number; readonly bytes: number };
   /** Bids whose blocks are not final. */
   readonly open: number;
+  readonly lastFailure?: NotedFailure | undefined;
 }
 
 export interface BlockBuilder {

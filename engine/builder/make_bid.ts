@@ -9,7 +9,7 @@ import { type BidHash, View, ZERO_HASH } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
 import type { BuilderOptions } from "./interface.ts";
-import type { Packed } from "./packing.ts";
+import type { BidContents } from "./packing.ts";
 
 /** The seed σ and the input of the proof's nonce. */
 export const RANDOMNESS_BYTES = 64;
@@ -37,7 +37,7 @@ export type BidTerms = Pick<BidContent, "value" | "share">;
 
 export interface BidRequest {
   readonly opportunity: Opportunity;
-  readonly packed: Packed;
+  readonly packed: BidContents;
   readonly sequence: number;
   readonly terms: BidTerms;
   readonly key: SealingKey | undefined;
@@ -74,7 +74,7 @@ function sealBundle(
   assert(key !== undefined, "groups are packed only where there is a key");
   assert(randomness.length === RANDOMNESS_BYTES, "a bundle is sealed with RANDOMNESS_BYTES fresh bytes");
   const { keyId, publicKey } = key;
-  const message = encodeBundle({ groups: packed.groups.map(({ bundle }) => bundle.transactions.map(({ bytes }) => bytes)) });
+  const message = encodeBundle({ groups: packed.groups.map((group) => group.map(({ bytes }) => bytes)) });
   const label = bundleLabelOf(domain.chainId, { ...slot, keyId });
   return { keyId, bundle: suite.seal({ publicKey, label, message, randomness }) };
 }

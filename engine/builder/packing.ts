@@ -10,6 +10,7 @@ import { assert } from "../../types/assert.ts";
 import type { Height } from "../../types/ids.ts";
 import { TAIL_BYTES_MAX, TAIL_OPERATIONS_MAX, TAIL_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { type Bundle, type BundleId, type CandidateBundle, failureOf, type NotIncludedReason } from "./bundle.ts";
+import { sizeOfTail } from "./candidate.ts";
 import { chooseGroups, displacedBy, type GroupChoice } from "./groups.ts";
 import { candidatesOf, chooseTail, type PricedTransaction, type TailLimits } from "./tail.ts";
 
@@ -44,6 +45,17 @@ export interface PackedGroup {
   readonly gain: bigint;
 }
 
+export interface BidContents extends Pick<Packed, "tail" | "tailBytes" | "gas" | "gain"> {
+  readonly groups: readonly (readonly ParsedTransaction[])[];
+  /** The searchers' bundles among the groups. */
+  readonly bundles: readonly Bundle[];
+}
+
+export function contentsOf({ groups, tail, tailBytes, gas, gain }: Packed): BidContents {
+  const bundles = groups.map(({ bundle }) => bundle);
+  return { groups: bundles.map(({ transactions }) => transactions), bundles, tail, tailBytes, gas, gain };
+}
+
 /** Rounds over groups, one simulation each. */
 export const GROUP_ROUNDS_MAX = 4;
 /** One for the unencrypted part alone, the rounds, one for groups and unencrypted part together, and one more if the unencrypted part was
@@ -68,14 +80,9 @@ export function pack(request: PackRequest): Packed {
   const chosen = chooseTail(outcome.tail, limits);
   if (chosen.length < outcome.tail.length) outcome = simulateAll(simulate, outcome.groups, transactionsOf(chosen));
   const { groups, tail } = outcome;
-  let [tailBytes, gas, gain] = [0, 0, 0n];
-  for (const { transaction, gain: each } of tail) {
-    tailBytes += transaction.bytes.length;
-    gas += transaction.operationCount;
-    gain += each;
-  }
-  for (const { gain: each } of groups) gain += each;
-  return { tail: transactionsOf(tail), tailBytes, gas, groups, gain, left: choice.left };
+  const gain = [...groups, ...tail].reduce((sum, each) => sum + each.gain, 0n);
+  const kept = transactionsOf(tail);
+  return { tail: kept, ...sizeOfTail(kept), groups, gain, left: choice.left };
 }
 
 interface Outcome {
@@ -166,7 +173,7 @@ function simulateAll(simulate: SimulateGroups, groups: readonly PackedGroup[], t
 }
 
 /** True if the transaction was refused as a whole, before any operation ran. */
-function isRefused(result: SimulatedGroup["result"]): boolean {
+export function isRefused(result: SimulatedGroup["result"]): boolean {
   if (!result.isIncluded) return true;
   return result.receipts.some(({ code, operationCodes }) => code !== 0 && operationCodes.length === 0);
 }

@@ -8,7 +8,8 @@ import { toHex } from "../../types/bytes.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
 import { asksForHelp, helpOf, JSON_OPTION, readOptions, required, TEXT_OPTION } from "../command/options.ts";
 import { chooseFormat, type JsonChoice, printResult } from "../command/result.ts";
-import { type BuilderConfig, type NodeConfig, readConfig } from "../config/config.ts";
+import type { BuilderConfig } from "../config/builder_config.ts";
+import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { builderAccountOf } from "../config/identity.ts";
 import type { Warn } from "../config/json_file.ts";
@@ -27,6 +28,7 @@ import {
   KEYGEN_OPTIONS as VALIDATOR_KEYGEN_OPTIONS,
   RUN_OPTIONS as VALIDATOR_OPTIONS,
 } from "../operator/command_line.ts";
+import { checkBuilderFile } from "./file_thread.ts";
 
 export const RUN_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration file" },
@@ -143,7 +145,8 @@ async function check(config: BuilderNodeConfig, { modules, passphraseFile, json 
   requireStartable(genesis, await loadStates(modules));
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { name, parameters } = genesis;
-  const { strategy, endpoint } = config.builder;
+  const { file, endpoint } = config.builder;
+  const strategy = file === undefined ? config.builder.strategy : checkBuilderFile(file);
   const result = {
     ok: true,
     chainId: chainIdOf(genesis),

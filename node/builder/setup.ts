@@ -1,5 +1,5 @@
-/** Assembles a builder's parts: the block builder, the agent that drives it, and its RPC view. The builder's key signs only bids and
- *  handshakes. */
+/** Assembles a builder's parts: the block builder, the agent that drives it, and its RPC view. The builder's key signs only bids,
+ *  handshakes, and what a user's file asks for. */
 
 import { randomBytes } from "node:crypto";
 import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
@@ -13,18 +13,22 @@ import type { ApplicationView } from "../../types/application_view.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
-import type { BuilderConfig } from "../config/config.ts";
+import type { BuilderConfig } from "../config/builder_config.ts";
 import { createClock, systemClockSource } from "../driver/clock.ts";
 import { type BundleIngress, createBundleIngress } from "../ingress/bundle_ingress.ts";
 import { BUILDER_AGENT_LIMITS } from "../limits.ts";
 import type { NodeApplication } from "../machine/application.ts";
+import type { Logger } from "../operator/logger.ts";
 import { type BuilderAgent, createBuilderAgent } from "./agent.ts";
+import { createFailureLog } from "./failure_log.ts";
+import { chainReaderOf, openBuilderFile } from "./file_thread.ts";
 import type { BuilderAccess, BuilderCore } from "./interface.ts";
 import { standingOf } from "./standing.ts";
 
 export interface BuilderParts {
   readonly agent: BuilderAgent;
   readonly core: BuilderCore;
+  stop(): void;
 }
 
 export function createBuilderParts(options: {
@@ -32,13 +36,22 @@ export function createBuilderParts(options: {
   readonly application: Pick<NodeApplication, "application" | "ledger">;
   readonly config: BuilderConfig;
   readonly access: BuilderAccess;
+  readonly log: Pick<Logger, "warn">;
 }): BuilderParts {
   const { genesis, config, access } = options;
   const { application, ledger } = options.application;
   const { account, domain, suite, sign, replica, network, verify } = access;
   const elapsedMs = (): number => performance.now();
   const now = createClock(systemClockSource);
-  const builder = createBuilder({ account, domain, suite, sign, strategy: STRATEGIES[config.strategy], limits: BUILDER_LIMITS });
+  const { feeAsset: asset } = genesis.parameters;
+  const file = config.file === undefined ? undefined : openBuilderFile(config.file, { waitsForReload: false });
+  const user = file && {
+    file,
+    feeAsset: asset,
+    chain: () => chainReaderOf(application, ledger),
+    onFailure: createFailureLog(options.log, elapsedMs),
+  };
+  const builder = createBuilder({ account, domain, suite, sign, user, strategy: STRATEGIES[config.strategy], limits: BUILDER_LIMITS });
   const agent = createBuilderAgent({
     account,
     builder,
@@ -60,7 +73,6 @@ export function createBuilderParts(options: {
     bytesPerSecond: BUILDER_AGENT_LIMITS.bidBytesPerSecond,
   });
   const ingress = startIngress({ replica, application, verify, builder, onTaken: agent.onArrival });
-  const { feeAsset: asset } = genesis.parameters;
   const isOpen = (owner: AccountId): boolean => ledger?.query("account", { account: owner, asset }).record !== undefined;
   const core: BuilderCore = {
     account,
@@ -85,7 +97,11 @@ export function createBuilderParts(options: {
     submitBundle: (request) => ingress.submit(request),
     bundle: (id) => builder.statusOf(id),
   };
-  return { agent, core };
+  function stop(): void {
+    agent.stop();
+    file?.close();
+  }
+  return { agent, core, stop };
 }
 
 function startIngress(parts: {

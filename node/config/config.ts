@@ -4,11 +4,9 @@
 
 import * as z from "zod";
 import { PLANNED_ROUND_TRIP_MS_MAX } from "../../consensus/distance.ts";
-import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import type { Activation } from "../../ledger/modules/legacy.ts";
 import type { BoundariesHash } from "../../types/blocks/boundary.ts";
-import type { BuilderEndpoint } from "../../types/blocks/builder.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { MarketParameters } from "../../types/markets/markets.ts";
@@ -16,6 +14,7 @@ import type { MembersParameters } from "../../types/members/members.ts";
 import { usageFailure } from "../command/failure.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "../operator/returned_lanes.ts";
 import { addresses, addressMistakeOf, hostPort, ownAddress, TLS_ADDRESS, TLS_HINT } from "./address_schemas.ts";
+import { type BuilderConfig, builderSchema } from "./builder_config.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
@@ -98,12 +97,6 @@ export interface NodeConfig {
   readonly signatures: "all" | "shared";
 }
 
-export interface BuilderConfig {
-  readonly strategy: StrategyName;
-  /** Where searchers reach the RPC; published when the builder registers. */
-  readonly endpoint: BuilderEndpoint | undefined;
-}
-
 export interface PeerConfig {
   /** The peer's validator index in genesis. Undefined: any node of the chain, as needed where the validator set changes. */
   readonly validator: number | undefined;
@@ -120,25 +113,6 @@ function isOrigin(text: string): boolean {
   if (text === "*") return true;
   return /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]+$/.test(text) && URL.canParse(text) && ["null", text].includes(new URL(text).origin);
 }
-
-const STRATEGY_NAMES = Object.keys(STRATEGIES) as [StrategyName, ...StrategyName[]];
-const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
-
-const builder = strict({
-  strategy: z
-    .enum(STRATEGY_NAMES, { error: `must be one of ${STRATEGY_NAMES.join(", ")}` })
-    .default("plain")
-    .describe("`plain` bids 80% of its gain on a block. `aggressive` bids 90 to 99%, and more after each loss."),
-  endpoint: strict({
-    address: z
-      .string({ error: "must be an IPv4 address" })
-      .regex(IPV4, { error: "must be an IPv4 address such as 203.0.113.7" })
-      .describe("A public IPv4 address."),
-    port: integer(1, 65_535).describe("The RPC port at that address."),
-  })
-    .optional()
-    .describe("Where searchers reach this builder's RPC. It is published when the builder registers."),
-});
 
 /** The default for newly generated configurations. */
 export const HISTORY_GB_DEFAULT = 64;
@@ -327,7 +301,7 @@ export const configSchema = strict({
     .boolean({ error: "must be true or false" })
     .default(true)
     .describe("Accepts builders' bids for the blocks that this validator proposes."),
-  builder: builder.optional().describe("Makes this node a builder, which bids with the key file's account."),
+  builder: builderSchema.optional().describe("Makes this node a builder, which bids with the key file's account."),
   threads: integer(0, 3)
     .optional()
     .describe("Threads for the ledger, history and admission, in this order. The default is 3 from four cores on, 1 on three, else 0."),
@@ -385,7 +359,11 @@ export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig>
     peers: parsed.peers.map(({ validator, addresses }) => ({ validator, addresses })),
     // A builder follows the chain as an observer does.
     observer: parsed.observer || parsed.builder !== undefined,
-    builder: parsed.builder === undefined ? undefined : { strategy: parsed.builder.strategy, endpoint: parsed.builder.endpoint },
+    builder: parsed.builder && {
+      strategy: parsed.builder.strategy,
+      endpoint: parsed.builder.endpoint,
+      ...(parsed.builder.file !== undefined && { file: pathOf("builder.file", parsed.builder.file) }),
+    },
     genesis: pathOf("genesis", parsed.genesis),
     keyFile: pathOf("keyFile", parsed.keyFile),
     dataDirectory: pathOf("dataDirectory", parsed.dataDirectory),

@@ -204,9 +204,9 @@ export class Host implements LedgerHost, LedgerFacts {
     this.#cleanups.push({ name: "history", run: async () => history.indexer?.call.stop() });
     this.#cleanupBefore.set("serve", this.#cleanups.at(-1)?.name);
     const builder =
-      builderAccess && config.builder && createBuilderParts({ genesis, application, config: config.builder, access: builderAccess });
+      builderAccess && config.builder && createBuilderParts({ genesis, application, config: config.builder, access: builderAccess, log });
     this.#builder = builder;
-    this.#cleanups.push({ name: "builder", run: () => builder?.agent.stop() });
+    this.#cleanups.push({ name: "builder", run: () => builder?.stop() });
     const checkEachWhile = (isWanted: () => boolean): void => void this.#proofConditions.push(isWanted);
     const core = createNodeCore(engine, {
       config,

@@ -1,11 +1,8 @@
 /** Loads the file that `--application FILE` names, as entries for the module list. The file is the operator's own code, and runs with
  *  all rights of the process. */
 
-import { statSync } from "node:fs";
-import module from "node:module";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { stripVTControlCharacters } from "node:util";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { applicationState, type DefinedApplication, isApplication, versionsOf } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
@@ -14,10 +11,9 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
-import { moduleFile } from "../command/module_file.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../command/paths.ts";
+import { CommandFailure } from "../command/failure.ts";
 import { isApplicationFile } from "./application_option.ts";
+import { describeLoadError, importFile, isFile } from "./user_file.ts";
 
 export interface ApplicationEntry {
   readonly api: ModuleApi;
@@ -125,43 +121,8 @@ function statesOf(states: unknown): readonly ModuleState[] {
   return Array.isArray(states) && states.every(isState) ? (states as ModuleState[]) : [];
 }
 
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    // The caller says that there is no such file, which also covers a folder that cannot be entered.
-    return false;
-  }
-}
-
 /** The JSON form of a declaration cannot say how to write a query's output, so the file's own schemas do that. */
 function withOutputs(api: ModuleApi, original: ModuleApi): ModuleApi["queries"] {
   const queries = Object.entries(api.queries).map(([name, query]) => [name, { ...query, output: original.queries[name]?.output }]);
   return Object.setPrototypeOf(Object.fromEntries(queries), null) as ModuleApi["queries"];
-}
-
-/** `sealstone/engine` resolves to the engine of this program, so the file needs no installed package beside it. On Deno, deno.json
- *  does the same for a checkout. */
-async function importFile(url: string): Promise<Readonly<Record<string, unknown>>> {
-  if (OWN_RUNTIME === "deno") return import(url);
-  const hooks = module.registerHooks({
-    resolve(specifier, context, next) {
-      if (specifier !== "sealstone/engine") return next(specifier, context);
-      return next(pathToFileURL(join(PROJECT_ROOT, moduleFile("scripts/entries/engine.ts"))).href, context);
-    },
-  });
-  try {
-    return await import(url);
-  } finally {
-    hooks.deregister();
-  }
-}
-
-/** What the runtime says, with the place in the user's code and without the runtime's own frames. */
-function describeLoadError(error: unknown): string {
-  if (!(error instanceof Error) || error.name === "DeclarationError") return messageOf(error);
-  const lines = stripVTControlCharacters(error.stack ?? error.message).split("\n");
-  const isForeignFrame = (line: string): boolean =>
-    /^\s+at /.test(line) && (/node:|ext:|at async /.test(line) || line.includes(PROJECT_ROOT));
-  return `it does not load:\n${lines.filter((line) => !isForeignFrame(line)).join("\n")}`;
 }

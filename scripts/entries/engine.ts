@@ -1,12 +1,25 @@
-/** `sealstone/engine`: what an application and its tests import. It loads in browsers, so a page can share the declaration. */
+/** `sealstone/engine`: what an application, its tests and a builder import. It loads in browsers, so a page can share the declaration. */
 
 import type { DefinedApplication } from "../../ledger/modules/application.ts";
 import type { TestChain } from "../../ledger/modules/test_chain.ts";
 
 export { sha256 } from "../../crypto/application_hash.ts";
+export {
+  type BlockOffer,
+  type BlockToBuild,
+  type BuilderDefinition,
+  type BuilderMarket,
+  type CandidateBlock,
+  defineBuilder,
+  type OpenTransaction,
+  type PlacedOrder,
+  type SearcherBundle,
+  type SimulatedBlock,
+} from "../../engine/builder/definition.ts";
 export { defineApplication, type HookContext, type OperationContext, type QueryContext } from "../../ledger/modules/application.ts";
 export { rowsOf } from "../../ledger/modules/funds.ts";
 export type { AccountId } from "../../types/ids.ts";
+export type { MarketOperation } from "../../types/markets/market_operation.ts";
 export { DeclarationError } from "../../types/modules/declaration.ts";
 export { type Field, type Infer, t } from "../../types/schema/index.ts";
 export type { DefinedApplication, TestChain };

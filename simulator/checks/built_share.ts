@@ -51,7 +51,8 @@ export function hasTimeForBids(scenario: Scenario): boolean {
   const viewMs = 2 * hopMsMin + protocol.proposeDelayMs;
   const lateMs = faults.reduce((sum, fault) => sum + lateMsOf(fault, weights.length), 0);
   const isLoaded = workload.clients > 0 && workload.perSecond >= PER_SECOND_MIN && viewMs >= VIEW_MS_MIN;
-  const isReady = ({ strategy, bond, buildMs, bundlesPerSecond }: (typeof builders)[number]): boolean =>
+  const isReady = ({ strategy, bond, buildMs, bundlesPerSecond, file, fails }: (typeof builders)[number]): boolean =>
+    (file ?? fails) === undefined &&
     (strategy === "plain" || strategy === "aggressive") &&
     bond >= DEFAULT_BUILDER.bond &&
     // After a block of the proposer's own no open transaction is left, so only a bundle makes the first bid worthwhile.

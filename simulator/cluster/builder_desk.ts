@@ -15,6 +15,7 @@ import { composeBid, type Draft } from "../byzantine/compose_bid.ts";
 import type { BuilderPlan } from "../scenario/manifest.ts";
 import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
+import { createDeskFile } from "./builder_file.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { Fixture } from "./fixture.ts";
 import { createShippedBuilder, type MadeBid, type SearcherGroup, type ShippedBuilder } from "./shipped_builder.ts";
@@ -26,6 +27,9 @@ export interface BuilderDesk {
   observe(event: TraceEvent): void;
   /** EF3: the bids that it has sent and an honest builder would not have, or not so late. */
   readonly dishonestBids: number;
+  /** BF5: in how many ways its file has failed. */
+  readonly failureKinds: number;
+  close(): void;
 }
 
 const GROUPS_MAX = 256;
@@ -61,6 +65,7 @@ export function createBuilderDesk(parts: {
 
   const nextSequence = (): number => ++sequence;
   const nodeOf = () => parts.cluster().nodes[index];
+  const file = createDeskFile({ plan, index, application: () => nodeOf()?.application });
 
   function later(delayMs: number, act: () => void): void {
     const life = nodeOf()?.life;
@@ -113,7 +118,14 @@ export function createBuilderDesk(parts: {
     isDue = false;
     shipped =
       plan.strategy === "plain" || plan.strategy === "aggressive"
-        ? createShippedBuilder({ fixture, strategy: plan.strategy, account, secretKey, parse: (bytes) => parts.cluster().parse(bytes) })
+        ? createShippedBuilder({
+            fixture,
+            strategy: plan.strategy,
+            user: file?.open(),
+            account,
+            secretKey,
+            parse: (bytes) => parts.cluster().parse(bytes),
+          })
         : undefined;
   }
 
@@ -185,6 +197,10 @@ export function createBuilderDesk(parts: {
     get dishonestBids() {
       return dishonestBids;
     },
+    get failureKinds() {
+      return file?.failureKinds.size ?? 0;
+    },
+    close: () => file?.close(),
     submit(group) {
       const cluster = parts.cluster();
       if (nodeOf()?.state !== "up") return;

@@ -2,6 +2,7 @@
  *  of its bundles is captured before encryption, for the checkers only. */
 
 import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
+import type { FileOptions } from "../../engine/builder/file_builder.ts";
 import type { ConsiderRequest, FinalOutcome } from "../../engine/builder/interface.ts";
 import { STRATEGIES } from "../../engine/builder/strategies.ts";
 import { decodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
@@ -27,6 +28,7 @@ export interface ShippedBuilder {
 export function createShippedBuilder(options: {
   readonly fixture: Fixture;
   readonly strategy: keyof typeof STRATEGIES;
+  readonly user: FileOptions | undefined;
   readonly account: AccountId;
   readonly secretKey: Uint8Array;
   readonly parse: TransactionChecker["parse"];
@@ -46,6 +48,7 @@ export function createShippedBuilder(options: {
     suite: fixture.sealing === undefined ? undefined : listening,
     sign: (message) => fixture.ed25519.sign(secretKey, message),
     strategy: STRATEGIES[strategy],
+    user: options.user,
     limits: BUILDER_LIMITS,
   });
 

@@ -1,9 +1,12 @@
 /** `--application FILE` and `--module NAME` of `simulate` and `chaos`: loads the module, and adds it to each scenario. */
 
+import { resolve } from "node:path";
+import { checkBuilderFile } from "../../node/builder/file_thread.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { meantHint } from "../../types/near.ts";
 import { loadModules, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
+import { withBuilderFile } from "../scenario/builder_files.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { ModuleOptions } from "./choice_options.ts";
 import { choicesOf, declaredOf, needsLegacy } from "./declared.ts";
@@ -13,6 +16,8 @@ export interface LoadedChoice {
   readonly modules: readonly SimulatedModule[];
   /** The modules that every scenario gets. */
   readonly chosen: readonly string[];
+  /** The builder that every scenario gets. */
+  readonly builderFile?: string | undefined;
 }
 
 const PER_SECOND_MAX = 20;
@@ -26,8 +31,9 @@ let copies = 0;
 /** Throws CommandFailure "usage". */
 export async function loadChoice(
   entries: readonly SimulatorModuleEntry[],
-  { applicationFile: file, moduleName }: ModuleOptions,
+  { applicationFile: file, moduleName, builderFile }: ModuleOptions,
 ): Promise<LoadedChoice> {
+  if (builderFile !== undefined) checkBuilderFile(resolve(builderFile));
   if ((file ?? moduleName) !== undefined) {
     wrapHostFunctions();
     Error.stackTraceLimit = STACK_FRAMES;
@@ -56,7 +62,8 @@ export function seedWithChosen(scenario: Scenario, choice: LoadedChoice): Scenar
 }
 
 /** The scenario with the chosen modules, and those that they need, active from genesis. A module that the scenario names stays as it has it. */
-export function withChosen(scenario: Scenario, { modules, chosen }: LoadedChoice): Scenario {
+export function withChosen(given: Scenario, { modules, chosen, builderFile }: LoadedChoice): Scenario {
+  const scenario = withBuilderFile(given, builderFile && resolve(builderFile));
   const withNeeds = (name: string): readonly string[] => {
     const needs = declaredOf(modules).findLast(({ state }) => state.api.name === name)?.state.api.needs ?? [];
     return [...needs.flatMap((api) => (api.legacy === undefined ? withNeeds(api.name) : [])), name];

@@ -91,8 +91,12 @@ function sealingMistakes({ sealing, application, weights }: Scenario): Mistake[]
 }
 
 function builderMistakes({ builders, application }: Scenario): Mistake[] {
-  if (builders === undefined || application === "ledger") return [];
-  return [{ path: "builders", message: "asks for the ledger: must be left out" }];
+  if (builders === undefined) return [];
+  if (application !== "ledger") return [{ path: "builders", message: "asks for the ledger: must be left out" }];
+  return builders.flatMap(({ strategy, file, fails }, index) => {
+    const kinds = [strategy !== "plain" && strategy !== "aggressive", file !== undefined, fails === true].filter((has) => has);
+    return kinds.length > 1 ? { path: `builders[${index}]`, message: "takes only one of file, fails and a Byzantine strategy" } : [];
+  });
 }
 
 function marketMistakes({ markets, modules, application }: Scenario): Mistake[] {

@@ -111,8 +111,8 @@ function modulesText({ perSecond, genesis, upgrades, lacking, isCombined }: Modu
   return `${perSecond}/s,[${[`genesis(${names(genesis)})`, ...plans, ...absent, ...(isCombined === true ? ["combined"] : [])].join(";")}]`;
 }
 
-function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance }: BuilderPlan): string {
-  return `${strategy}:${chance},bond:${bond},bundles:${bundlesPerSecond}/s,build:${buildMs.join("-")}ms`;
+function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance, file, fails }: BuilderPlan): string {
+  return `${fails === true ? "fails" : (file ?? strategy)}:${chance},bond:${bond},bundles:${bundlesPerSecond}/s,build:${buildMs.join("-")}ms`;
 }
 
 function topologyText(topology: Topology): string {

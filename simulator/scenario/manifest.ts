@@ -208,6 +208,10 @@ export interface SealingPlan {
 
 export interface BuilderPlan {
   readonly strategy: BuilderStrategyName;
+  /** The user's file that composes its blocks. Absolute, once the scenario's file is read. */
+  readonly file?: string;
+  /** It runs byzantine/failing_builder.ts. */
+  readonly fails?: true;
   /** The bond that the builder registers with, in the smallest unit of the fee asset. */
   readonly bond: number;
   /** Bundles that searchers submit to it per simulated second. */

@@ -3,7 +3,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { type DecodedText, decodeText } from "../../node/config/text_file.ts";
-import type { Scenario } from "./manifest.ts";
+import { mapClusters } from "./clusters.ts";
+import type { ClusterPlan, Scenario } from "./manifest.ts";
 import { formatOf, mistakesText, readScenario } from "./read.ts";
 
 /** `mistakes`: one line each, `path: message`. */
@@ -22,7 +23,13 @@ export function readScenarioFile(file: string): ScenarioFileResult {
     return matrix?.ok === true ? matrix.text : undefined;
   };
   const read = readScenario(decoded.text, { format, readText: readMatrix });
-  return read.ok ? read : { ok: false, mistakes: mistakesText(read.mistakes).split("\n") };
+  if (!read.ok) return { ok: false, mistakes: mistakesText(read.mistakes).split("\n") };
+  return { ok: true, scenario: mapClusters(read.scenario, (plan) => withFilesIn(path.dirname(file), plan)) };
+}
+
+function withFilesIn(directory: string, plan: ClusterPlan): ClusterPlan {
+  const builders = plan.builders?.map((each) => (each.file === undefined ? each : { ...each, file: path.resolve(directory, each.file) }));
+  return builders === undefined ? plan : { ...plan, builders };
 }
 
 function readText(file: string): DecodedText | undefined {

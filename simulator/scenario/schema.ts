@@ -8,11 +8,11 @@ import { RANGE_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { modulesSchema } from "../modules/scenario_schema.ts";
 import { bridgeSchema } from "./bridge_schema.ts";
+import { builderSchema } from "./builder_schema.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
 import { FAULTS_MAX } from "./check_timing.ts";
 import { CLUSTERS_MAX, clusterMistakes, clustersOf } from "./clusters.ts";
 import {
-  DEFAULT_BUILDER,
   DEFAULT_MARKETS,
   DEFAULT_MEMBERS,
   DEFAULT_NAME,
@@ -29,24 +29,9 @@ import {
 } from "./defaults.ts";
 import { byzantineEntriesOf, faultsOfEntries, rolesOfEntry } from "./entries.ts";
 import { byzantineEntrySchema, isNested, timedFaultSchema } from "./fault_schema.ts";
-import {
-  either,
-  integer,
-  listOf,
-  oneOf,
-  optionalFlag,
-  real,
-  renamed,
-  strict,
-  tag,
-  text,
-  validatorIndex,
-  variants,
-  withIsOptional,
-} from "./fields.ts";
+import { either, integer, listOf, oneOf, real, renamed, strict, tag, text, validatorIndex, variants } from "./fields.ts";
 import { loadMatrix, ROUND_TRIP_MS_MAX, type TextReader } from "./latency.ts";
 import {
-  BUILDER_STRATEGIES,
   type ClusterPlan,
   type Phases,
   type Scenario,
@@ -56,14 +41,14 @@ import {
   WORKLOAD_KINDS,
   type WorkloadKind,
 } from "./manifest.ts";
-import { duration, durationRange, probability, wholeDuration } from "./quantities.ts";
+import { duration, durationRange, wholeDuration } from "./quantities.ts";
 import { signersSchema } from "./signer_schema.ts";
 
 export { FAULTS_MAX, VALIDATORS_MAX };
 
 export const WEIGHT_MAX = 1_000_000;
 export const BUILDERS_MAX = 8;
-const BOND_MAX = 10 ** 9;
+
 const SEED_MAX = 2 ** 32 - 1;
 const PHASE_MS_MAX = 3_600_000;
 
@@ -219,19 +204,6 @@ const marketsSchema = strict({
   upgradeAtMs: integer(0, 3_600_000).exactOptional().describe("When an operator submits the plan that upgrades version 1."),
   strategies: integer(0, 12).exactOptional().describe("How many of the strategies that game the markets are played."),
 });
-
-const builderSchema = strict({
-  strategy: oneOf(BUILDER_STRATEGIES)
-    .default(DEFAULT_BUILDER.strategy)
-    .describe("plain and aggressive are honest. The others are Byzantine."),
-  bond: integer(1, BOND_MAX).default(DEFAULT_BUILDER.bond).describe("The bond that it registers with, in smallest units."),
-  bundlesPerSecond: integer(0, 1_000).default(DEFAULT_BUILDER.bundlesPerSecond).describe("The bundles that searchers submit to it."),
-  buildMs: durationRange(10_000)
-    .default([...DEFAULT_BUILDER.buildMs])
-    .describe("The time that a bid takes."),
-  chance: probability.default(DEFAULT_BUILDER.chance).describe("The probability that a Byzantine builder misbehaves when it could."),
-  optional: optionalFlag,
-}).transform(withIsOptional);
 
 const asked = { at: time, validator: validatorIndex };
 

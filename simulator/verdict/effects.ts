@@ -128,10 +128,12 @@ export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly Fa
       isOptional,
       counted: [counts.signerFaults?.[index]],
     })),
-    ...builders.flatMap(({ strategy, isOptional }, index) => {
+    ...builders.flatMap(({ strategy, fails, isOptional }, index) => {
+      const row = { path: `builders[${index}]`, isOptional, counted: [counts.builders?.[index]] };
+      if (fails === true) return { ...row, fault: `builder ${weights.length + index} runs a file that fails`, unit: "kinds of failure" };
       if (HONEST_BUILDERS.includes(strategy)) return [];
       const fault = `builder ${weights.length + index} plays ${strategy}`;
-      return { path: `builders[${index}]`, fault, unit: "dishonest bids sent", isOptional, counted: [counts.builders?.[index]] };
+      return { ...row, fault, unit: "dishonest bids sent" };
     }),
   ];
   return rows.map((row) => effectsOfRow(cluster === undefined ? row : { ...row, path: `clusters[${cluster - 1}].${row.path}` }));

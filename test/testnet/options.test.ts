@@ -178,3 +178,9 @@ for (const [text, message] of REFUSED) {
     }
   });
 }
+
+t.test("BF7: parseOptions: --builder brings one builder, and names a file that is missing", async (t) => {
+  t.match(optionsOf("--builder", import.meta.filename), { builders: 1, builderFile: import.meta.filename });
+  t.throws(() => optionsOf("--builder", "missing.ts"), { code: "usage", message: /^--builder missing\.ts: there is no such file/ });
+  t.throws(() => optionsOf("--builder", import.meta.filename, "--builders", "0"), { code: "usage", message: /^--builders/ });
+});

@@ -84,6 +84,8 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
   const checkout = scripted.takesCheckout ? options.checkout : undefined;
   if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
+  if (options.builderFile !== undefined)
+    throw new CommandFailure("usage", `${name} is a script, and --builder runs only in scenario files`);
   if (options.isKernel === true) throw new CommandFailure("usage", `${name} is a script, and --kernel runs only scenario files`);
   requireValidators(options.regions ?? [], scripted.validators);
   if (scripted.takesCheckout && checkout === undefined) {

@@ -2,10 +2,12 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { DeclaredHooks } from "../../simulator/modules/declared.ts";
+import { builderFileOf } from "../../simulator/scenario/builder_files.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { firstRevisionOf } from "../../simulator/scenario/revision.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
-import type { GivenBuilder, GivenChain } from "../network_files.ts";
+import type { GivenBuilder } from "../builder_plans.ts";
+import type { GivenChain } from "../network_files.ts";
 import { CONSISTENCY_GENESIS } from "./consistency/accounts.ts";
 import { firstWeightsOf } from "./present_set.ts";
 
@@ -14,9 +16,16 @@ export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 export function chainOf(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): GivenChain {
   const owned = workloadGenesis({ scenario, ed25519: ED25519, modules: [...modules, CONSISTENCY_GENESIS] });
   const seeds = builderKeysOf(scenario);
-  const builders = (scenario.builders ?? []).map(({ strategy }, index): GivenBuilder => {
+  const builders = (scenario.builders ?? []).map((plan, index): GivenBuilder => {
+    const { strategy } = plan;
+    const file = builderFileOf(plan);
     const bidsUnheld = strategy === "unheldTails";
-    return { seed: seeds[index] as Uint8Array, strategy: strategy === "aggressive" ? "aggressive" : "plain", bidsUnheld };
+    return {
+      seed: seeds[index] as Uint8Array,
+      strategy: strategy === "aggressive" ? "aggressive" : "plain",
+      bidsUnheld,
+      ...(file && { file }),
+    };
   });
   const members = scenario.members && { ...scenario.members, seeds: validatorKeysOf(scenario) };
   const declared = scenario.modules && { plan: owned.plan, seeds: validatorKeysOf(scenario) };

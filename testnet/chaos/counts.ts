@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
 import { type EffectCount, type EffectCounts, effectsOf, NO_EFFECT } from "../../simulator/verdict/effects.ts";
 import { type FaultEffects, gapsOf } from "../../simulator/verdict/verdict.ts";
+import { readBuilderFailures } from "../builder_failures.ts";
 import { factsOf } from "../cluster.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { readEffectCount } from "../faults/effect_counts.ts";
@@ -66,7 +67,9 @@ function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<Effec
     );
   return {
     byzantine: byzantine.map((role) => ({ count: sumIn(nodes, idsOf(role)) })),
-    builders: nodes.slice(weights.length).map((node) => ({ count: readEffectCount(node, "unheldBids") })),
+    builders: nodes.slice(weights.length).map((node) => ({
+      count: readEffectCount(node, "unheldBids") + new Set(readBuilderFailures(node).map(({ kind }) => kind)).size,
+    })),
   };
 }
 

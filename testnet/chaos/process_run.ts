@@ -11,6 +11,7 @@ import type { Tally } from "../../simulator/modules/tally.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
 import type { Check, FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { assert } from "../../types/assert.ts";
+import { sayBuilderFailures } from "../builder_failures.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import { claimCluster } from "../control/directories.ts";
@@ -124,6 +125,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     schedule = chaosRun.schedule;
     history = attachHistory(testnet, plan);
     const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
+    sayBuilderFailures(testnet.files, output.say);
     output.live("checking the invariants");
     const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
     const served = await untilAborted(history.checks(), ended);

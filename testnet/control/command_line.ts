@@ -21,7 +21,7 @@ import {
   type TestnetState,
   testnetDirectoryOf,
 } from "./directories.ts";
-import { printLogs } from "./logs.ts";
+import { logPathOf, printLogs } from "./logs.ts";
 import { up } from "./up.ts";
 import { hostPlanOf, type UP_OPTIONS, upOptionsOf } from "./up_options.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
@@ -109,13 +109,23 @@ async function down(words: readonly string[], place: TestnetDirectory, output: O
   output.event({ type: "down", name: place.name, done });
 }
 
+/** Undefined unless the word is one like "builder0". */
+function builderOf(word: string, place: TestnetDirectory): `b${number}` | undefined {
+  const index = /^builder(\d+)$/.exec(word)?.[1];
+  if (index === undefined) return undefined;
+  const folder = `b${Number(index)}` as const;
+  if (!existsSync(logPathOf(place, folder))) throw usage(`this testnet has no ${word}; "testnet up --builders N" starts builders`);
+  return folder;
+}
+
 async function logs(
   [word, ...more]: readonly string[],
   { place, state, isFollowing }: { readonly place: TestnetDirectory; readonly state: TestnetState; readonly isFollowing: boolean },
   output: Output,
 ): Promise<void> {
   if (more.length > 0) throw usage("logs takes one validator, or none for all: logs 2");
-  const validators = word === undefined ? [...Array(state.validators).keys()] : [validatorOf(word, state.validators)];
+  const validators =
+    word === undefined ? [...Array(state.validators).keys()] : [builderOf(word, place) ?? validatorOf(word, state.validators)];
   let isClosed = false;
   process.stdout.once("error", () => {
     isClosed = true;

@@ -54,6 +54,7 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   readonly parameters?: GivenParameters | undefined;
   /** Builders that the testnet starts and registers. A chaos scenario has its own. */
   readonly builders?: number;
+  readonly builderFile?: string | undefined;
   /** Runs the development chain (TN20). */
   readonly isDevChain?: boolean;
   /** Whether each validator is closed, and has a full node for its clients (TN45). */
@@ -384,6 +385,7 @@ function processOptionsOf(options: LiveOptions, directory: string) {
     finality,
     revision,
     regions: options.regions,
+    builderFile: options.builderFile,
     devName: isDevChain === true ? name : undefined,
     mixesThreads: options.chaos !== undefined,
     hosts: options.chaos?.hosts,

@@ -10,7 +10,8 @@ import { readableLine } from "./log_lines.ts";
 
 export interface LogsOptions {
   readonly directory: Pick<TestnetDirectory, "name" | "network">;
-  readonly validators: readonly number[];
+  /** A builder is named by its folder, such as "b0". */
+  readonly validators: readonly (number | `b${number}`)[];
   readonly output: Pick<Output, "say" | "event">;
   /** Follows the logs for as long as this resolves to true. */
   readonly shouldFollow?: (() => Promise<boolean>) | undefined;
@@ -23,8 +24,8 @@ const CHUNK_BYTES = 1_024 * 1_024;
 const FOLLOW_INTERVAL_MS = 200;
 const LINE_FEED = 10;
 
-export const logPathOf = ({ network }: Pick<TestnetDirectory, "network">, validator: number): string =>
-  join(network, `v${validator}`, "log");
+export const logPathOf = ({ network }: Pick<TestnetDirectory, "network">, validator: LogsOptions["validators"][number]): string =>
+  join(network, typeof validator === "number" ? `v${validator}` : validator, "log");
 
 /** With several validators, each line begins with its validator, and the lines are in order of time. */
 export async function printLogs({ directory, validators, output, shouldFollow }: LogsOptions): Promise<void> {

@@ -1,18 +1,20 @@
 /** The options of `testnet up`. `startTestnet` takes the same ones in camel case, and reads them with the same function (TN24). */
 
+import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { BUILDERS_MAX, buildersOf } from "../builder_option.ts";
 import { CLOSED_OPTION, type ClosedChoice, closedOf } from "../closed_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import { type PlannedWorkload, planWorkload, WORKLOAD_OPTION } from "../modules/workload.ts";
 import { moduleOptionsOf } from "../modules/workload_keys.ts";
-import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
+import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
@@ -37,6 +39,7 @@ export interface HostPlan
   readonly port: number | undefined;
   readonly validators: number;
   readonly builders: number;
+  readonly builderFile?: string;
   readonly load: number;
   readonly runtime: RuntimeChoice;
   readonly receipts: boolean;
@@ -70,6 +73,7 @@ export const UP_OPTIONS = {
     value: "N",
     about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (default: 0)`,
   },
+  ...BUILDER_OPTION,
   load: {
     type: "string",
     value: "N",
@@ -105,8 +109,8 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const portMax = 65_536 - (clusters.clusters ?? 1);
   const network = { application: choice.application, kept: undefined, staysUp: true, ...clusters } as const;
   const workload = planWorkload(modules, values, network);
-  const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
-  if (builders > 0 && choice.application === "null")
+  const builders = buildersOf(values);
+  if (builders.builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 });
   const isPlain =
@@ -120,7 +124,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
     validators,
     ...regionsOf(values, values.venue === undefined ? validators : undefined),
-    builders,
+    ...builders,
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),

@@ -41,7 +41,7 @@ const COMMANDS: Readonly<Record<CommandName, CommandHelp>> = {
   down: { about: "stop the testnet and delete its files", details: "This also cleans up after a testnet that has crashed." },
   logs: {
     words: ["[VALIDATOR]", "2"],
-    about: "print the last lines of a validator's log",
+    about: "print the last lines of a validator's log, or with builder0 of a builder's",
     details: "Without a validator, it prints those of all.",
   },
   load: {

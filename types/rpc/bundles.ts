@@ -100,6 +100,9 @@ export const builderRoute = defineRoute({
       paid: t.u128.describe("for its final blocks"),
       bundles: t.object({ count, bytes: count }).describe("that wait"),
       lastBid: t.nullable(t.object({ height, sequence: count, value: t.u128, leader: validator, tailCount: count, bundleBytes: count })),
+      lastFailure: t
+        .optional(t.object({ height, kind: t.string, count: count.describe("failures since the start") }))
+        .describe("of the builder's own file: `threw`, `invalidBlock`, `timedOut` or `crashed`. The builder's log says why"),
     })
     .named("Builder"),
   errors: NO_BUILDER,

@@ -90,7 +90,7 @@ function fromHexText(text: string): ReturnType<typeof transactionFromValue> {
 
 function describeBuilder({ account, registered, standing, status, lastBid, links }: BuilderCore): ResponseOf<typeof builderRoute> {
   const { type, ...details } = standing;
-  const { strategy, bids, resent, won, lost, failed, paid, bundles, open } = status;
+  const { strategy, bids, resent, won, lost, failed, paid, bundles, open, lastFailure } = status;
   return {
     account,
     reason: { type, message: describeStanding(standing), ...details },
@@ -102,6 +102,8 @@ function describeBuilder({ account, registered, standing, status, lastBid, links
     open,
     wins: won,
     losses: lost,
+    // The message may show the file's code and paths, so only the log has it.
+    lastFailure: lastFailure && { height: lastFailure.height, kind: lastFailure.kind, count: lastFailure.count },
     failed,
     paid,
     bundles,

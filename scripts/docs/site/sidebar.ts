@@ -59,7 +59,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder(
         "build",
-        "trading perpetuals trading-screen trading-history options lending guards rekey hyperliquid ccxt fix order-links bundles",
+        "trading perpetuals trading-screen trading-history options lending guards rekey hyperliquid ccxt fix order-links bundles writing-builders",
       ),
     ],
   },

@@ -122,8 +122,8 @@ export const must = (offered: OfferedBid | undefined): OfferedBid => {
 };
 
 /** What the validators do with the bundle of a final block. */
-export function openedOf({ bid }: OfferedBid): readonly (readonly Uint8Array[])[] | undefined {
-  const check = sealCheckOf(DOMAIN.chainId, bid);
+export function openedOf({ bid }: OfferedBid, chainId = DOMAIN.chainId): readonly (readonly Uint8Array[])[] | undefined {
+  const check = sealCheckOf(chainId, bid);
   if (check === undefined) return undefined;
   const { label, sealed } = check;
   const place = { publicKey: key.publicKey, label, sealed };

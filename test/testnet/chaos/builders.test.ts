@@ -1,9 +1,12 @@
 /** Builders of a scenario on real processes: what is started, what is refused, and a bid that nobody can take. */
 
+import { join } from "node:path";
 import t from "tap";
+import { withChosen } from "../../../simulator/modules/choice.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
 import { DEFAULT_BUILDER } from "../../../simulator/scenario/defaults.ts";
 import type { BuilderPlan, Fault, Scenario } from "../../../simulator/scenario/manifest.ts";
+import { readScenarioFile } from "../../../simulator/scenario/read_file.ts";
 import { planProcesses } from "../../../testnet/chaos/plan.ts";
 import { modules } from "../../support/simulator.ts";
 
@@ -33,4 +36,19 @@ t.test("TN10: planProcesses: what builders cannot do, and faults that do not rea
     const result = planProcesses(given, modules);
     t.ok(!result.ok && result.obstacles.some((obstacle) => message.test(obstacle)), JSON.stringify(result));
   }
+});
+
+t.test("BF7: a builder's file is relative to its scenario, --builder takes the first place, and real processes get it", async (t) => {
+  const directory = t.testdir({ "own.yaml": "version: 1\nbuilders: [{ strategy: twoFaced, bond: 5000 }, { file: mine.ts }]\n" });
+  const read = readScenarioFile(join(directory, "own.yaml"));
+  if (!read.ok) throw new Error(read.mistakes.join());
+  const chosen = withChosen(read.scenario, { modules, chosen: [], builderFile: "/first.ts" });
+  t.match(chosen.builders, [{ strategy: "plain", bond: 5_000, file: "/first.ts" }, { file: join(directory, "mine.ts") }]);
+  const result = planProcesses(chosen, modules);
+  t.same(result.ok && result.plan.chaos.chain?.builders.map(({ file }) => file), ["/first.ts", join(directory, "mine.ts")]);
+});
+
+t.test("BF7: a builder with a file has no Byzantine strategy", async (t) => {
+  const directory = t.testdir({ "own.yaml": "version: 1\nbuilders: [{ strategy: twoFaced, file: mine.ts }]\n" });
+  t.match(readScenarioFile(join(directory, "own.yaml")), { mistakes: [/^builders\[0\]: takes only one of file, fails/] });
 });

@@ -1,0 +1,62 @@
+/** The example builders against the plain one, on the real ledger and the same orders. */
+
+import t from "tap";
+import type { BuilderDefinition } from "../../../engine/builder/definition.ts";
+import { builder as backrun } from "../../../examples/builder.ts";
+import { builder as sandwich } from "../../../examples/sandwich_builder.ts";
+import { COIN, describe, fillsOf, order, type Plan, rests, takes } from "../../../modules/markets/test/market_fixture.ts";
+import { FEE_ASSET } from "../../ledger/ledger_fixture.ts";
+import { must } from "./bidding_fixture.ts";
+import { BUILDER, createFileFixture, inThread, MAKER, TRADER } from "./file_fixture.ts";
+
+/** Builds one block with the trader's order. `closing` then runs in blocks of its own. */
+function play(
+  definition: BuilderDefinition | undefined,
+  given: Readonly<Record<"book" | "trade", Plan>> & { readonly closing?: readonly Plan[] },
+) {
+  const fixture = createFileFixture(definition && inThread(definition));
+  fixture.chain.mustRun({ open: [given.book] });
+  const [cash, coins] = [fixture.wealth(FEE_ASSET), fixture.wealth(COIN)];
+  const pending = fixture.pending(given.trade);
+  const { events } = describe(fixture.execute(must(fixture.consider(pending)), pending));
+  // This skips the nonce that the builder has used itself.
+  fixture.pending([BUILDER, takes(1, "buy", 1, 1)]);
+  for (const plan of given.closing ?? []) fixture.chain.mustRun({ open: [plan] });
+  return { fills: fillsOf(events), earned: fixture.wealth(FEE_ASSET) - cash, position: fixture.wealth(COIN) - coins };
+}
+
+const BOOK: Plan = [
+  MAKER,
+  rests(1, "buy", 990, 100),
+  rests(2, "sell", 1_000, 100),
+  rests(3, "sell", 1_010, 100),
+  rests(4, "sell", 1_060, 100),
+];
+
+for (const [side, other, limit, size, fair] of [
+  ["buy", "sell", 1_050, 500, 1_000],
+  ["sell", "buy", 950, 400, 990],
+] as const) {
+  t.test(`BF1: the example backruns a large ${side} order, and after closing has earned more than the plain builder`, async (t) => {
+    const trade: Plan = [TRADER, order(1, side, limit, size)];
+    const plain = play(undefined, { book: BOOK, trade });
+    // The maker returns to its price, and the builder closes its position there.
+    const closing: readonly Plan[] = [[MAKER, rests(5, other, fair, 300)]];
+    const own = play(backrun, { book: BOOK, trade, closing: [...closing, [BUILDER, takes(9, side, fair, 300)]] });
+    t.same(own.fills, [...plain.fills, `${other} 300 at ${limit}`], "the order keeps the fills that it would have had");
+    t.same([own.position, plain.position], [0n, 0n]);
+    t.ok(plain.earned > 0n && own.earned > plain.earned + 8_000n, `${own.earned} against ${plain.earned}`);
+  });
+}
+
+t.test("BF1: without a remainder to backrun, the example earns what the plain builder does", async (t) => {
+  const given = { book: BOOK, trade: [TRADER, order(1, "buy", 1_050, 150)] } as const;
+  t.same(play(backrun, given), play(undefined, given));
+});
+
+t.test("BF1: the sandwich makes an unencrypted order pay its limit, and leaves the builder no position", async (t) => {
+  const given = { book: BOOK, trade: [TRADER, takes(1, "buy", 1_050, 200)] } as const;
+  t.same(play(undefined, given).fills, ["buy 100 at 1000", "buy 100 at 1010"]);
+  const { fills, position, earned } = play(sandwich, given);
+  t.same([fills.at(-1), position, earned > 8_000n], ["buy 200 at 1050", 0n, true]);
+});
