@@ -135,11 +135,19 @@ function signed(
   return result.transaction.bytes;
 }
 
-async function register(context: BuildersContext, builder: FundedAccount): Promise<void> {
-  const operations = [builderRegister({ feeRecipient: builder.account, bond: BUILDER_BOND })];
+function register(context: BuildersContext, builder: FundedAccount): Promise<void> {
+  const operation = builderRegister({ feeRecipient: builder.account, bond: BUILDER_BOND });
+  return sendAsBuilder(context, { builder, nonce: builder.firstNonce, operation });
+}
+
+/** Submits an operation on a builder's bond, and does not wait for its block. Throws CommandFailure "liveness". */
+export async function sendAsBuilder(
+  context: BuildersContext,
+  { builder, nonce, operation }: { readonly builder: FundedAccount; readonly nonce: number; readonly operation: Operation },
+): Promise<void> {
   const chain = { chainId: chainIdOf(context.files.genesis), finalHeight: context.finalHeight };
   const feeMax = BigInt(Math.max(REGISTRATION_OFFER_MIN, offerOf(context.files.genesis, { slots: 1 })));
-  const bytes = signed(chain, { account: signerOf(builder), nonce: builder.firstNonce, feeMax, operations });
+  const bytes = signed(chain, { account: signerOf(builder), nonce, feeMax, operations: [operation] });
   const [target] = context.cluster.serving();
   if (target === undefined) throw new CommandFailure("liveness", "no validator is up to register a builder with");
   const { status, text } = await context.client.post(target.rpc, "/v1/transactions", bytes, REQUEST_DEADLINE_MS);

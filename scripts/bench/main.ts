@@ -20,6 +20,7 @@ import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
 import { Interrupted } from "./harness.ts";
+import { ONE_BUILDER_BENCH } from "./one_builder.ts";
 import type { HoldPlan } from "./orders/hold.ts";
 import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./orders/index.ts";
 import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
@@ -35,6 +36,7 @@ const CLUSTERS = [
   ...CLUSTER_BENCHES,
   SEALED_CLUSTER_BENCH,
   BUILT_CLUSTER_BENCH,
+  ONE_BUILDER_BENCH,
   FLOOD_BENCH,
   CLOSED_BENCH,
   FLOODED_PERPS_BENCH,
