@@ -7,9 +7,10 @@ import { type Checkout, INSTALL, withCheckout } from "./checkout.ts";
 import { runChild } from "./child.ts";
 import { runTestnetOf, TESTNET_SCRIPT } from "./cluster.ts";
 import { type ComparedRow, type Comparison, compareRow, type Row, type Side } from "./comparison.ts";
+import { compareEncryption, ENCRYPTION_ROW } from "./encryption_row.ts";
 import { untilInterrupted } from "./harness.ts";
 import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
-import { ORDERS_ROW } from "./orders/steps.ts";
+import { ordersRowsOf, rowOf } from "./orders/rows.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
 
@@ -18,9 +19,9 @@ export interface ComparisonPlan {
   /** The length of each run. */
   readonly seconds: number;
   readonly pairs: number;
-  /** Undefined if the row `orders` is not wanted. */
+  /** Undefined if no row of orders is wanted. */
   readonly orders?: OrdersTiming | undefined;
-  /** The rows `start` and `signers-…` run only if they are named here. */
+  /** The rows `start`, `browser-encryption`, `orders-…` and `signers-…` run only if they are named here. */
   readonly only?: readonly string[];
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
@@ -43,12 +44,15 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
           rows.push(await compareRow(row, { sides, pairs, say }));
         }
       }
-      if (orders !== undefined) {
-        const row = { ...ORDERS_ROW, about: `steps of ${orders.seconds} s, ${ORDERS_ROW.about}` };
+      for (const wanted of ordersRowsOf(only)) {
+        if (orders === undefined) break;
+        const timing = { ...orders, isWithoutThreads: wanted.isWithoutThreads };
+        const row = { ...rowOf(wanted, timing.wanted), about: `steps of ${timing.seconds} s, ${wanted.about}` };
         say(`${row.name}: ${row.about}`);
-        const sides = { theirs: ordersSideOf(other, orders, { say, signal }), ours: ordersSideOf(own, orders, { say, signal }) };
+        const sides = { theirs: ordersSideOf(other, timing, { say, signal }), ours: ordersSideOf(own, timing, { say, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
+      if (only.includes(ENCRYPTION_ROW.name)) rows.push(await compareEncryption({ ours: own, theirs: other }, { pairs, say }));
       for (const row of SIGNERS_ROWS.filter(({ name }) => only.includes(name))) {
         const sides = { theirs: signersSideOf(other, { seconds, signal }), ours: signersSideOf(own, { seconds, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));

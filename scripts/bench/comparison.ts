@@ -168,7 +168,7 @@ export function describeRows(rows: readonly ComparedRow[]): string {
     `  ${name.padEnd(width)} ${cells.map((cell) => cell.padEnd(26)).join(" ")}`.trimEnd();
   const lines = [line("", ["this checkout", "the other", "ratio within a pair"])];
   for (const { name, about, args, ourArgs, pairs, figures, failure } of rows) {
-    const own = ourArgs === undefined ? "" : `, in this checkout with ${ourArgs.join(" ")}`;
+    const own = ourArgs === undefined ? "" : `, in this checkout with ${ourArgs.join(about === undefined ? " " : "; ")}`;
     lines.push(`${name}: ${about ?? `testnet ${args.join(" ")}`}${own}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
     for (const { name, ours, theirs, ratio, isBoundByLoad, note: given = "" } of figures) {
       const note = isBoundByLoad ? "limited by the offered load" : given;

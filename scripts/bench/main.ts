@@ -16,6 +16,7 @@ import { type Comparison, describeComparison, describeRows, ROWS } from "./compa
 import { figuresOf, listComponentBenches } from "./components.ts";
 import { measureCpuOrders } from "./cpu_orders/index.ts";
 import { CPU_ORDERS, CPU_ORDERS_OPTIONS, type CpuOrdersOptions, readCpuOrdersOptions, userPath } from "./cpu_orders/options.ts";
+import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
@@ -23,6 +24,8 @@ import { Interrupted } from "./harness.ts";
 import { ONE_BUILDER_BENCH } from "./one_builder.ts";
 import type { HoldPlan } from "./orders/hold.ts";
 import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./orders/index.ts";
+import { ORDERS_ROWS, ordersRowsOf, rowOf } from "./orders/rows.ts";
+import { STEPS } from "./orders/steps.ts";
 import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
@@ -52,8 +55,7 @@ const NAMES = [
   CPU_ORDERS,
 ];
 const ROW_NAMES = [
-  ...ROWS.map(({ name }) => name),
-  ORDERS_BENCH.name,
+  ...[...ROWS, ...ORDERS_ROWS, ENCRYPTION_ROW].map(({ name }) => name),
   CPU_ORDERS,
   PAGES_BENCH.name,
   ...[START_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
@@ -76,6 +78,7 @@ const OPTIONS = {
     about: `length of each cluster run (${SECONDS}), and of each step of orders and pages (${STEP_SECONDS})`,
   },
   "warm-up": { type: "string", value: "N", about: `seconds of load before the steps of orders (${WARM_UP.fallback})` },
+  step: { type: "string", multiple: true, value: "NAME", about: `only these steps of orders: ${Object.keys(STEPS).join("; ")}` },
   hold: {
     type: "string",
     value: "RATE",
@@ -113,6 +116,8 @@ const USAGE = helpOf(OPTIONS, {
     "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
     "npm run bench -- --against main --only transfers --only median-200",
     "npm run bench -- --against 192e7369 --only orders",
+    "npm run bench -- --against 7a88b491 --only orders-encrypted --only browser-encryption",
+    'npm run bench -- --against 2da39836 --only orders-cost --step "links, no tables"',
     "npm run bench -- --against 2da39836 --only cpu-orders --load mix",
     "npm run bench -- --against 2da39836 --only pages",
     "npm run bench -- --only orders --hold 2000 --minutes 30",
@@ -247,9 +252,12 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   const only = (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name }));
   if (values.validators !== undefined && (against !== undefined || wantedOf(PROCESSOR_PLANS, { only }).length === 0))
     throw usageFailure(`--validators is for ${PROCESSOR_PLANS.map(({ name }) => name).join(", ")} alone`);
-  const hasOrders = wantedOf([ORDERS_BENCH], { only }).length > 0;
-  if (values["warm-up"] !== undefined && (!hasOrders || values.hold !== undefined))
-    throw usageFailure("--warm-up is for the steps of orders");
+  const hasOrders = ordersRowsOf(only).length > 0;
+  for (const name of ["warm-up", "step"] as const)
+    if (values[name] !== undefined && (!hasOrders || values.hold !== undefined)) throw usageFailure(`--${name} is for the steps of orders`);
+  const wanted = values.step?.map((name) => choiceOf(name, { name: "--step", allowed: Object.keys(STEPS), fallback: name }));
+  const empty = against === undefined ? undefined : ordersRowsOf(only).find((row) => rowOf(row, wanted).figures.length === 0);
+  if (empty !== undefined) throw usageFailure(`--step: the row ${empty.name} has a figure for none of these steps`);
   if (values.hold !== undefined && (against !== undefined || only.join() !== ORDERS_BENCH.name))
     throw usageFailure("--hold needs --only orders, and no --against");
   if (values.minutes !== undefined && (values.hold === undefined || values.seconds !== undefined))
@@ -262,7 +270,7 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   const heldSeconds = secondsOr(60 * integerOf(values.minutes, MINUTES));
   return {
     only,
-    orders: hasOrders ? { seconds: secondsOr(STEP_SECONDS), warmUpSeconds: integerOf(values["warm-up"], WARM_UP) } : undefined,
+    orders: hasOrders ? { seconds: secondsOr(STEP_SECONDS), warmUpSeconds: integerOf(values["warm-up"], WARM_UP), wanted } : undefined,
     hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
     pages: hasPages ? { pages: integerOf(values.pages, PAGES), seconds: secondsOr(STEP_SECONDS) } : undefined,

@@ -8,8 +8,10 @@ import t, { type Test } from "tap";
 import { type CheckoutContext, withCheckout } from "../../scripts/bench/checkout.ts";
 import { runTestnetOf, type TestnetSummary } from "../../scripts/bench/cluster.ts";
 import { compareRow, describeComparison, ROWS, type Row } from "../../scripts/bench/comparison.ts";
+import { findHeldRate } from "../../scripts/bench/orders/held_rate.ts";
 import { evaluateHold } from "../../scripts/bench/orders/hold_verdict.ts";
-import { ORDERS_ROW, stepsFor } from "../../scripts/bench/orders/steps.ts";
+import { ENCRYPTED_ROW, ORDERS_ROW, rowOf } from "../../scripts/bench/orders/rows.ts";
+import { stepsFor } from "../../scripts/bench/orders/steps.ts";
 import { parseOptions } from "../../testnet/options.ts";
 
 const say = (): void => undefined;
@@ -160,13 +162,43 @@ t.test("CL33: the row orders: a side without links runs each HTTP step once, and
         }),
       ),
   });
-  const row = await compareRow(ORDERS_ROW, { sides: { ours: sideOf("ours", true), theirs: sideOf("theirs", false) }, pairs: 1, say });
+  const row = await compareRow(rowOf(ORDERS_ROW), {
+    sides: { ours: sideOf("ours", true), theirs: sideOf("theirs", false) },
+    pairs: 1,
+    say,
+  });
   t.strictSame(
     row.figures.map(({ ratio }) => ratio?.median),
     [1, 8, 8, 50, 1, 8, 8, 8, 1, 1, 1],
   );
-  t.equal(stepsFor(ORDERS_ROW.args, { hasLinks: false }).length, 7);
+  t.equal(stepsFor(rowOf(ORDERS_ROW).args, { hasLinks: false }).length, 7);
   t.match(describeComparison({ against: "old", seconds: 8, rows: [row] }), /links, 8 a turn: orders\/s +50 +1 +50 +to 192e7369: ≥ 50/);
+});
+
+t.test("CL33: the row orders-encrypted: joined orders stand against single ones, and each side runs only what is read", async (t) => {
+  const rates = { "encrypted links": 100, "encrypted, 8 a turn": 700, "encrypted, 32 a turn": 900, links: 1_000 };
+  const ran = {};
+  const sideOf = (name: string) => ({
+    name,
+    async run(steps: readonly string[]) {
+      ran[name] = steps;
+      return Object.fromEntries(steps.map((step) => [step, { perSecond: rates[step] }]));
+    },
+  });
+  const row = rowOf(ENCRYPTED_ROW, ["encrypted, 8 a turn", "encrypted, 32 a turn"]);
+  const { figures } = await compareRow(row, { sides: { ours: sideOf("ours"), theirs: sideOf("theirs") }, pairs: 1, say });
+  t.match(figures, [{ ratio: { median: 7 } }, { ours: { median: 0.9 }, theirs: null }]);
+  t.strictSame(ran, { theirs: ["encrypted links"], ours: Object.keys(rates) });
+});
+
+t.test("CL33: findHeldRate: comes within a fifth of a cluster's limit, from below", async (t) => {
+  for (const limit of [0, 30, 100, 170, 999]) {
+    for (const overload of [{ failed: 1 }, { medianMs: 501 }, { p99Ms: 1_001 }]) {
+      const runAt = async (perSecond: number) => ({ perSecond, failed: 0, medianMs: 90, p99Ms: 200, ...(perSecond > limit && overload) });
+      const { perSecond } = await findHeldRate(runAt);
+      t.ok(perSecond <= limit && perSecond >= limit / 1.2, `${perSecond} of ${limit}`);
+    }
+  }
 });
 
 t.test("CL34: evaluateHold: passes a steady run, and names each bound that is missed", async (t) => {

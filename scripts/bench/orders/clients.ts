@@ -9,7 +9,11 @@ import { describeResult, type Key, MARKET, REQUEST_DEADLINE_MS, type Venue } fro
 /** The same order in ticks and lots, and in decimals. */
 const TERMS = { market: MARKET.market, price: 100_000, size: 200 } as const;
 const DECIMAL_TERMS = { market: MARKET.market, price: "100", size: "0.2" } as const;
-const OPEN = { sealed: false, prove: false, deposit: false } as const;
+const BUYS: Partial<Record<ClientKind, object>> = {
+  buy: {},
+  provenOpenBuy: { sealed: false, prove: true },
+  openBuy: { sealed: false, prove: false, deposit: false },
+};
 
 let lastId = 0;
 
@@ -33,17 +37,24 @@ export function createSenders(venue: Venue): (kind: ClientKind) => readonly Send
 
   function traderOf(key: Key, kind: ClientKind): SendOrder {
     const connection = { baseUrl: urls[key.node] as string, deadlineMs: REQUEST_DEADLINE_MS, orderLinks: kind !== "http" };
-    const options = { rpc: sdk.createRpc(connection), chainId, account: key.account, joinOrders: kind === "joined" };
+    const options = {
+      rpc: sdk.createRpc(connection),
+      chainId,
+      account: key.account,
+      joinOrders: kind === "joined" || kind === "sealedJoined",
+    };
+    const isSealed = kind === "sealed" || kind === "sealedJoined";
     const trader = sdk.createTrader(options);
     return async () => {
-      const result = await trader.send(nextOrder(venue, key), { isSealed: false });
+      const result = await trader.send(nextOrder(venue, key), { isSealed });
       if (result.type !== "executed" || result.status.code !== 0) throw new Error(describeResult(result));
     };
   }
 
   function senderOf(kind: ClientKind, key: Key, at: number): SendOrder {
     if (kind === "batch") return batchSenderOf(venue, key);
-    return kind === "buy" || kind === "openBuy" ? buyerOf(key, at, kind === "buy" ? {} : OPEN) : traderOf(key, kind);
+    const how = BUYS[kind];
+    return how === undefined ? traderOf(key, kind) : buyerOf(key, at, how);
   }
 
   return (kind) => {

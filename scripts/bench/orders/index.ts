@@ -14,7 +14,8 @@ import type { StepsPlan, WorkerPlan } from "./worker.ts";
 
 export const ORDERS_BENCH = { name: "orders", about: "signed orders of 64 keys through the SDK, timed at the client" } as const;
 
-export type OrdersTiming = Omit<StepsPlan, "steps">;
+/** `wanted` are the steps of `--step`; undefined for all. */
+export type OrdersTiming = Omit<StepsPlan, "steps"> & { readonly wanted?: readonly string[] | undefined };
 
 interface Context {
   readonly say: (line: string) => void;
@@ -41,13 +42,14 @@ export const ordersSideOf = ({ name, root }: Checkout, timing: OrdersTiming, con
 });
 
 export async function measureOrders(timing: OrdersTiming, say: Context["say"]): Promise<Figure[]> {
-  const plan = { root: PROJECT_ROOT, steps: Object.keys(STEPS), ...timing };
+  const plan = { root: PROJECT_ROOT, steps: timing.wanted ?? Object.keys(STEPS), ...timing };
   const results = await untilInterrupted((signal) => runWorker<StepResults>(plan, { say, signal }));
-  return Object.entries(results).flatMap(([name, { perSecond, medianMs, p99Ms, clientUs, requests, failed }]) => [
-    ...(STEPS[name]?.arrivals.type === "closed"
+  return Object.entries(results).flatMap(([name, { perSecond, medianMs, p99Ms, clientUs, requests, blocks, failed }]) => [
+    ...(["closed", "held"].includes(STEPS[name]?.arrivals.type ?? "")
       ? [figure(`${name}: orders`, perSecond, "/s"), figure(`${name}: client's CPU for one`, clientUs, "us")]
       : [figure(`${name}: median`, medianMs, "ms"), figure(`${name}: p99`, p99Ms, "ms")]),
     figure(`${name}: requests for one`, requests, "requests"),
+    figure(`${name}: blocks for one`, blocks, "blocks"),
     ...(failed === 0 ? [] : [figure(`${name}: failed`, failed, "orders", "0")]),
   ]);
 }

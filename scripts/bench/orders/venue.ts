@@ -32,6 +32,7 @@ export interface Venue {
   /** By validator. */
   readonly urls: readonly string[];
   rpcOf(node: number): Rpc;
+  pidOf(node: number): number | undefined;
   kill(node: number): Promise<void>;
   restart(node: number): Promise<void>;
   /** Aborted when a validator exits by itself. */
@@ -77,20 +78,27 @@ async function partsOf(root: string) {
 
 export const hasLinksIn = (root: string): boolean => existsSync(join(root, "client", "links", "joining.ts"));
 
-/** A checkout that has no tables would refuse the key. */
-function turnTablesOff(root: string, validators: readonly { readonly configPath: string }[]): void {
-  if (!existsSync(join(root, "crypto", "ed25519_tables"))) return;
+export interface VenuePlan {
+  readonly root: string;
+  readonly isWithoutTables: boolean;
+  readonly isWithoutThreads?: boolean | undefined;
+}
+
+/** A checkout that has no tables or no threads would refuse the key. */
+function configure({ root, isWithoutTables, isWithoutThreads }: VenuePlan, validators: readonly { readonly configPath: string }[]): void {
+  const settings = {
+    ...(isWithoutTables && existsSync(join(root, "crypto", "ed25519_tables")) && { signatureTables: false }),
+    ...(isWithoutThreads && existsSync(join(root, "node", "threads")) && { threads: 0 }),
+  };
   for (const { configPath } of validators) {
     const config = JSON.parse(readFileSync(configPath, "utf8")) as object;
-    writeFileSync(configPath, JSON.stringify({ ...config, signatureTables: false }));
+    writeFileSync(configPath, JSON.stringify({ ...config, ...settings }));
   }
 }
 
 /** No process or file stays behind, also if this process exits meanwhile. */
-export async function withVenue<Result>(
-  { root, isWithoutTables }: { readonly root: string; readonly isWithoutTables: boolean },
-  work: (venue: Venue) => Promise<Result>,
-): Promise<Result> {
+export async function withVenue<Result>(plan: VenuePlan, work: (venue: Venue) => Promise<Result>): Promise<Result> {
+  const { root } = plan;
   const parts = await partsOf(root);
   const { sdk } = parts;
   await parts.providePrebuild();
@@ -99,7 +107,7 @@ export async function withVenue<Result>(
     const chain = { application: "ledger", parameters: parts.parametersFor("ledger", 0), receipts: true, devName: "orders" } as const;
     const people = { validators: VALIDATORS, accounts: KEYS, extraAssets: { count: 2, owners: KEYS }, builders: 0, takesBids: false };
     const files = await parts.writeNetworkFiles({ ...chain, ...people, directory, bls, sealing });
-    if (isWithoutTables) turnTablesOff(root, files.validators);
+    configure(plan, files.validators);
     const ending = new AbortController();
     const commandLine = parts.commandLineOf(OWN_RUNTIME, "scripts/programs/launcher.ts", []);
     const supervisor: Supervisor = createSupervisor({
@@ -132,6 +140,7 @@ export async function withVenue<Result>(
           node: (at >> 1) % VALIDATORS,
         })),
         rpcOf: (node) => sdk.createRpc({ baseUrl: urls[node] as string, deadlineMs: REQUEST_DEADLINE_MS }),
+        pidOf: (node) => supervisor.pidOf(node),
         kill: (node) => supervisor.kill(node),
         async restart(node) {
           urls[node] = await start(node);
