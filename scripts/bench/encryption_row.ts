@@ -5,7 +5,7 @@ import type { Checkout } from "./checkout.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 import { type ComparedRow, compareRow, type Row, type Side } from "./comparison.ts";
 
-type Times = Readonly<Record<"medianMs" | "firstMs", number>>;
+type Times = Readonly<Record<"medianMs" | "leastMs" | "firstMs", number>>;
 
 export const ENCRYPTION_ROW: Row<Times> = {
   name: "browser-encryption",
@@ -13,6 +13,7 @@ export const ENCRYPTION_ROW: Row<Times> = {
   args: [],
   figures: [
     { name: "median, ms", note: "to 7a88b491: ≤ 0.5", read: ({ medianMs }) => medianMs },
+    { name: "least, ms", read: ({ leastMs }) => leastMs },
     { name: "a page's first, ms", read: ({ firstMs }) => firstMs },
   ],
 };
@@ -30,7 +31,7 @@ for (let nonce = 0; nonce < 100; nonce++) {
   times.push(performance.now() - startMs);
   if (!sealed.ok) throw new Error(sealed.reason);
 }
-globalThis.times = { firstMs: times[0], medianMs: times.slice(40).sort((left, right) => left - right)[30] };`;
+globalThis.times = { firstMs: times[0], leastMs: Math.min(...times), medianMs: times.slice(40).sort((left, right) => left - right)[30] };`;
 
 export async function compareEncryption(
   checkouts: Readonly<Record<"ours" | "theirs", Checkout>>,
