@@ -7,7 +7,7 @@ import "./codecs.ts";
 import { hashTransaction, sha256 } from "../crypto/hashes.ts";
 import { createSealingBackend } from "../crypto/sealing/backend.ts";
 import { createSealer } from "../crypto/sealing/ciphertext.ts";
-import { nobleGroup } from "../crypto/sealing/noble_group.ts";
+import { nobleGroup, nobleSealerGroup } from "../crypto/sealing/noble_group.ts";
 import type { ChainId, Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { buildEnvelope, encodeContent, messageBytesOf, SEALED_OPERATIONS_MAX, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
@@ -86,7 +86,7 @@ let sealer: Sealer | undefined;
 let noble: SealingBackend | undefined;
 
 function nobleSealer(): Sealer {
-  sealer ??= createSealer(nobleGroup);
+  sealer ??= createSealer(nobleSealerGroup());
   return sealer;
 }
 

@@ -69,6 +69,13 @@ export const nobleGroup: Group<NoblePoint, bigint> = {
   },
 };
 
+/** The group for encryption alone. The library blinds products of its base point, which takes half as many additions again. Encryption
+ *  multiplies other points by the same scalars without blinding, so it gains nothing from that, and uses a copy of the base point. */
+export function nobleSealerGroup(): Group<NoblePoint, bigint> {
+  const base = nobleGroup.fixPoint(Point.BASE.add(Point.ZERO));
+  return { ...nobleGroup, multiplyBase: (scalar) => multiply(base, scalar) };
+}
+
 /** The library refuses zero in its constant-time ladder. */
 function multiply(point: NoblePoint, scalar: bigint): NoblePoint {
   return scalar === 0n ? Point.ZERO : point.multiply(scalar);
