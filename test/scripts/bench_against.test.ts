@@ -187,7 +187,7 @@ t.test("CL33: the row orders-encrypted: joined orders stand against single ones,
   });
   const row = rowOf(ENCRYPTED_ROW, ["encrypted, 8 a turn", "encrypted, 32 a turn"]);
   const { figures } = await compareRow(row, { sides: { ours: sideOf("ours"), theirs: sideOf("theirs") }, pairs: 1, say });
-  t.match(figures, [{ ratio: { median: 7 } }, { ours: { median: 0.9 }, theirs: null }]);
+  t.match(figures, [{ ratio: { median: 7 } }, { ours: { median: 0.9 }, theirs: null }, { ours: { median: 900 } }]);
   t.strictSame(ran, { theirs: ["encrypted links"], ours: Object.keys(rates) });
 });
 
