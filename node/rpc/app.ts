@@ -1,5 +1,6 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
+import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import { writeProgress } from "../../types/rpc/progress.ts";
 import { serveFeed } from "../feed/routes.ts";
@@ -86,6 +87,12 @@ function withProgress(answer: Hono["fetch"], { progress }: NodeCore): Hono["fetc
   if (progress === undefined) return answer;
   return (...request) => {
     const before = progress();
+    // Reading a response's `headers` builds a `Headers` object, which the adapter otherwise does without.
+    const outgoing = (request[1] as Partial<HttpBindings> | undefined)?.outgoing;
+    if (outgoing !== undefined) {
+      writeProgress({ set: (name, value) => outgoing.setHeader(name, value) }, before);
+      return answer(...request);
+    }
     function withHeaders(response: Response): Response {
       writeProgress(response.headers, before);
       return response;
