@@ -27,6 +27,7 @@ export const publicGroup: Group<Point, bigint> = {
   fixPoint: (point) => point,
   multiplyBasePublic: multiplyBase,
   multiplyPublic: multiply,
+  multiplyPairPublic: (point, scalar) => [multiplyBase(scalar), multiply(point, scalar)],
   multiplySmall: (point, factor) => multiply(point, BigInt(factor)),
   combinePublic: (points, scalars) => sumOf(points.map((point, index) => [point, scalars[index] as bigint])),
 };
