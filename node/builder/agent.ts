@@ -80,14 +80,17 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
     options.send(leader, offered);
   }
 
-  function schedule(afterMs: number): void {
+  /** `isEarly`: the replica may not have pooled the arrival yet, so a look that makes no bid is repeated. */
+  function schedule(afterMs: number, { isEarly = false } = {}): void {
     if (isStopped || timer !== undefined) return;
     // T7: timers run before sockets are read, and a proposal that waits there would make this bid useless.
     const due = setTimeout(() => {
       setImmediate(() => {
         if (timer !== due) return;
         timer = undefined;
+        const before = lastBid;
         consider();
+        if (isEarly && lastBid === before) schedule(Math.max(options.rebidMs, restUntilMs - elapsedMs()));
       });
     }, afterMs);
     timer = due;
@@ -110,7 +113,9 @@ export function createBuilderAgent(options: BuilderAgentOptions): BuilderAgent {
   }
 
   function onArrival(): void {
-    if (current !== undefined) schedule(Math.max(options.rebidMs, restUntilMs - elapsedMs()));
+    // T7: a builder that has rested bids at once, since a transaction that misses the bid waits for a whole block.
+    const waitMs = Math.max(0, restUntilMs - elapsedMs());
+    if (current !== undefined) schedule(waitMs, { isEarly: waitMs < options.rebidMs });
   }
 
   function onBuildable(opportunity: Opportunity): void {

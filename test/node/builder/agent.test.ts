@@ -220,6 +220,24 @@ t.test("T7: createBuilderAgent: a rebid waits a quarter of the time that the las
   t.strictSame(waits, [1, 50, 100]);
 });
 
+t.test("T7: createBuilderAgent: after its rest it looks at an arrival at once, and once more if that makes no bid", async (t) => {
+  const { agent, state } = fixture({ rebidMs: 8 });
+  t.teardown(agent.stop);
+  agent.onBuildable(opportunity(5));
+  await Promise.resolve();
+  state.elapsedMs += 8;
+  state.hasMaterial = false;
+  const timers = t.capture(globalThis, "setTimeout", () => ({}));
+  agent.onArrival();
+  const waits: unknown[] = [];
+  for (let [timer] = timers(); timer !== undefined && waits.length < 3; [timer] = timers()) {
+    waits.push(timer.args[1]);
+    timer.args[0]();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  t.strictSame(waits, [0, 8]);
+});
+
 t.test("T7: createBuilderAgent: a proposal that is read right after a rebid came due replaces it", async (t) => {
   const { agent, asked } = fixture();
   t.teardown(agent.stop);
