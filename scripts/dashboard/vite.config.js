@@ -121,11 +121,14 @@ const withoutPretrade = {
   transform(code, id) {
     // Only hidden pools use this context, to prove a listing.
     if (id.endsWith("/modules/margin/client/context.ts"))
-      return code.replace(/^ {2}(async )?(version|operation|triggerPlacer|#operationOf)\([^]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm, "");
+      return code.replace(
+        /^ {2}(async )?(version|operation|triggerPlacer|#operationOf)\([\s\S]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm,
+        "",
+      );
     if (!id.endsWith("/client/markets/context.ts")) return undefined;
     return code
-      .replace(/^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|lookUpPast|\w+Number)[(<][^]*?\n {2}\}\n/gm, "")
-      .replace(/^( {2}async lookUpMarket\(.*\n)[^]*?\n {2}\}\n/m, "$1return this.lookUp(find, how);}\n")
+      .replace(/^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm, "")
+      .replace(/^( {2}async lookUpMarket\(.*\n)[\s\S]*?\n {2}\}\n/m, "$1return this.lookUp(find, how);}\n")
       .replace(/^ {2}readonly #askPretrade .*\n/m, "");
   },
 };

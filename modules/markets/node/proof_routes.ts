@@ -8,7 +8,7 @@ import { serveStored } from "../../../node/rpc/http/serve_stored.ts";
 import { executionOrdersOf } from "../../../node/rpc/readers/execution_order.ts";
 import { ask } from "../../../node/threads/ask.ts";
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
-import type { TransactionHash } from "../../../types/ids.ts";
+import type { Height, TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
 import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
@@ -19,15 +19,19 @@ import { type MarketsView, NO_HISTORY, NO_MARKETS, servingMarkets } from "./rout
 import type { CurrentMarkets, ReceiptHistory } from "./service.ts";
 
 const NOT_YET = busy("no certified header names a state that has this yet");
+const RECENT_BLOCKS_MAX = 4;
 
 export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
+  const receiptsAt = createBlockReceipts(view);
   return [
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
     serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, fast }, { req }) => {
       async function respond() {
         const receipts = view.service?.receipts;
-        return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
+        return receipts === undefined
+          ? failureResponse(NO_MARKETS)
+          : proveReceipt(hash, { core: view.core, receipts, receiptsAt }, { fast });
       }
       const status = waitMs > 0 && view.service?.receipts?.history !== undefined ? await ask(view.core, "transaction", hash) : undefined;
       if (status?.status !== "final") return respond();
@@ -59,19 +63,47 @@ async function proveEvent(place: EventPosition, markets: CurrentMarkets, choice:
   return { event: typedEventJson(event), ...withHeader(marketEventProofCodec.encode({ ...proof, stateSiblings }), certified) };
 }
 
-async function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHistory, choice: FastChoice) {
+/** CL31: the proofs of one block are asked for together, and finding its order of execution decodes every ciphertext's envelope. */
+function createBlockReceipts(view: MarketsView) {
+  const recent = new Map<Height, ReturnType<typeof read>>();
+  async function read(height: Height) {
+    const stored = await ask(view.core, "blockAt", height);
+    if (stored?.operation === undefined) return undefined;
+    // The receipt is found in the orders by identity, and a column makes a new object for each read.
+    const operation = { ...stored.operation, receipts: stored.operation.receipts.slice() };
+    return { operation, orders: executionOrdersOf(stored.block, operation, view.core.genesis) };
+  }
+  return async (height: Height): ReturnType<typeof read> => {
+    const reading = recent.get(height) ?? read(height);
+    recent.set(height, reading);
+    for (const oldest of recent.keys()) if (recent.size > RECENT_BLOCKS_MAX) recent.delete(oldest);
+    let block: Awaited<typeof reading>;
+    try {
+      block = await reading;
+      return block;
+    } finally {
+      // It may be executed soon.
+      if (block === undefined) recent.delete(height);
+    }
+  };
+}
+
+async function proveReceipt(
+  hash: TransactionHash,
+  given: { readonly core: NodeCore; readonly receipts: ReceiptHistory; readonly receiptsAt: ReturnType<typeof createBlockReceipts> },
+  choice: FastChoice,
+) {
+  const { core, receipts, receiptsAt } = given;
   const { history } = receipts;
   const certified = receipts.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
   const status = await ask(core, "transaction", hash);
-  const stored = status.status === "final" ? await ask(core, "blockAt", status.height) : undefined;
-  if (status.status !== "final" || stored?.operation === undefined)
+  const stored = status.status === "final" ? await receiptsAt(status.height) : undefined;
+  if (status.status !== "final" || stored === undefined)
     return failureResponse(notFound(NOT_FINAL_MESSAGE, "ask /v1/transactions/<hash> where it stands"));
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);
-  // The receipt is found in the orders by identity, and a column makes a new object for each read.
-  const operation = { ...stored.operation, receipts: stored.operation.receipts.slice() };
+  const { operation, orders } = stored;
   const receipt = receiptAt(operation, status.index);
-  const orders = executionOrdersOf(stored.block, operation, core.genesis);
   if (receipt === undefined || orders[0]?.includes(receipt) !== true)
     return failureResponse(notFound("the ledger does not execute messages of the protocol", "its block proves that it is final"));
   const { historySiblings: stateSiblings, height } = certified.frozen;
