@@ -119,12 +119,12 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       buy: joinable(
         session,
         "order",
-        asEntry(context, (order) => brackets.placePerpetual(context, "buy", order)),
+        asEntry(context, (order: brackets.PerpetualOrder) => brackets.placePerpetual(context, "buy", order)),
       ),
       sell: joinable(
         session,
         "order",
-        asEntry(context, (order) => brackets.placePerpetual(context, "sell", order)),
+        asEntry(context, (order: brackets.PerpetualOrder) => brackets.placePerpetual(context, "sell", order)),
       ),
       amend: asEntry(context, (change) => brackets.amendPerpetual(context, change)),
       close: joinable(session, "order", (order) => orders.close(context, order)),
