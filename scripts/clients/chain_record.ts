@@ -30,12 +30,21 @@ export interface OrderRecord {
   isSelfTradePrevented?: true;
 }
 
+/** An order in a transaction that a block has made public, whatever its result. */
+export interface PublicOrder extends Terms {
+  readonly height: number;
+  readonly isSealed: boolean;
+  /** Its sender and nonce, which a transaction keeps when it is signed again with a higher fee. */
+  readonly transaction: string;
+}
+
 export class AccountRecord {
   readonly name: string;
   readonly owner: AccountId;
   /** Its own and its agents'. */
   readonly keys: readonly string[];
   readonly orders = new Map<number, OrderRecord>();
+  readonly publicOrders: PublicOrder[] = [];
   /** By the id under which an order trades. */
   readonly numbers = new Map<number, number>();
   /** By height. */
@@ -58,7 +67,7 @@ export const filledBy = ({ fills }: OrderRecord, height = Number.POSITIVE_INFINI
   fills.reduce((lots, fill) => lots + (fill.height <= height ? fill.lots : 0), 0);
 
 const TRIGGER_ORDER_ID_FIRST = SENT_ORDER_ID_FIRST + 2 ** 32;
-/** The genesis has one market, with a tick of 1. Any later one has this tick. */
+/** The first market has a tick of 1, and any other has this one. */
 export const NEW_TICK = 0.5;
 export const tickOf = (market: number): number => (market === 1 ? 1 : NEW_TICK);
 
@@ -107,9 +116,12 @@ export class ChainRecord {
       const slots = slotsOf(operationsOf(transaction.bytes, opened[index]));
       for (let at = 0; at < slots.length; at++) {
         const order = decodeMarketOperation(slots.at(at) as Operation);
-        if (order?.type !== "place" || receipts.at(index)?.operationCodes[at] !== 0) continue;
+        if (order?.type !== "place") continue;
         const terms = { price: order.price * tickOf(order.market), lots: order.size };
-        this.#notePlaced(account, order.id, { ...terms, transaction: transaction.bytes.slice() });
+        const { bytes, sender, nonce } = transaction;
+        const isSealed = bytes[0] !== TRANSACTION_KINDS.open;
+        account.publicOrders.push({ ...terms, height: this.height, isSealed, transaction: `${sender} ${nonce}` });
+        if (receipts.at(index)?.operationCodes[at] === 0) this.#notePlaced(account, order.id, { ...terms, transaction: bytes.slice() });
       }
     }
   }

@@ -1,9 +1,9 @@
-/** CT4 to CT6: compares what a bot was told with what the chain did. */
+/** CT4 to CT6 and CT9: compares what a bot was told with what the chain did. */
 
 import { Buffer } from "node:buffer";
 import { SEND_DEADLINE_MS } from "../../client/sender.ts";
 import { type Bot, type Call, describeTold, type Look } from "./bot.ts";
-import { describeOpen, filledBy, type OrderRecord } from "./chain_record.ts";
+import { type AccountRecord, describeOpen, filledBy, type OrderRecord } from "./chain_record.ts";
 import { isTrigger, numberOfPrice, type Order, type Terms } from "./front_end.ts";
 
 export const CHECKS = {
@@ -16,6 +16,8 @@ export const CHECKS = {
   finalState: { kind: "safety", unit: "comparisons" },
   eventsOnce: { kind: "safety", unit: "events" },
   signedInTime: { kind: "safety", unit: "signatures in floods" },
+  staysSecret: { kind: "safety", unit: "orders of twins" },
+  publicNotResent: { kind: "safety", unit: "decrypted orders" },
   callsEnd: { kind: "liveness", unit: "calls" },
   tradesAgain: { kind: "liveness", unit: "front ends" },
   noCrash: { kind: "crash", unit: "programs" },
@@ -27,6 +29,8 @@ export interface Finding {
   /** What is wrong, if anything is. */
   readonly error: string | undefined | false;
   readonly order?: Order | undefined;
+  /** In place of the trace's lines about the order. */
+  readonly explanation?: readonly string[];
 }
 
 type Ended = Call & Required<Pick<Call, "told">>;
@@ -49,11 +53,24 @@ export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number 
   if (bot.options.world.plan.routines.includes("flood")) yield* checkSignatures(bot);
   for (const look of bot.looks) yield checkLook(bot, look);
   const { frontEnd, record } = bot.options;
+  const asked = bot.calls.flatMap(({ type, order, terms }) => terms ?? (type === "place" ? (order ?? []) : []));
+  for (const { price, ...finding } of checkResending(record, asked)) yield { ...finding, order: bot.orders[numberOfPrice(price) - 1] };
   for (const [at, key] of (frontEnd.events?.keys ?? []).entries())
     yield {
       check: "eventsOnce",
       error: key !== record.eventKeys[at] && `the stream has ${key} where the chain has ${record.eventKeys[at]}`,
     };
+}
+
+/** CT9: an order that was decrypted is in no more transactions than calls have asked for its price. A market order names none. */
+export function* checkResending({ publicOrders }: AccountRecord, asked: readonly Terms[]): Generator<Finding & Pick<Terms, "price">> {
+  for (const { price, lots, height, transaction } of publicOrders.filter(({ isSealed }) => isSealed)) {
+    const later = publicOrders.filter((each) => each.price === price && each.lots === lots && each.height > height);
+    const others = new Set(later.map((each) => each.transaction).filter((each) => each !== transaction));
+    const isResent = others.size >= Math.max(1, asked.filter((each) => each.price === price).length);
+    const error = isResent && `block ${height} decrypted ${lots} lots at ${price}, and block ${later.at(-1)?.height} had them again`;
+    yield { check: "publicNotResent", price, error };
+  }
 }
 
 /** CT6: how the view differs from the chain's present state. */

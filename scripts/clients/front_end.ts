@@ -19,8 +19,9 @@ export const numberOfPrice = (price: number): number => Math.round(price) % PRIC
 export const sizeOf = (lots: number): string => String(lots / LOTS_PER_UNIT);
 export const lotsOf = (size: string | number | undefined): number => Math.round(Number(size ?? 0) * LOTS_PER_UNIT);
 
-/** A close is a reduce-only limit order. Stops and take-profits are reduce-only market triggers. A stop-limit rests at its price. */
-export type OrderKind = "limit" | "postOnly" | "close" | "stop" | "takeProfit" | "stopLimit";
+/** A close is a reduce-only limit order. Stops and take-profits are reduce-only market triggers. A stop-limit rests at its price. The
+ *  price of a market order is the best one, for a front end that is shown the book. */
+export type OrderKind = "limit" | "market" | "postOnly" | "close" | "stop" | "takeProfit" | "stopLimit";
 
 export const isTrigger = ({ kind }: Pick<Order, "kind">): boolean => kind === "stop" || kind === "takeProfit" || kind === "stopLimit";
 
@@ -37,6 +38,8 @@ export interface Order extends Terms {
   readonly side: Side;
   /** They are placed with it, as a bracket. */
   readonly exits: readonly Order[];
+  /** It is for ETH, which only the chain of the twins has. */
+  readonly isEther?: boolean;
 }
 
 export interface Told {
@@ -68,6 +71,8 @@ export interface FrontEnd {
   /** What its stream has delivered, each as `eventKeyOf` gives it. */
   readonly events?: { readonly keys: readonly string[]; readonly hasEnded: boolean };
   place(order: Order): Promise<Told>;
+  /** One call with orders that are not linked. The response is about the first. */
+  placeAll?(orders: readonly Order[]): Promise<Told>;
   cancel(order: Order): Promise<Told>;
   amend?(order: Order, terms: Terms): Promise<Told>;
   cancelAll?(): Promise<Told>;
@@ -82,6 +87,8 @@ export const eventKeyOf = ({ height, index, type }: Readonly<{ height: number; i
   `${type} ${height}.${index}`;
 
 export interface Access {
+  /** Of the account. */
+  readonly name: string;
   readonly random: Stream;
   readonly isSpot: boolean;
   readonly symbol: string;
@@ -93,11 +100,13 @@ export interface Access {
     readonly account: Signer & { readonly id: AccountId };
   };
   /** For programs that read nothing: the market's present number and tick. */
-  market(): { readonly market: number; readonly tick: number };
+  marketOf(order: Order): { readonly market: number; readonly tick: number };
 }
 
 export const PLAIN_KINDS: readonly OrderKind[] = ["limit", "postOnly"];
 export const ALL_KINDS: readonly OrderKind[] = [...PLAIN_KINDS, "close", "stop", "takeProfit", "stopLimit"];
+
+export const symbolOf = ({ isEther }: Order, ofBitcoin: string): string => (isEther ? ofBitcoin.replace("BTC", "ETH") : ofBitcoin);
 
 export const exitPriceOf = ({ exits }: Order, kind: OrderKind): string | undefined =>
   exits.find((exit) => exit.kind === kind)?.price.toString();

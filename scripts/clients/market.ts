@@ -16,11 +16,11 @@ export const UNPROVEN = { prove: false, sealed: false } as const;
 /** How far the maker's quotes are from the index, in steps. */
 export const SPREAD_STEPS = 8;
 
-const FIRST_PRICE = 1_000 * PRICE_STEP;
+export const FIRST_PRICE = 1_000 * PRICE_STEP;
 /** Each bot begins with a long position, which its stops protect. */
 const FIRST_LOTS = 60;
 const MOVE_MS = 2_000;
-const REPORT_MS_MAX = 3_500;
+export const REPORT_MS_MAX = 3_500;
 
 export class Market {
   /** The index, which is a multiple of the step. */

@@ -63,6 +63,13 @@ export const FOCUSES: readonly Partial<Plan>[] = [
 /** Later seeds add a drawn fault to those of their focus. */
 const UNMIXED_SEEDS = 200;
 
+/** CT8: every fifth seed also has twins of each front end that encrypts, by turns on spot markets and on perpetuals. */
+export function twinPlanOf({ seed, ...plan }: Plan): Plan | undefined {
+  if (seed % 5 !== 0) return undefined;
+  const frontEnds = FRONT_ENDS.filter((name) => name !== "sender");
+  return { ...plan, seed, frontEnds, route: "one", faults: [], routines: [], validators: 1, isSpot: seed % 10 === 5, deadlineMs: undefined };
+}
+
 export function planOf(seed: number): Plan {
   const random = createStream(seed, "clients/plan");
   const focus = FOCUSES[seed % FOCUSES.length];

@@ -12,15 +12,15 @@ import { defaultBls } from "../../client/runtime_bls.ts";
 import { loadSodium } from "../../node/machine/sodium.ts";
 import { type Check, checkOf, type FaultEffects, type Verdict, verdictOf } from "../../simulator/verdict/verdict.ts";
 import { Bot } from "./bot.ts";
-import { type AccountRecord, filledBy, tickOf } from "./chain_record.ts";
+import { type AccountRecord, filledBy } from "./chain_record.ts";
 import { bracketOf, CHECKS, differenceOf, type Finding, findingsOf } from "./checks.ts";
 import { FAULTS_MS, runFaults } from "./faults.ts";
-import type { Access } from "./front_end.ts";
-import { loadFrontEnd, type Opener } from "./front_ends/index.ts";
+import { loadFrontEnd, type Opener, type Openers } from "./front_ends/index.ts";
 import { Market } from "./market.ts";
-import type { Plan } from "./plan.ts";
+import { type FrontEndName, type Plan, twinPlanOf } from "./plan.ts";
 import { kill, newProgram, programs, simulate, sleep } from "./runtime/clock.ts";
 import { bls } from "./runtime/stand_ins.ts";
+import { playTwins, twinsOf } from "./twins.ts";
 import { World } from "./world.ts";
 
 export interface RunResult {
@@ -47,40 +47,54 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   Object.assign(defaultBls, { verifyAggregate: bls.verifyAggregate });
   // It draws random bytes when it has compiled, which must not happen during a run.
   await loadSodium();
-  const openers = await Promise.all(plan.frontEnds.map(loadFrontEnd));
-  const world = new World(plan, mkdtempSync(join(tmpdir(), "sealstone-clients-")));
-  const onEscape = (error: unknown): void => {
-    if (programs.getStore()?.isDead !== true) world.fail(String(Object(error).stack ?? error));
-  };
-  for (const event of ESCAPES) process.on(event, onEscape);
-  const played = await simulate(plan.seed, () => play(world, openers).finally(() => world.stop())).catch(onEscape);
-  for (const event of ESCAPES) process.off(event, onEscape);
-  rmSync(world.folder, { recursive: true, force: true });
-  const { bots = [], faults = [], findings: found = [] } = played ?? {};
-  const crashes = [...world.nodes, ...bots].map((_, at): Finding => ({ check: "noCrash", error: world.failures[at] }));
-  const findings: readonly BotFinding[] = [...crashes, ...found];
-  const used = plan.frontEnds.map((name, at) => {
-    const [opener, count] = [openers[at], bots.find(({ options }) => options.record.name === name)?.calls.length ?? 0];
-    return checkOf({ name, count, unit: "calls", incomplete: typeof opener === "string" ? opener : undefined });
+  const main = await runWorld(plan, play);
+  const twinPlan = twinPlanOf(plan);
+  const twins = twinPlan && (await runWorld(twinPlan, playTwins, twinsOf(twinPlan)));
+  const { bots = [], faults = [], findings: found = [] } = main.played ?? {};
+  const failures = [...main.world.failures, ...(twins?.world.failures ?? [])];
+  const crashes = [...main.world.nodes, ...bots].map((_, at): Finding => ({ check: "noCrash", error: failures[at] }));
+  const findings: readonly BotFinding[] = [...crashes, ...found, ...(twins?.played ?? [])];
+  const used = [...new Map([...main.openers, ...(twins?.openers ?? [])])].flatMap(([name, opener]) => {
+    const count = bots.find(({ options }) => options.record.name === name)?.calls.length ?? 0;
+    const incomplete = typeof opener === "string" ? opener : undefined;
+    return plan.frontEnds.includes(name) || incomplete !== undefined ? checkOf({ name, count, unit: "calls", incomplete }) : [];
   });
-  const trace = world.trace.map((line) => line.replaceAll(world.folder, ""));
+  const trace = [...main.trace, ...(twins?.trace ?? [])];
   return {
     verdict: verdictOf({ checks: [...checksOf(findings), ...used], faults }),
     explanation: explain(trace, findings),
     trace,
     traceHash: hash("sha256", trace.join("\n")).slice(0, 16),
-    simulatedMs: Math.round(performance.now()),
-    finalHeight: world.chain.height,
+    simulatedMs: main.simulatedMs + (twins?.simulatedMs ?? 0),
+    finalHeight: main.world.chain.height,
   };
 }
 
-async function play(world: World, openers: readonly (Opener | string)[]) {
-  await world.start();
-  while (world.chain.height === 0) await sleep(100);
+/** Plays on a new chain. `played` is undefined if that has thrown. */
+export async function runWorld<Played>(plan: Plan, act: (world: World, openers: Openers) => Promise<Played>, twins?: readonly string[]) {
+  const openers = new Map(await Promise.all(plan.frontEnds.map(async (name) => [name, await loadFrontEnd(name)] as const)));
+  const world = new World(plan, mkdtempSync(join(tmpdir(), "sealstone-clients-")), twins);
+  const onEscape = (error: unknown): undefined => {
+    if (programs.getStore()?.isDead !== true) world.fail(String(Object(error).stack ?? error));
+  };
+  async function main(): Promise<Played> {
+    await world.start();
+    while (world.chain.height === 0) await sleep(100);
+    return await act(world, openers);
+  }
+  for (const event of ESCAPES) process.on(event, onEscape);
+  const played = await simulate(plan.seed, () => main().finally(() => world.stop())).catch(onEscape);
+  for (const event of ESCAPES) process.off(event, onEscape);
+  rmSync(world.folder, { recursive: true, force: true });
+  const trace = world.trace.map((line) => line.replaceAll(world.folder, ""));
+  return { world, openers, played, trace, simulatedMs: Math.round(performance.now()) };
+}
+
+async function play(world: World, openers: Openers) {
   const market = new Market(world);
   await market.open();
-  const opening = world.records.flatMap((record, at) => {
-    const opener = openers[at];
+  const opening = world.records.flatMap((record) => {
+    const opener = openers.get(record.name as FrontEndName);
     return typeof opener === "function" ? openBot({ world, market, record }, opener) : [];
   });
   const bots = await Promise.all(opening);
@@ -102,7 +116,6 @@ async function play(world: World, openers: readonly (Opener | string)[]) {
 
 async function openBot(given: { readonly world: World; readonly market: Market; readonly record: AccountRecord }, open: Opener) {
   const { world, record } = given;
-  const { plan, chain, chainId, subaccount } = world;
   const [own, program] = [world.accountOf(record.name), newProgram(record.name, { isExposed: true })];
   const signatures: { ms: number; bytes: Uint8Array }[] = [];
   function sign(message: Uint8Array): Uint8Array {
@@ -110,15 +123,8 @@ async function openBot(given: { readonly world: World; readonly market: Market; 
     signatures.push({ ms: performance.now(), bytes });
     return bytes;
   }
-  const access: Access = {
-    random: world.randomOf(record.name),
-    isSpot: plan.isSpot,
-    symbol: plan.isSpot ? "BTC/USD" : "BTC-PERP",
-    subaccount,
-    seed: world.seedOf(record.name),
-    options: { url: world.urls, chainId, account: { id: own.id, sign }, orderLinks: plan.orderLinks, deadlineMs: plan.deadlineMs },
-    market: () => ({ market: chain.market, tick: tickOf(chain.market) }),
-  };
+  const usual = world.accessOf(record.name);
+  const access = { ...usual, options: { ...usual.options, account: { id: own.id, sign } } };
   await world.serversCatchUp();
   return new Bot({ ...given, program, signatures, frontEnd: await programs.run(program, () => open(access, world)) });
 }
@@ -173,6 +179,7 @@ function checksOf(findings: readonly BotFinding[]): readonly Check[] {
 function explain(trace: readonly string[], findings: readonly BotFinding[]): readonly string[] {
   const first = findings.find(({ error }) => error);
   if (first === undefined) return [];
+  if (first.explanation !== undefined) return first.explanation;
   const { bot, order } = first;
   const orders =
     bot &&

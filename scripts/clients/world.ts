@@ -16,17 +16,25 @@ import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type ChainId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { AccountRecord, ChainRecord } from "./chain_record.ts";
+import { AccountRecord, ChainRecord, NEW_TICK, tickOf } from "./chain_record.ts";
+import type { Access } from "./front_end.ts";
 import { type Cluster, PROPOSE_DELAY_MS, SimulatedNode, VENUE_MODULES } from "./nodes.ts";
 import { FULL_NODE_FAULTS, type Plan } from "./plan.ts";
 import { newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import { installWire, type Routing, urlOf } from "./runtime/wire.ts";
 
 /** The Hyperliquid gateway's agents, by their subaccounts. */
-export const AGENTS = ["spot-agent", "perp-agent"] as const;
+export const agentsOf = (bot: string): readonly [string, string] => [
+  bot.replace("hyperliquid", "spot-agent"),
+  bot.replace("hyperliquid", "perp-agent"),
+];
+
+const keysOf = (bot: string): readonly string[] => (bot.startsWith("hyperliquid") ? agentsOf(bot) : []);
 
 const MARGIN_VERSIONS = [...(margin.earlier ?? []), margin];
 const FULL_NODE = "full";
+/** Twins meet equal delays, so that only their orders make them differ. */
+const TWIN_DELAYS_MS = { usual: 5, late: 1_500 };
 
 export class World implements Cluster {
   readonly plan: Plan;
@@ -34,7 +42,7 @@ export class World implements Cluster {
   readonly nodes: readonly SimulatedNode[];
   /** The nodes that the bots use. The full node is the first. */
   readonly servers: readonly SimulatedNode[];
-  /** In the order of the plan's front ends. */
+  /** In the order of the plan's front ends, or of the twins. */
   readonly records: readonly AccountRecord[];
   readonly chain: ChainRecord;
   readonly hasStateSync: boolean;
@@ -47,16 +55,20 @@ export class World implements Cluster {
   readonly failures: string[] = [];
   readonly wireFaults = new Set<Routing["faultOf"]>();
   readonly gateways: { restart(): void; stop(): void }[] = [];
+  onSent: Routing["onSent"] = () => undefined;
   chainId = "" as ChainId;
+  readonly #hasTwins: boolean;
   readonly #accounts = new Map<string, Account>();
 
-  constructor(plan: Plan, folder: string) {
+  /** `twins` names the accounts of CT8, whose chain has a second market. */
+  constructor(plan: Plan, folder: string, twins?: readonly string[]) {
+    this.#hasTwins = twins !== undefined;
     this.plan = plan;
     this.folder = folder;
     this.hasStateSync = plan.faults.includes("stateSync");
     this.subaccount = plan.isSpot ? 0 : 1;
-    this.records = plan.frontEnds.map((name) => {
-      const agents = name === "hyperliquid" ? AGENTS.map((agent) => this.accountOf(agent).id) : [];
+    this.records = (twins ?? plan.frontEnds).map((name) => {
+      const agents = keysOf(name).map((agent) => this.accountOf(agent).id);
       return new AccountRecord(name, [this.accountOf(name).id, ...agents]);
     });
     this.chain = new ChainRecord({ accounts: this.records, subaccount: this.subaccount, log: (line) => this.log(line) });
@@ -75,7 +87,11 @@ export class World implements Cluster {
     await writeGenesis(join(this.folder, "genesis.json"), genesis);
     const [random, edge] = [this.randomOf("wire"), newProgram("edge", { isExposed: true })];
     installWire({
-      random,
+      delayMs: ({ isLate }) => {
+        if (this.#hasTwins) return TWIN_DELAYS_MS[isLate ? "late" : "usual"];
+        return isLate ? random.between(300, 7_000) : random.between(2, 12);
+      },
+      onSent: (from, sent) => this.onSent(from, sent),
       serverOf: (host) => (host === "edge" ? edge : this.#serverOf(host, random)),
       faultOf: (server, message) =>
         [...this.wireFaults].reduce<ReturnType<Routing["faultOf"]>>((found, next) => found ?? next(server, message), undefined),
@@ -115,9 +131,9 @@ export class World implements Cluster {
     return createStream(this.plan.seed, `clients/${name}`);
   }
 
-  /** The SDK remembers nonces by account, so no two seeds share one. */
+  /** The SDK remembers nonces by account, so no two chains share one. */
   seedOf(name: string): Uint8Array {
-    return sha256(new TextEncoder().encode(`${this.plan.seed} ${name}`));
+    return sha256(new TextEncoder().encode(`${this.plan.seed} ${this.#hasTwins ? "twins " : ""}${name}`));
   }
 
   accountOf(name: string): Account {
@@ -132,6 +148,23 @@ export class World implements Cluster {
     return createClient({ chainId: this.chainId, url: urlOf("v0"), account: this.accountOf(name) });
   }
 
+  accessOf(name: string): Access {
+    const { plan, chain, chainId, subaccount } = this;
+    return {
+      name,
+      random: this.randomOf(name),
+      isSpot: plan.isSpot,
+      symbol: plan.isSpot ? "BTC/USD" : "BTC-PERP",
+      subaccount,
+      seed: this.seedOf(name),
+      options: { url: this.urls, chainId, account: this.accountOf(name), orderLinks: plan.orderLinks, deadlineMs: plan.deadlineMs },
+      marketOf: ({ isEther }) => {
+        const market = this.#hasTwins ? (isEther ? 2 : 1) : chain.market;
+        return { market, tick: tickOf(market) };
+      },
+    };
+  }
+
   /** The load balancer picks any node that listens, for each request. */
   #serverOf(host: string, random: Stream): Program {
     const named = host === "balancer" ? this.servers : this.nodes.filter(({ name }) => name === host);
@@ -142,7 +175,9 @@ export class World implements Cluster {
 
   async #genesis(): Promise<Genesis> {
     const accountOf = (name: string) => this.accountOf(name).id;
-    const venue = await parseVenue(venueFileOf(this.plan), { modules: VENUE_MODULES, file: "venue.yaml", accountOf });
+    const bots = this.records.map(({ name }) => name);
+    const text = venueFileOf(this.plan, { bots, ticks: this.#hasTwins ? { BTC: 1, ETH: NEW_TICK } : { BTC: 1 } });
+    const venue = await parseVenue(text, { modules: VENUE_MODULES, file: "venue.yaml", accountOf });
     const { plan, parameters, ...rest } = venueGenesisOf(venue, []);
     assert(plan !== undefined, "a venue has modules");
     const entry = plannedModuleOf(MARGIN_VERSIONS.find(({ version }) => version === this.plan.marginVersion) ?? margin);
@@ -160,17 +195,21 @@ export class World implements Cluster {
   }
 }
 
-const SPOT = "spot: { markets: { BTC/USD: { tick: 1, lot: 0.0001 } } }";
-const PERPETUAL = `feeds: { sourcesMin: 1, prices: { BTC/USD: { decimals: 1, sources: { kraken: BTC/USD } } } }
-perpetuals: { contracts: { BTC/USD: { tick: 1, lot: 0.0001, initialMargin: 10% } } }`;
-
-function venueFileOf({ validators, frontEnds, isSpot, faults }: Plan): string {
-  const accounts = [...frontEnds, ...(frontEnds.includes("hyperliquid") ? AGENTS : []), "maker", "taker"];
+/** `ticks` has a market for each base asset. */
+function venueFileOf(
+  { validators, isSpot, faults }: Plan,
+  { bots, ticks }: { readonly bots: readonly string[]; readonly ticks: Readonly<Record<string, number>> },
+): string {
+  const forEach = (entry: (base: string) => string): string => Object.keys(ticks).map(entry).join(", ");
+  const accounts = [...bots, ...bots.flatMap(keysOf), "maker", "taker"];
+  const spot = `spot: { markets: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001 }`)} } }`;
+  const perpetuals = `feeds: { sourcesMin: 1, prices: { ${forEach((base) => `${base}/USD: { decimals: 1, sources: { kraken: ${base}/USD } }`)} } }
+perpetuals: { contracts: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001, initialMargin: 10% }`)} } }`;
   return `validators: ${validators}
-assets: { USD: { decimals: 6 }, BTC: { decimals: 6 } }
-accounts: { ${accounts.map((name) => `${name}: { balances: [9000000 USD, 100 BTC] }`).join(", ")} }
+assets: { USD: { decimals: 6 }, ${forEach((base) => `${base}: { decimals: 6 }`)} }
+accounts: { ${accounts.map((name) => `${name}: { balances: [9000000 USD, ${forEach((base) => `100 ${base}`)}] }`).join(", ")} }
 keys: { signers: [maker], delay: 0s }
 fees: { ${faults.includes("risingFees") ? "gasPerSecond: 400" : ""} }
-${isSpot ? SPOT : PERPETUAL}
+${isSpot ? spot : perpetuals}
 `;
 }

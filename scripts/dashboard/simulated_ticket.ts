@@ -22,6 +22,7 @@ import {
   numberOfPrice,
   type Order,
   sizeOf,
+  symbolOf,
   type Told,
 } from "../clients/front_end.ts";
 
@@ -33,8 +34,8 @@ export function openTicket(access: Access): FrontEnd {
   const readScreen = screenReaderOf(access);
 
   /** `stepsOf` gives a text where the screen offers no button. */
-  async function click(stepsOf: (screen: Screen) => readonly Step[] | string): Promise<Told> {
-    const steps = await readScreen().then(stepsOf).catch(messageOf);
+  async function click(stepsOf: (screen: Screen) => readonly Step[] | string, symbol = access.symbol): Promise<Told> {
+    const steps = await readScreen(symbol).then(stepsOf).catch(messageOf);
     if (typeof steps === "string" || steps.length === 0) return { type: "refused", text: `not sent: ${steps}` };
     const key = { type: "seed", seed: toHex(access.seed) } as const;
     const { isDone, text } = await perform({ type: "signed", key, subaccount, act: { type: "trade", groups: [steps] } }, node);
@@ -47,9 +48,9 @@ export function openTicket(access: Access): FrontEnd {
     hasBrackets: true,
     place: (order) =>
       click((screen) => {
-        const { steps, warning } = planOf(entryOf(order), screen, order.number);
+        const { steps, warning } = planOf(entryOf(order), order.kind === "market" ? withBook(screen, order) : screen, order.number);
         return steps ?? String(warning);
-      }),
+      }, symbolOf(order, access.symbol)),
     cancel: (order) =>
       click((screen) => {
         const { resting, trigger } = rowOf(screen, order);
@@ -68,10 +69,10 @@ export function openTicket(access: Access): FrontEnd {
 }
 
 /** As on the page, what is shown comes from other requests than those of the sender, and may be older than its last result. */
-function screenReaderOf({ options: { url, chainId, account }, subaccount, isSpot, symbol }: Access): () => Promise<Screen> {
+function screenReaderOf({ options: { url, chainId, account }, subaccount, isSpot }: Access): (symbol: string) => Promise<Screen> {
   const client = createClient({ url, chainId }).use(margin);
   const [owner, failing] = [account.id, { what: "The screen could not be read" }];
-  return async () => {
+  return async (symbol) => {
     const [catalog, { orders, holdings }, health, listed] = await Promise.all([
       client.read((rpc) => rpc.catalog()),
       client.read((rpc) => rpc.call(subaccountRoute, { id: owner, number: subaccount })),
@@ -85,6 +86,13 @@ function screenReaderOf({ options: { url, chainId, account }, subaccount, isSpot
     if (!isSpot && contract === undefined) throw new InputError("the contract is not listed");
     return { market, contract, book: undefined, own, leverage: 5 };
   };
+}
+
+/** The page has the book from its subscription, which shows the node its market. */
+function withBook(screen: Screen, { side, price, lots: size }: Order): Screen {
+  const levels = [{ price: price / Number(screen.market.tickSize), size }];
+  const sides = side === "buy" ? { bids: [], asks: levels } : { bids: levels, asks: [] };
+  return { ...screen, book: sides as unknown as Screen["book"] };
 }
 
 function rowOf({ market, own }: Screen, { number }: Order) {
@@ -105,7 +113,7 @@ function entryOf(order: Order): Entry {
   return {
     ...entry,
     ...exits,
-    type: "Limit",
+    type: kind === "market" ? "Market" : "Limit",
     price,
     timeInForce: kind === "postOnly" ? kind : "limit",
     hasBracket: order.exits.length > 0,

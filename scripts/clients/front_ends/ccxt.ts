@@ -12,6 +12,7 @@ import {
   lotsOf,
   type Order,
   sizeOf,
+  symbolOf,
   type Terms,
   type Told,
   type View,
@@ -29,6 +30,7 @@ interface Shown extends Readonly<Partial<Record<"price" | "triggerPrice" | "fill
 /** The part that is used, since the library may be absent where types are checked. */
 interface Exchange extends Record<"createOrder" | "editOrder" | "cancelOrder" | "fetchOrder", (...given: unknown[]) => Promise<Shown>> {
   loadMarkets(): Promise<unknown>;
+  createOrders(orders: readonly object[]): Promise<readonly Shown[]>;
   cancelAllOrders(symbol: string): Promise<unknown>;
   fetchMyTrades(symbol: string, since: number, limit: number): Promise<readonly { readonly amount: number }[]>;
   fetchOpenOrders(symbol: string): Promise<readonly Shown[]>;
@@ -66,6 +68,14 @@ class CcxtFrontEnd implements FrontEnd {
     order.exits.length > 0
       ? this.#placeBracket(order)
       : this.#follow(order, this.#exchange.createOrder(...this.#argumentsOf(order, order)));
+
+  readonly placeAll = async (orders: readonly Order[]): Promise<Told> => {
+    const listed = orders.map((order) => {
+      const [symbol, type, side, amount, price, params] = this.#argumentsOf(order, order);
+      return { symbol, type, side, amount, price, params };
+    });
+    return await this.#follow(orders[0] as Order, this.#exchange.createOrders(listed).then(([first]) => first as Shown));
+  };
 
   readonly amend = (order: Order, terms: Terms): Promise<Told> =>
     this.#withId(order, (id) => {
@@ -134,12 +144,13 @@ class CcxtFrontEnd implements FrontEnd {
 
   /** The class need not see another client's writes before its nodes have them. */
   async #placeBracket(order: Order): Promise<Told> {
-    const { options, symbol: market } = this.#access;
+    const { name, options, symbol } = this.#access;
+    const market = symbolOf(order, symbol);
     const { number: id, exits } = order;
     if (this.#world.plan.faults.includes("staleNode")) return { type: "unknown", text: "not sent, since one node would never have it" };
-    const client = createClient({ chainId: options.chainId, account: this.#world.accountOf("ccxt"), url: options.url }).use(margin);
+    const client = createClient({ chainId: options.chainId, account: this.#world.accountOf(name), url: options.url }).use(margin);
     const prices = { price: String(order.price), stopLoss: exitPriceOf(order, "stop"), takeProfit: exitPriceOf(order, "takeProfit") };
-    const told = await toldOf(client.margin.buy({ ...prices, market, id, size: sizeOf(order.lots), prove: false }), { retries: 1 });
+    const told = await toldOf(client.margin[order.side]({ ...prices, market, id, size: sizeOf(order.lots), prove: false }), { retries: 1 });
     if (told.type !== "done") return told;
     await this.#world.serversCatchUp();
     this.#ids.set(order, String(id));
@@ -147,17 +158,20 @@ class CcxtFrontEnd implements FrontEnd {
     return told;
   }
 
-  #argumentsOf({ kind, side }: Order, { price, lots }: Terms): readonly unknown[] {
-    const isMarket = kind === "stop" || kind === "takeProfit";
+  #argumentsOf(order: Order, { price, lots }: Terms): readonly unknown[] {
+    const { kind, side } = order;
+    const isMarket = kind === "market" || kind === "stop" || kind === "takeProfit";
     const params = {
       limit: {},
+      market: {},
       postOnly: { postOnly: true },
       close: { reduceOnly: true },
       stop: { stopLossPrice: price },
       takeProfit: { takeProfitPrice: price },
       stopLimit: { triggerPrice: price },
     };
-    return [this.#symbol, isMarket ? "market" : "limit", side, Number(sizeOf(lots)), isMarket ? undefined : price, params[kind]];
+    const symbol = symbolOf(order, this.#symbol);
+    return [symbol, isMarket ? "market" : "limit", side, Number(sizeOf(lots)), isMarket ? undefined : price, params[kind]];
   }
 }
 

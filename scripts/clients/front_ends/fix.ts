@@ -9,7 +9,7 @@ import { readResetTime } from "../../../integrations/fix/trading_day.ts";
 import { connectFixVenue } from "../../../integrations/fix/venue.ts";
 import { FeeReserve } from "../../../integrations/orders/fee_reserve.ts";
 import { assert } from "../../../types/assert.ts";
-import { type Access, type FrontEnd, lotsOf, type Order, PLAIN_KINDS, sizeOf, type Terms, type Told, type View } from "../front_end.ts";
+import { type Access, type FrontEnd, lotsOf, type Order, PLAIN_KINDS, sizeOf, symbolOf, type Terms, type Told, type View } from "../front_end.ts";
 import { later, type Program, programs, sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 import { superviseGateway } from "./gateway_process.ts";
@@ -21,7 +21,7 @@ const TIMEOUT_MS = 10_000;
 const ENDED = ["2", "3", "4", "8", "C"];
 
 export async function openFix(access: Access, world: World): Promise<FrontEnd> {
-  const programOf = await superviseGateway(world, "fix", async (given) => {
+  const programOf = await superviseGateway(world, access.name, async (given) => {
     const client = createClient({ ...access.options, deadlineMs: undefined });
     const [venue, reserve] = [await connectFixVenue(client), new FeeReserve(client, given)];
     await reserve.funds.refresh();
@@ -73,10 +73,11 @@ class Initiator implements FrontEnd {
     return Promise.resolve({ orders, positionLots: undefined });
   };
 
-  #request(type: string, { number, side }: Order, more: Fields): Promise<Told> {
+  #request(type: string, order: Order, more: Fields): Promise<Told> {
+    const { number, side } = order;
     if (this.#write === undefined) return Promise.resolve({ type: "refused", text: "the gateway is down" });
     const ClOrdID = `${number}-${++this.#requests}`;
-    const fields = { ClOrdID, Symbol: this.#access.symbol, Side: side === "buy" ? "1" : "2", TransactTime: formatTime(Date.now()) };
+    const fields = { ClOrdID, Symbol: symbolOf(order, this.#access.symbol), Side: side === "buy" ? "1" : "2", TransactTime: formatTime(Date.now()) };
     this.#write({ type, fields: { ...fields, ...more } });
     return Promise.race([
       new Promise<Told>((resolve) => this.#waiting.set(ClOrdID, resolve)),
@@ -129,8 +130,8 @@ class Initiator implements FrontEnd {
 
 const termsOf = ({ kind }: Order, { price, lots }: Terms): Fields => ({
   OrderQty: sizeOf(lots),
-  OrdType: "2",
-  Price: String(price),
+  OrdType: kind === "market" ? "1" : "2",
+  Price: kind === "market" ? undefined : String(price),
   TimeInForce: "1",
   ExecInst: kind === "postOnly" ? "6" : kind === "close" ? "E" : undefined,
 });

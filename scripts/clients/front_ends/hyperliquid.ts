@@ -22,7 +22,7 @@ import {
 } from "../front_end.ts";
 import { UNPROVEN } from "../market.ts";
 import { type Program, programs, sleep } from "../runtime/clock.ts";
-import { AGENTS, type World } from "../world.ts";
+import { agentsOf, type World } from "../world.ts";
 import { superviseGateway } from "./gateway_process.ts";
 
 type Status = string | { readonly error?: string; readonly filled?: { readonly totalSz: string } };
@@ -37,19 +37,19 @@ const FIRST_SPOT_ASSET = 10_000;
 
 export async function openHyperliquid(access: Access, world: World): Promise<FrontEnd> {
   const { url, chainId, account } = access.options;
-  const owner = account.id;
+  const [owner, agents] = [account.id, agentsOf(access.name)];
   await programs.run(undefined, async () => {
-    const client = world.clientOf("hyperliquid");
+    const client = world.clientOf(access.name);
     await client.send([openSubaccount({ subaccount: 1 - access.subaccount })], UNPROVEN);
-    await Promise.all(AGENTS.map((name, subaccount) => world.clientOf(name).send([serve({ owner, subaccount })], UNPROVEN)));
-    const agents = AGENTS.map((name, subaccount) => setAgent({ subaccount, key: world.accountOf(name).id, rights: "trade" }));
-    await client.send(agents, UNPROVEN);
+    await Promise.all(agents.map((name, subaccount) => world.clientOf(name).send([serve({ owner, subaccount })], UNPROVEN)));
+    const settings = agents.map((name, subaccount) => setAgent({ subaccount, key: world.accountOf(name).id, rights: "trade" }));
+    await client.send(settings, UNPROVEN);
   });
   await world.serversCatchUp();
-  const programOf = await superviseGateway(world, "hyperliquid", async (given) => {
+  const programOf = await superviseGateway(world, access.name, async (given) => {
     const clientOf = (name: string) =>
       createClient({ url, chainId, account: world.accountOf(name), orderLinks: access.options.orderLinks });
-    const clients = { spot: clientOf(AGENTS[0]), perp: clientOf(AGENTS[1]) };
+    const clients = { spot: clientOf(agents[0]), perp: clientOf(agents[1]) };
     const reserves = Object.values(clients).map((client) => new FeeReserve(client, given));
     await Promise.all(reserves.map(({ funds }) => funds.refresh()));
     const settings = { owner, subaccounts: { spot: 0, perp: 1 }, quote: 1, port: 0, publicKey: PUBLIC_KEY, waitMs: WAIT_MS };
@@ -85,6 +85,11 @@ class HyperliquidFrontEnd implements FrontEnd {
     const again = await this.#act(action);
     if ([ERRORS.margin, ERRORS.reduceOnly].some((text) => again.text?.startsWith(text))) return again;
     return told.filledLots === undefined ? told : { ...told, type: "ended" };
+  };
+
+  readonly placeAll = (orders: readonly Order[]): Promise<Told> => {
+    const grouping = this.#access.random.pick(["na", "positionTpsl"]);
+    return this.#act({ type: "order", orders: orders.map((each) => this.#wireOf(each, each)), grouping });
   };
 
   readonly amend = async (order: Order, terms: Terms): Promise<Told> => {
@@ -164,9 +169,10 @@ class HyperliquidFrontEnd implements FrontEnd {
   #wireOf(order: Order, { price, lots }: Terms): object {
     const { kind, side } = order;
     const trigger = { isMarket: kind !== "stopLimit", triggerPx: String(price), tpsl: kind === "takeProfit" ? "tp" : "sl" };
-    const type = isTrigger(order) ? { trigger } : { limit: { tif: kind === "postOnly" ? "Alo" : "Gtc" } };
+    const type = isTrigger(order) ? { trigger } : { limit: { tif: kind === "postOnly" ? "Alo" : kind === "market" ? "Ioc" : "Gtc" } };
     const isReduceOnly = ["close", "stop", "takeProfit"].includes(kind);
-    return { a: this.#asset, b: side === "buy", p: String(price), s: sizeOf(lots), r: isReduceOnly, t: type, c: cloidOf(order) };
+    const a = this.#asset + (order.isEther ? 1 : 0);
+    return { a, b: side === "buy", p: String(price), s: sizeOf(lots), r: isReduceOnly, t: type, c: cloidOf(order) };
   }
 }
 

@@ -11,6 +11,9 @@ import type { World } from "../world.ts";
 
 export type Opener = (access: Access, world: World) => FrontEnd | Promise<FrontEnd>;
 
+/** A text says why the front end cannot run here. */
+export type Openers = ReadonlyMap<FrontEndName, Opener | string>;
+
 const PEERS: Partial<Record<FrontEndName, string>> = { ccxt: "ccxt", fix: "jspurefix" };
 
 const LOADERS: Readonly<Record<FrontEndName, () => Promise<Opener>>> = {
@@ -24,7 +27,6 @@ const LOADERS: Readonly<Record<FrontEndName, () => Promise<Opener>>> = {
   hyperliquid: async () => (await import("./hyperliquid.ts")).openHyperliquid,
 };
 
-/** A text says why the front end cannot run here. */
 export async function loadFrontEnd(name: FrontEndName): Promise<Opener | string> {
   const peer = PEERS[name];
   if (peer !== undefined && findPeer(peer) === undefined) return `${peer} is not installed; run "sealstone install ${peer}"`;

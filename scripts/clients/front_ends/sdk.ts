@@ -15,6 +15,7 @@ import {
   lotsOf,
   type Order,
   sizeOf,
+  symbolOf,
   type Told,
   type View,
 } from "../front_end.ts";
@@ -22,7 +23,7 @@ import { sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 import { reasonOf, toldOf } from "./outcomes.ts";
 
-export function openSdk({ options, random, isSpot, symbol: market }: Access, world: World): FrontEnd {
+export function openSdk({ options, random, isSpot, symbol }: Access, world: World): FrontEnd {
   const client = createClient({ ...options, joinOrders: random.chance(0.3) })
     .use(markets)
     .use(margin);
@@ -37,7 +38,8 @@ export function openSdk({ options, random, isSpot, symbol: market }: Access, wor
 
   function place(order: Order): Promise<unknown> {
     const { kind, side } = order;
-    const [price, terms] = [String(order.price), { ...named(order), market, size: sizeOf(order.lots) }];
+    const [price, terms] = [String(order.price), { ...named(order), market: symbolOf(order, symbol), size: sizeOf(order.lots) }];
+    if (kind === "market") return trading[side](terms);
     if (kind === "stop" || kind === "takeProfit") return client.margin.trigger({ ...terms, kind, side, triggerPrice: price });
     if (kind === "close") return client.margin.close({ ...terms, price });
     if (order.exits.length === 0) return trading[side]({ ...terms, price, mode: kind === "postOnly" ? kind : "limit" });

@@ -3,9 +3,9 @@
 import { cancelAllOrders, cancelOrder, placeOrder } from "../../../client/market_operations.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { createRpc } from "../../../client/rpc.ts";
-import { createTrader } from "../../../client/trader.ts";
+import { createTrader, type TradeResult } from "../../../client/trader.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { type Access, type FrontEnd, PLAIN_KINDS, SHORT_EXPIRY_BLOCKS, type Told } from "../front_end.ts";
+import { type Access, type FrontEnd, type Order, PLAIN_KINDS, SHORT_EXPIRY_BLOCKS, type Told } from "../front_end.ts";
 import { refusalOf, toldOf } from "./outcomes.ts";
 
 export function openSender(access: Access): FrontEnd {
@@ -18,13 +18,19 @@ export function openTrader(access: Access): FrontEnd {
   const { url, orderLinks, ...options } = access.options;
   const rpc = createRpc({ baseUrl: url[0] as string, deadlineMs: 5_000, orderLinks });
   const trader = createTrader({ ...options, rpc, joinOrders: access.random.chance(0.3) });
-  return frontEndOf(access, async (operation) => {
-    const result = await trader.send([operation]);
-    if (result.type === "notSent") return refusalOf(result.reason);
-    if (result.type !== "executed") return { type: result.mayHappenUntil === "never" ? "refused" : "undecided", text: result.type };
-    const { code, codeName, operationCodeNames } = result.status;
-    return code === 0 ? { type: "done" } : refusalOf(operationCodeNames[0] ?? codeName);
-  });
+  const frontEnd = frontEndOf(access, async (operation) => toldOfTrade(await trader.send([operation])));
+  const take = async (order: Order): Promise<Told> => {
+    const { number: id, side, lots: size } = order;
+    return toldOfTrade(await trader.take({ market: access.marketOf(order).market, subaccount: access.subaccount, id, side, size }));
+  };
+  return { ...frontEnd, place: (order) => (order.kind === "market" ? take(order) : frontEnd.place(order)) };
+}
+
+function toldOfTrade(result: TradeResult): Told {
+  if (result.type === "notSent") return refusalOf(result.reason);
+  if (result.type !== "executed") return { type: result.mayHappenUntil === "never" ? "refused" : "undecided", text: result.type };
+  const { code, codeName, operationCodeNames } = result.status;
+  return code === 0 ? { type: "done" } : refusalOf(operationCodeNames[0] ?? codeName);
 }
 
 function frontEndOf(access: Access, send: (operation: Operation) => Promise<Told>): FrontEnd {
@@ -32,8 +38,9 @@ function frontEndOf(access: Access, send: (operation: Operation) => Promise<Told
   const marketsOf = new Map<number, number>();
   return {
     kinds: PLAIN_KINDS,
-    place({ number: id, kind, side, price, lots: size }) {
-      const { market, tick } = access.market();
+    place(order) {
+      const { number: id, kind, side, price, lots: size } = order;
+      const { market, tick } = access.marketOf(order);
       marketsOf.set(id, market);
       return send(placeOrder({ market, subaccount, id, side, size, price: price / tick, mode: kind === "postOnly" ? kind : "limit" }));
     },

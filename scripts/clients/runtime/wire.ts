@@ -2,14 +2,23 @@
 
 import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
-import type { Stream } from "../../../simulator/trace/streams.ts";
 import { later, type Program, programs, TURN_MS } from "./clock.ts";
 
 /** reset and badGateway come after the server has done the work. A number is the status of a proxy that passes nothing on. */
 export type WireFault = "lostRequest" | "lostReply" | "lateRequest" | "lateReply" | "reset" | "badGateway" | 404 | 429;
 
+/** A request, the opening of a socket, or one of its frames. */
+export interface Sent {
+  readonly method: string;
+  readonly url: string;
+  readonly headers?: RequestInit["headers"];
+  readonly body?: Uint8Array | undefined;
+}
+
 export interface Routing {
-  readonly random: Stream;
+  delayMs(how: { readonly isLate: boolean }): number;
+  /** All that an exposed program sends, at the moment when it does. */
+  onSent(from: Program, sent: Sent): void;
   serverOf(host: string): Program;
   /** Asked for each request and frame of an exposed program. */
   faultOf(server: Program, message: { readonly isWrite: boolean }): WireFault | undefined;
@@ -51,8 +60,12 @@ class Path {
     return this.from?.isDead === true ? undefined : (this.to.listener as Server | undefined);
   }
 
-  delayMs({ isLate }: { readonly isLate: boolean }): number {
-    return isLate ? this.#routing.random.between(300, 7_000) : this.#routing.random.between(2, 12);
+  delayMs(how: { readonly isLate: boolean }): number {
+    return this.#routing.delayMs(how);
+  }
+
+  noteSent(sent: Omit<Sent, "url">): void {
+    if (this.from?.isExposed === true) this.#routing.onSent(this.from, { ...sent, url: this.url });
   }
 
   fault(message: { readonly isWrite: boolean }): WireFault | undefined {
@@ -70,6 +83,7 @@ function request(path: Path, { signal, method = "GET", headers, body = null }: R
   if (signal?.aborted === true) return Promise.reject(signal.reason);
   const abort = (): void => reject(signal?.reason);
   signal?.addEventListener("abort", abort, { once: true });
+  path.noteSent({ method, headers, body: (body as Uint8Array | null) ?? undefined });
   const fault = path.fault({ isWrite: method !== "GET" });
   const back = (act: () => void): void => later(path.from, path.delayMs({ isLate: fault === "lateReply" }), act);
   const reset = (): void => back(() => reject(new TypeError("fetch failed")));
@@ -123,6 +137,7 @@ class MemorySocket {
     const { from, to } = path;
     const ignore = (): void => undefined;
     this.#path = path;
+    path.noteSent({ method: "socket" });
     Object.assign(this, { [Symbol.for("nodejs.unref")]: ignore });
     for (const program of [from, to]) program?.connections.add(this.#end);
     Object.assign(this.#far, {
@@ -143,6 +158,7 @@ class MemorySocket {
 
   send(bytes: Uint8Array): void {
     const copy = Buffer.from(bytes);
+    this.#path.noteSent({ method: "frame", body: copy });
     this.#carry(this.#path.to, () => this.#path.server && this.#far.emit("message", copy, true));
   }
 

@@ -1,0 +1,36 @@
+/** CT8: what a node learns from a request, as a line of text. It leaves out only what differs between any two accounts: keys, hashes,
+ *  signatures, ids that come from a clock, and the bytes of a ciphertext. */
+
+import { toHex } from "../../types/bytes.ts";
+import { RECORD_TYPES, recordsIn } from "../../types/rpc/order_link.ts";
+import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import { transactionBatchCodec } from "../../types/transactions/transaction_list.ts";
+import type { Sent } from "./runtime/wire.ts";
+
+/** `keys` are those of the sender's account and its agents. Each is told from the others by its position. */
+export function describeSent({ method, url, headers, body }: Sent, keys: readonly string[]): string {
+  const parts = body === undefined ? [] : method === "frame" ? recordsOf(body) : transactionsOf(body);
+  const text = [method, url.slice(url.indexOf("/", 8)), ...new Headers(headers), ...parts.map(describeBytes)].join(" ");
+  return keys
+    .reduce((rest, key, at) => rest.replaceAll(key, `KEY${at}`), text)
+    .replace(/\b[0-9a-f]{64}\b/g, "HASH")
+    .replace(/\b\d{13,16}\b/g, "ID");
+}
+
+function recordsOf(frame: Uint8Array): readonly Uint8Array[] {
+  const records = recordsIn(new DataView(frame.buffer, frame.byteOffset, frame.length), frame.length);
+  return records?.every(({ type }) => type === RECORD_TYPES.transaction) ? records.map(({ start, end }) => frame.subarray(start, end)) : [frame];
+}
+
+function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
+  const batch = transactionBatchCodec.decode(body);
+  return batch.ok ? batch.value : [body];
+}
+
+/** Anything but an envelope counts with all its bytes. */
+function describeBytes(bytes: Uint8Array): string {
+  const envelope = sealedEnvelopeCodec.decode(bytes);
+  if (!envelope.ok) return `[readable: ${toHex(bytes)}]`;
+  const { sender, nonce, gasLimit, fee, expiryHeight } = envelope.value;
+  return `[encrypted: ${bytes.length} bytes from ${sender}, nonce ${nonce}, gas limit ${gasLimit}, fee ${fee}, expiry ${expiryHeight}]`;
+}
