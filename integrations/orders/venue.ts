@@ -9,6 +9,7 @@ import type { Client } from "../../client/modules/client.ts";
 import { orThrow } from "../../client/modules/errors.ts";
 import { moduleVersion } from "../../client/modules/versions.ts";
 import { noteSigned } from "../../client/nonces.ts";
+import { atTurnEnd } from "../../client/submissions.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
@@ -85,7 +86,7 @@ export function rulesOf(context: MarketsContext): () => Promise<Rules> {
 export async function connectVenue(client: Client): Promise<Venue> {
   const [context, { module }] = [new MarketsContext(client), new MarginContext(client)];
   const { account } = context;
-  const served = async () => (await client.read(async (rpc) => orUndefined(await rpc.agent(account))))?.serves;
+  const served = oncePerTurn(async () => (await client.read(async (rpc) => orUndefined(await rpc.agent(account))))?.serves);
   const [{ chainId }, serving] = await Promise.all([client.chain(), served(), context.readCatalog()]);
   const owner = serving?.owner ?? account;
   return {
@@ -136,5 +137,18 @@ export async function connectVenue(client: Client): Promise<Venue> {
       const named = { ...options, codes };
       return client.resume(transaction, named);
     },
+  };
+}
+
+/** OM17: orders that arrive together share the read. */
+function oncePerTurn<Value>(read: () => Promise<Value>): () => Promise<Value> {
+  let reading: Promise<Value> | undefined;
+  return () => {
+    if (reading === undefined)
+      atTurnEnd(() => {
+        reading = undefined;
+      });
+    reading ??= read();
+    return reading;
   };
 }

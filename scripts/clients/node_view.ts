@@ -19,7 +19,9 @@ export function describeSent({ method, url, headers, body }: Sent, keys: readonl
 
 function recordsOf(frame: Uint8Array): readonly Uint8Array[] {
   const records = recordsIn(new DataView(frame.buffer, frame.byteOffset, frame.length), frame.length);
-  return records?.every(({ type }) => type === RECORD_TYPES.transaction) ? records.map(({ start, end }) => frame.subarray(start, end)) : [frame];
+  return records?.every(({ type }) => type === RECORD_TYPES.transaction)
+    ? records.map(({ start, end }) => frame.subarray(start, end))
+    : [frame];
 }
 
 function transactionsOf(body: Uint8Array): readonly Uint8Array[] {

@@ -67,7 +67,17 @@ const UNMIXED_SEEDS = 200;
 export function twinPlanOf({ seed, ...plan }: Plan): Plan | undefined {
   if (seed % 5 !== 0) return undefined;
   const frontEnds = FRONT_ENDS.filter((name) => name !== "sender");
-  return { ...plan, seed, frontEnds, route: "one", faults: [], routines: [], validators: 1, isSpot: seed % 10 === 5, deadlineMs: undefined };
+  return {
+    ...plan,
+    seed,
+    frontEnds,
+    route: "one",
+    faults: [],
+    routines: [],
+    validators: 1,
+    isSpot: seed % 10 === 5,
+    deadlineMs: undefined,
+  };
 }
 
 export function planOf(seed: number): Plan {

@@ -143,7 +143,9 @@ async function playRound(world: World, { name, twins }: Pair, round: Round): Pro
   const views = twins.map(({ sent }) => sent.flatMap(({ height, text }) => (height < finalHeight ? text : [])));
   const [left = [], right = []] = views;
   const at = (left.length > right.length ? left : right).findIndex((_, index) => left[index] !== right[index]);
-  const explanation = views.flatMap((view, index) => view.map((text) => `${twins[index]?.record.name} sends ${text.slice(0, LINE_LENGTH_MAX)}`));
+  const explanation = views.flatMap((view, index) =>
+    view.map((text) => `${twins[index]?.record.name} sends ${text.slice(0, LINE_LENGTH_MAX)}`),
+  );
   const difference = at >= 0 && `request ${at + 1} of the twins differs before block ${finalHeight} has made the order public`;
   return { ...failing(difference || (isStopEarly && "a block has shown the stop before its entry")), explanation };
 }
@@ -183,7 +185,10 @@ async function withdrawAll(world: World, { name, owner }: AccountRecord): Promis
   await sleep(200);
   const client = world.clientOf(name);
   const { holdings } = await client.read((rpc) => rpc.subaccount({ owner, number: 0 }));
-  await client.send(holdings.flatMap(({ asset, free: grains }) => (grains > 0 ? withdraw({ asset, grains }) : [])), UNPROVEN);
+  await client.send(
+    holdings.flatMap(({ asset, free: grains }) => (grains > 0 ? withdraw({ asset, grains }) : [])),
+    UNPROVEN,
+  );
 }
 
 /** Resolves when all have deposited, and a maker quotes both markets around an index that never moves. */

@@ -47,10 +47,13 @@ export function openTicket(access: Access): FrontEnd {
     kinds: ALL_KINDS,
     hasBrackets: true,
     place: (order) =>
-      click((screen) => {
-        const { steps, warning } = planOf(entryOf(order), order.kind === "market" ? withBook(screen, order) : screen, order.number);
-        return steps ?? String(warning);
-      }, symbolOf(order, access.symbol)),
+      click(
+        (screen) => {
+          const { steps, warning } = planOf(entryOf(order), order.kind === "market" ? withBook(screen, order) : screen, order.number);
+          return steps ?? String(warning);
+        },
+        symbolOf(order, access.symbol),
+      ),
     cancel: (order) =>
       click((screen) => {
         const { resting, trigger } = rowOf(screen, order);

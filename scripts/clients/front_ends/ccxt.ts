@@ -74,7 +74,10 @@ class CcxtFrontEnd implements FrontEnd {
       const [symbol, type, side, amount, price, params] = this.#argumentsOf(order, order);
       return { symbol, type, side, amount, price, params };
     });
-    return await this.#follow(orders[0] as Order, this.#exchange.createOrders(listed).then(([first]) => first as Shown));
+    return await this.#follow(
+      orders[0] as Order,
+      this.#exchange.createOrders(listed).then(([first]) => first as Shown),
+    );
   };
 
   readonly amend = (order: Order, terms: Terms): Promise<Told> =>

@@ -9,7 +9,18 @@ import { readResetTime } from "../../../integrations/fix/trading_day.ts";
 import { connectFixVenue } from "../../../integrations/fix/venue.ts";
 import { FeeReserve } from "../../../integrations/orders/fee_reserve.ts";
 import { assert } from "../../../types/assert.ts";
-import { type Access, type FrontEnd, lotsOf, type Order, PLAIN_KINDS, sizeOf, symbolOf, type Terms, type Told, type View } from "../front_end.ts";
+import {
+  type Access,
+  type FrontEnd,
+  lotsOf,
+  type Order,
+  PLAIN_KINDS,
+  sizeOf,
+  symbolOf,
+  type Terms,
+  type Told,
+  type View,
+} from "../front_end.ts";
 import { later, type Program, programs, sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 import { superviseGateway } from "./gateway_process.ts";
@@ -77,7 +88,12 @@ class Initiator implements FrontEnd {
     const { number, side } = order;
     if (this.#write === undefined) return Promise.resolve({ type: "refused", text: "the gateway is down" });
     const ClOrdID = `${number}-${++this.#requests}`;
-    const fields = { ClOrdID, Symbol: symbolOf(order, this.#access.symbol), Side: side === "buy" ? "1" : "2", TransactTime: formatTime(Date.now()) };
+    const fields = {
+      ClOrdID,
+      Symbol: symbolOf(order, this.#access.symbol),
+      Side: side === "buy" ? "1" : "2",
+      TransactTime: formatTime(Date.now()),
+    };
     this.#write({ type, fields: { ...fields, ...more } });
     return Promise.race([
       new Promise<Told>((resolve) => this.#waiting.set(ClOrdID, resolve)),
