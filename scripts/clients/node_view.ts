@@ -7,6 +7,34 @@ import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { transactionBatchCodec } from "../../types/transactions/transaction_list.ts";
 import type { Sent } from "./runtime/wire.ts";
 
+/** A request as `describeSent` gives it, with the time and the chain's height when it was sent. */
+export interface Seen {
+  readonly ms: number;
+  readonly height: number;
+  readonly text: string;
+}
+
+/** From the call until its order is final. */
+type Window = Readonly<Record<"startMs" | "finalHeight", number>>;
+
+/** Twins run one after the other, so an edge of the window can fall between their equal requests. */
+const SKEW_MS = 1;
+
+export const within = (all: readonly Seen[], { startMs, finalHeight }: Window): readonly Seen[] =>
+  all.filter(({ ms, height }) => ms >= startMs && height < finalHeight);
+
+/** The first request of the window that the other twin has not sent as often. */
+export function findExtra(own: readonly Seen[], other: readonly Seen[], window: Window): Seen | undefined {
+  const seen = within(own, window);
+  const endMs = (seen.at(-1)?.ms ?? 0) + SKEW_MS;
+  const left = other.filter(({ ms, height }) => ms >= window.startMs - SKEW_MS && (height < window.finalHeight || ms <= endMs));
+  return seen.find(({ text }) => {
+    const at = left.findIndex((each) => each.text === text);
+    if (at >= 0) left.splice(at, 1);
+    return at < 0;
+  });
+}
+
 /** `keys` are those of the sender's account and its agents. Each is told from the others by its position. */
 export function describeSent({ method, url, headers, body }: Sent, keys: readonly string[]): string {
   const parts = body === undefined ? [] : method === "frame" ? recordsOf(body) : transactionsOf(body);

@@ -12,7 +12,7 @@ import { checkResending, type Finding } from "./checks.ts";
 import { type FrontEnd, type Order, type OrderKind, PRICE_STEP, type Terms, type Told } from "./front_end.ts";
 import type { Opener, Openers } from "./front_ends/index.ts";
 import { FIRST_PRICE, ignoreRefusal, REPORT_MS_MAX, SPREAD_STEPS, UNPROVEN } from "./market.ts";
-import { describeSent } from "./node_view.ts";
+import { describeSent, findExtra, type Seen, within } from "./node_view.ts";
 import type { FrontEndName, Plan } from "./plan.ts";
 import { kill, newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import type { World } from "./world.ts";
@@ -22,8 +22,7 @@ interface Twin {
   readonly isSecond: boolean;
   readonly program: Program;
   readonly frontEnd: FrontEnd;
-  /** What it has sent in this round, and the chain's height at that moment. */
-  readonly sent: { readonly height: number; readonly text: string }[];
+  readonly sent: Seen[];
   readonly orders: Order[];
   readonly asked: Terms[];
 }
@@ -47,7 +46,7 @@ const PAUSE_MS = 1_100;
 /** More than a twin deposits. */
 const UNFUNDED_LOTS = 20_000;
 const MAKER_LOTS = 500;
-const LINE_LENGTH_MAX = 200;
+const LINE_LENGTH_MAX = 160;
 
 const hasStops = ({ kinds }: FrontEnd): boolean => kinds.includes("stop");
 
@@ -95,7 +94,7 @@ export async function playTwins(world: World, openers: Openers): Promise<readonl
   const all = pairs.flatMap(({ twins }) => twins);
   world.onSent = ({ name }, sent) => {
     const twin = all.find(({ record }) => name.startsWith(record.name));
-    twin?.sent.push({ height: world.chain.height, text: describeSent(sent, twin.record.keys) });
+    twin?.sent.push({ ms: performance.now(), height: world.chain.height, text: describeSent(sent, twin.record.keys) });
   };
   const findings: Finding[] = [];
   for (const round of [...FIRST_ROUNDS, ...(world.plan.isSpot ? SPOT_ROUNDS : PERPETUAL_ROUNDS)]) {
@@ -125,9 +124,8 @@ async function openPair(world: World, name: FrontEndName, open: Opener): Promise
 }
 
 async function playRound(world: World, { name, twins }: Pair, round: Round): Promise<Finding> {
-  const startHeight = world.chain.height;
+  const [startMs, startHeight] = [performance.now(), world.chain.height];
   const counts = twins.map(({ orders }) => orders.length);
-  for (const { sent } of twins) sent.length = 0;
   const calls = twins.map((twin) => programs.run(twin.program, () => round.play(twin)));
   if (round.losesMoney) await Promise.all(twins.map(({ record }) => withdrawAll(world, record)));
   const told = (await Promise.all(calls)).map(describeTold).join(" and ");
@@ -140,15 +138,15 @@ async function playRound(world: World, { name, twins }: Pair, round: Round): Pro
   const isStopEarly = twins.some(({ record, orders }, at) =>
     orders.slice(counts[at]).some(({ number }) => record.order(number).placements.some(({ height }) => height < (firsts[at]?.height ?? 0))),
   );
-  const views = twins.map(({ sent }) => sent.flatMap(({ height, text }) => (height < finalHeight ? text : [])));
-  const [left = [], right = []] = views;
-  const at = (left.length > right.length ? left : right).findIndex((_, index) => left[index] !== right[index]);
-  const explanation = views.flatMap((view, index) =>
-    view.map((text) => `${twins[index]?.record.name} sends ${text.slice(0, LINE_LENGTH_MAX)}`),
-  );
-  const difference = at >= 0 && `request ${at + 1} of the twins differs before block ${finalHeight} has made the order public`;
+  const window = { startMs, finalHeight };
+  const explanation = twins.flatMap(({ record, sent }) => within(sent, window).map(({ text }) => `${record.name} sends ${shorten(text)}`));
+  const [first, second] = twins as [Twin, Twin];
+  const extra = findExtra(first.sent, second.sent, window) ?? findExtra(second.sent, first.sent, window);
+  const difference = extra && `before block ${finalHeight} made the order public, only one twin sent ${shorten(extra.text)}`;
   return { ...failing(difference || (isStopEarly && "a block has shown the stop before its entry")), explanation };
 }
+
+const shorten = (text: string): string => (text.length > LINE_LENGTH_MAX ? `${text.slice(0, LINE_LENGTH_MAX)}…` : text);
 
 /** The first twin buys BTC, and the second sells more ETH. `steps` counts from the index towards the other side of the book. */
 function newOrder(
