@@ -266,7 +266,7 @@ async function prepareOrder(connection: Connection, placing: Placing): Promise<P
   const { side, isReduceOnly, slippagePpm } = request;
   const { size, price } = roundedOf(connection, placing);
   const [book] = await Promise.all([
-    connection.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
+    connection.markets.bestPrices(market.market),
     isReduceOnly ? requirePosition(connection, placing) : undefined,
   ]);
   const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), { side, size, price, slippagePpm, book });

@@ -34,6 +34,7 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   timeMs(): Promise<number>;
   rules(): Promise<Rules>;
   market(name: string | number): Promise<MarketInfo>;
+  /** CL47: no request names the market. */
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks" | "mark">>;
   /** X10: undefined unless the signer is an agent now. */
   served(): Promise<SubaccountId | undefined>;
@@ -99,7 +100,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
     timeMs: async () => (await client.read((rpc) => rpc.call(agentsRoute, { id: account }))).timeMs,
     rules: rulesOf(context),
     market: (name) => context.market(name),
-    bestPrices: (market) => client.read((rpc) => rpc.book({ market, depth: 1 })),
+    bestPrices: (market) => context.bestPrices(market),
     async marginVersion() {
       const { height, modules } = await client.read((rpc) => rpc.call(modulesRoute, {}));
       return { height, version: modules.find(({ id, name }) => id === margin.id && name === margin.name)?.version ?? 0 };

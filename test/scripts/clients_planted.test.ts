@@ -33,6 +33,10 @@ const SEEDS: Readonly<Record<string, number>> = {
   "queued-orders-never-age": 13,
   "stale-node-is-believed": 6,
   "repeated-cloid-lacks-margin": 14,
+  "read-names-orders-market": 5,
+  "read-names-deposits-asset": 5,
+  "stop-shows-its-entry": 10,
+  "public-order-is-resent": 5,
 };
 const TRIES = 25;
 const DEADLINE_MS = 550_000;
@@ -54,7 +58,7 @@ t.test("each bug that names this file has a seed", async (t) => {
 });
 
 if (OWN_RUNTIME === "node" && planted in SEEDS)
-  t.test("CT3, CT4, CT5, CT6, CT7: no seed fails with the bug and holds without it", async (t) => {
+  t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9: no seed fails with the bug and holds without it", async (t) => {
     const first = SEEDS[planted];
     const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * FOCUSES.length);
     const seeds = later.filter((seed) => planOf(seed).marginVersion === planOf(first).marginVersion).slice(0, TRIES);
