@@ -71,7 +71,7 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
 }
 
 /** Plays on a new chain. `played` is undefined if that has thrown. */
-export async function runWorld<Played>(plan: Plan, act: (world: World, openers: Openers) => Promise<Played>, twins?: readonly string[]) {
+async function runWorld<Played>(plan: Plan, act: (world: World, openers: Openers) => Promise<Played>, twins?: readonly string[]) {
   const openers = new Map(await Promise.all(plan.frontEnds.map(async (name) => [name, await loadFrontEnd(name)] as const)));
   const world = new World(plan, mkdtempSync(join(tmpdir(), "sealstone-clients-")), twins);
   const onEscape = (error: unknown): undefined => {

@@ -121,6 +121,7 @@ function simulations(tool: MakeCheck): Check[] {
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
   const others = [
+    ...clients("5..5"),
     ...clients("8..12"),
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
