@@ -154,7 +154,7 @@ export class Lookup {
     const terms = this.#termsOfTrigger(account, trigger);
     if (orderId === undefined || hasFired !== true) return { terms, state: "open" };
     const placed = await findPlacedTerms(this.#margin, account, { sequence: orderId - TRIGGERED_ORDER_ID_FIRST });
-    const sums = await sumAttempts(this.client, terms, { orderId, fromMs: placed?.placedMs, toMs: undefined });
+    const sums = await sumAttempts(this.#margin, terms, { orderId, fromMs: placed?.placedMs, toMs: undefined });
     return { terms, state: "open", outcome: { ...sums, openSize } };
   }
 
@@ -165,7 +165,7 @@ export class Lookup {
     if (last === undefined && why === "fired") throw notIndexed(known);
     if (last === undefined) return { terms: known, state: "canceled", why };
     const terms = { ...known, firedId: orderId };
-    const all = await sumAttempts(this.client, known, { orderId, fromMs, toMs: last.timeMs });
+    const all = await sumAttempts(this.#margin, known, { orderId, fromMs, toMs: last.timeMs });
     const sums = last.filledSize === known.size && all.filledSize <= last.filledSize ? last : all;
     if (why === "fired") return { terms, state: "filled", outcome: { ...sums, openSize: 0 } };
     // The size of an amended trigger is what was open then, so earlier fills must not be taken from it.

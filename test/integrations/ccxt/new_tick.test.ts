@@ -15,7 +15,7 @@ const OPEN = { sealed: false, ...FAST };
 const WITH_CCXT = { skip: skipWithout("ccxt") };
 
 /** In both markets the bot has bid for 5 at 99.99, and got 2. Its position has a stop. */
-async function openTraded(t: Test, limits = {}) {
+async function openTraded(t: Test, limits = {}, beforeTick = async (_venue) => {}) {
   const venue = openVenue(t, { revision: 2, version: 2, limits });
   const [maker, trader] = [1, 2].map((index) => venue.clientOf(index));
   for (const each of [trader, maker]) await each.margin.deposit({ amount: "1000", ...FAST });
@@ -26,11 +26,12 @@ async function openTraded(t: Test, limits = {}) {
   await maker.margin.sell({ market: "BTC-PERP", size: "2", ...OPEN });
   await maker.markets.sell({ market: PAIR, size: "2", ...OPEN });
   const stop = await bot.createStopLossOrder(PERP, "market", "sell", 2, undefined, 97);
+  await beforeTick({ ...venue, maker });
   venue.fixture.must(
     ["venue", op("setTick", { market: BTC, tick: 5, priceDecimals: 2, lot: 1, sizeDecimals: 2 })],
     ["venue", slotsOf(venueApi, "setSpotTick", { market: SPOT, lot: 10_000, tickValue: 500 })],
   );
-  return { ...venue, bot, openBot, bids, stop };
+  return { ...venue, bot, openBot, bids, stop, maker };
 }
 
 t.test("CL42: a position and its stop keep their symbol in each block of the move", WITH_CCXT, async (t) => {
@@ -52,6 +53,18 @@ t.test("CL42: a position keeps its symbol if the node lacks the event of the new
   t.hasStrict(await bot.fetchPosition(PERP), { symbol: PERP, contracts: 2, entryPrice: 99.99 });
   t.hasStrict(await bot.fetchMyTrades(PERP), [{ symbol: PERP, amount: 2, price: 99.99 }]);
   t.hasStrict(await bot.createOrder(PERP, "limit", "buy", 1, 99.94), { symbol: PERP, status: "open", price: 99.95 });
+});
+
+t.test("OM11: a stop adds up its fills from before and after a new tick", WITH_CCXT, async (t) => {
+  const { fixture, bot, stop, maker } = await openTraded(t, {}, async ({ fixture, maker }) => {
+    await maker.margin.buy({ market: "BTC-PERP", size: "0.5", price: "96.91", ...OPEN });
+    fixture.second({ [BTC]: 9_690 });
+  });
+  fixture.second();
+  await pause(1_100);
+  await maker.margin.buy({ market: "BTC-PERP", size: "1.5", price: "96.9", ...OPEN });
+  for (let seconds = 0; seconds < 10; seconds++) fixture.second({ [BTC]: 9_690 });
+  t.hasStrict(await bot.fetchOrder(stop.id, PERP), { status: "closed", filled: 2, average: 96.9025 });
 });
 
 t.test("CL42: earlier orders and trades keep their symbol and their units, also after a restart", WITH_CCXT, async (t) => {
