@@ -65,6 +65,9 @@ function delayTransactions({ from, message }: Passing, { cluster, observer }: Fo
 function followed(t: Test, { cluster, observer }: Following): void {
   const [validator] = cluster.nodes as [ClusterNode];
   t.ok(validator.replica.status.executedHeight > 5 * SECONDS, "blocks came all the time");
+  // A heartbeat's block may be on its way.
+  const isLevel = () => observer.replica.status.executedHeight === validator.replica.status.executedHeight;
+  if (!isLevel()) cluster.run({ forMs: 100, until: isLevel });
   t.equal(observer.replica.status.executedHeight, validator.replica.status.executedHeight, "the observer has executed them all");
   t.same(disagreements(cluster.nodes), []);
 }
