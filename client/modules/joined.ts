@@ -7,7 +7,7 @@ import { canShareCiphertext, createSealedJoiner, hasOrder } from "../links/seale
 import type { PreparedTransaction } from "../open.ts";
 import { isUnsigned } from "../operations.ts";
 import { fail } from "./failures.ts";
-import type { OperationResult, TransactionOptions } from "./interface.ts";
+import type { OperationResult, ResumeOptions, TransactionOptions } from "./interface.ts";
 import { withProve } from "./later_proof.ts";
 import { executedResult, type Naming } from "./results.ts";
 import type { Transactions } from "./send.ts";
@@ -69,7 +69,7 @@ function createShares(transactions: Transactions) {
   const shares = new WeakMap<object, Share>();
 
   function transactionOf(whole: PreparedTransaction, share: Omit<Share, "whole">): PreparedTransaction {
-    const transaction = { ...whole };
+    const transaction = { ...whole, part: share.part };
     shares.set(transaction, { ...share, whole });
     return transaction;
   }
@@ -84,7 +84,7 @@ function createShares(transactions: Transactions) {
     return withProve(executedResult(result, outcome, share), { transaction: given, resume });
   }
 
-  const resume: Transactions["resume"] = async (given, { part, ...options } = {}) => {
+  const resume: Transactions["resume"] = async (given, { part = (given as ResumeOptions | undefined)?.part, ...options } = {}) => {
     const share = shares.get(given);
     if (share !== undefined) return ownResult(await transactions.resume(share.whole, options), given as PreparedTransaction);
     if (part !== undefined && !isPart(part)) return BAD_PART;

@@ -42,7 +42,7 @@ export interface Transactions {
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<OperationResult>;
 }
 
-type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax">;
+export type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax"> & { readonly canSignAgain?: () => boolean };
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
@@ -72,8 +72,8 @@ export function createTransactions(session: Session): Transactions {
   };
   const wake = createWake(session, sendAsIs);
 
-  async function submit(drafted: Drafted, encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> {
-    const { prove, codes, signal } = options;
+  async function submit(drafted: Drafted, encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
+    const { prove, codes, signal, canSignAgain = () => true } = options;
     if (!drafted.ok) return notSent(drafted);
     const { draft } = drafted;
     const signed = await sign(draft, options);
@@ -86,6 +86,7 @@ export function createTransactions(session: Session): Transactions {
       draft,
       isStored: options.onSigned !== undefined,
       async sign() {
+        if (!canSignAgain()) return undefined;
         const next = await sign(draft, options);
         if (next.ok) sentWith.set(next.transaction, how);
         return next.ok ? next.transaction : undefined;
@@ -97,7 +98,7 @@ export function createTransactions(session: Session): Transactions {
     sentWith.set(followed.transaction, { ...how, earlier: followed.earlier });
     options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
-    if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
+    if (followed.mayRedraft && canSignAgain()) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
     const result = await resultOf(session, followed, { ...how, signal, onReported: options.onReported });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.

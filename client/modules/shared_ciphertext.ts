@@ -6,7 +6,7 @@ import type { SealedCall } from "../links/sealed_joining.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { unanswered } from "./failures.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
-import type { Transactions } from "./send.ts";
+import type { SendingOptions, Transactions } from "./send.ts";
 import type { EncodedOperations } from "./transactions.ts";
 
 export interface Member extends SealedCall {
@@ -26,7 +26,7 @@ export interface Member extends SealedCall {
 }
 
 export const ABORTED = { ...unanswered({ type: "aborted" }), type: "notSent" } as const;
-/** Thrown before any node has the signed bytes, so the remaining calls can be signed again. */
+/** Thrown before anybody has the signed bytes, so the remaining calls can be signed again. */
 const SOME_LEFT = new Error("a call has left its ciphertext");
 
 export async function sendShared(
@@ -43,7 +43,6 @@ export async function sendShared(
       return await transactions.sendEncoded(arrange(members), { ...sharedOptionsOf(members), gasMax, signal: aborting.signal });
     } catch (error) {
       if (error !== SOME_LEFT) throw error;
-      for (const member of members) if (member.hasLeft !== true) member.whole = undefined;
     } finally {
       aborting.stop();
     }
@@ -65,7 +64,7 @@ function arrange(members: readonly Member[]): EncodedOperations {
   return { ok: true, slots, parts };
 }
 
-function sharedOptionsOf(members: readonly Member[]): TransactionOptions {
+function sharedOptionsOf(members: readonly Member[]): SendingOptions {
   const given = members.map(({ options }) => options);
   const spare = given.flatMap(({ spareSlots }) => spareSlots ?? []);
   return {
@@ -73,6 +72,8 @@ function sharedOptionsOf(members: readonly Member[]): TransactionOptions {
     prove: given.some(({ prove }) => prove !== false),
     spareSlots: spare.length === 0 ? undefined : spare.reduce((sum, count) => sum + count),
     onSigned: given.some(({ join }) => join !== undefined) ? createSignedHandler(members) : undefined,
+    // A call that has stopped waiting knows only the version that it had then.
+    canSignAgain: () => members.every(({ hasLeft }) => hasLeft !== true),
     onFollowed(whole) {
       for (const member of members) member.whole = whole;
     },
@@ -82,33 +83,26 @@ function sharedOptionsOf(members: readonly Member[]): TransactionOptions {
   };
 }
 
+/** Once a caller has the bytes, they may run. So no call is taken out after that, or the others would run twice. */
 function createSignedHandler(members: readonly Member[]): (whole: PreparedTransaction) => Promise<void> {
-  let isSubmitted = false;
-  const store = async (member: Member, whole: PreparedTransaction): Promise<void> => {
-    member.whole = whole;
-    await member.options.onSigned?.({ ...whole, part: member.part });
-  };
-  const leave = (member: Member, error: unknown): void => {
-    member.hasLeft = true;
-    member.early.reject(error);
-  };
-  const requireAll = (): void => {
-    if (members.some(({ hasLeft }) => hasLeft === true)) throw SOME_LEFT;
-  };
+  let isHandedOut = false;
   return async (whole) => {
-    // A node has an earlier version, so the calls must never get another nonce (CL6).
-    if (isSubmitted) return void (await Promise.all(members.map((member) => store(member, whole))));
-    for (const member of members)
-      try {
-        member.options.join?.check?.();
-      } catch (error) {
-        leave(member, error);
-      }
-    requireAll();
-    await Promise.all(members.map((member) => store(member, whole).catch((error: unknown) => leave(member, error))));
-    requireAll();
-    isSubmitted = true;
+    if (!isHandedOut) checkAll(members);
+    isHandedOut = true;
+    for (const member of members) member.whole = whole;
+    await Promise.all(members.map(async ({ options, part }) => options.onSigned?.({ ...whole, part })));
   };
+}
+
+function checkAll(members: readonly Member[]): void {
+  for (const member of members)
+    try {
+      member.options.join?.check?.();
+    } catch (error) {
+      member.hasLeft = true;
+      member.early.reject(error);
+    }
+  if (members.some(({ hasLeft }) => hasLeft === true)) throw SOME_LEFT;
 }
 
 /** The signal aborts once those of all calls have. */

@@ -108,17 +108,13 @@ async function joinByCall(t, venue, market: number): Promise<void> {
     throw new Error(message);
   };
   const leaving = new AbortController();
-  const calls = [
-    send(7),
-    send(30),
-    send(31, { join: { check: refuse("unwanted") } }),
-    send(32, { onSigned: refuse("disk full") }),
-    send(33, { signal: leaving.signal }),
-  ].map((call) => call.catch((error) => error));
+  const calls = [send(7), send(30), send(31, { join: { check: refuse("unwanted") } }), send(33, { signal: leaving.signal })].map((call) =>
+    call.catch((error) => error),
+  );
   leaving.abort();
   const [failed, placed, ...left] = await Promise.all(calls);
   t.match([failed, placed], [{ reason: "orderExists" }, { hash: failed.receipt.hash, results: ["ok"] }]);
-  t.match(left, [{ message: "unwanted" }, { message: "disk full" }, { type: "notSent" }]);
+  t.match(left, [{ message: "unwanted" }, { type: "notSent" }]);
   const open = await client.markets.orders();
   t.strictSame(
     open.flatMap(({ id }) => (id >= 30 && id < 40 ? id : [])),
@@ -129,4 +125,16 @@ async function joinByCall(t, venue, market: number): Promise<void> {
   t.match(await resume(30), { hash: placed.hash, proven: "result", results: ["ok"] });
   await t.rejects(resume(7), { reason: "orderExists" });
   await t.rejects(resume(30, { first: 2, count: 1 }), { reason: "badInput" });
+
+  const unstored = await Promise.allSettled([send(34), send(35, { onSigned: refuse("disk full") })]);
+  t.match(unstored, [{ reason: { message: "disk full" } }, { reason: { message: "disk full" } }], "one onSigned fails all");
+
+  const late = new AbortController();
+  const [aborted, neighbour] = await Promise.all([
+    send(7, { signal: late.signal, onSigned: () => late.abort() }).catch((error) => error),
+    send(36),
+  ]);
+  t.equal(aborted.transaction.hash, neighbour.hash, "after onSigned, an abort leaves the one transaction");
+  await t.rejects(venue.clientOf(1).resume(aborted.transaction), { reason: "orderExists" });
+  t.match(await venue.clientOf(1).resume(stored.get(36)), { results: ["ok"] }, "a transaction carries its part");
 }
