@@ -1,8 +1,9 @@
 /** Creates and edits orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
-import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../../client/catalog.ts";
+import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../client/catalog.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { ClientError } from "../../client/modules/errors.ts";
+import { atTurnEnd } from "../../client/submissions.ts";
 import { InputError } from "../../client/units.ts";
 import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
 import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
@@ -65,13 +66,43 @@ export async function createOrder(
 ): Promise<Structure> {
   const { entries } = connection.lookup.sent;
   const request = readOrder({ type, side, amount, price, params });
-  const place = async (): Promise<Found> => send(connection, placingOf(await prepareListed(connection, { symbol, params }, request)));
-  if (request.trigger !== undefined) await entries.ended();
+  const place = async (): Promise<Found> =>
+    request.trigger === undefined
+      ? send(connection, placingOf(await prepareListed(connection, { symbol, params }, request)))
+      : placeTrigger(connection, { symbol, params }, { ...request, trigger: request.trigger });
   const found = await (isEntry(request) ? entries.add(place()) : place());
   const refusal = refusalOf(found);
   const advice = HINTS[found.why ?? ""] ?? "";
   if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
+}
+
+/** OM16: the reads for a trigger would show its market, so it waits before them. */
+async function placeTrigger(
+  connection: Connection,
+  { symbol, params }: { readonly symbol: string; readonly params: Params },
+  request: OrderRequest & { readonly trigger: NonNullable<OrderRequest["trigger"]> },
+): Promise<Found> {
+  const { sent } = connection.lookup;
+  const earlier = endedWithTurn(sent.entries);
+  const market = await connection.market(symbol);
+  const placing = { market, account: await connection.account(typeOf(market), params), request };
+  const held = await ifValid(placing, async (): Promise<KnownOrder> => {
+    const { size, price, triggerPrice } = roundedOf(connection, placing);
+    const trigger = { kind: request.trigger.kind, price: parsePrice(market, triggerPrice) };
+    const limit = price === undefined ? undefined : parsePrice(market, price);
+    return { ...commonTermsOf(placing), size: parseSize(market, size), price: limit, trigger };
+  });
+  return sent.hold(held, async () => {
+    await earlier;
+    return send(connection, placingOf({ ...(await prepare(connection, placing)), id: held.id }));
+  });
+}
+
+/** OM16: an entry may come after its trigger in one `Promise.all`. The caller must not be an entry, or it would wait for itself. */
+async function endedWithTurn(entries: PendingEntries): Promise<void> {
+  await new Promise<void>((resolve) => atTurnEnd(resolve));
+  await entries.ended();
 }
 
 /** Sends none unless all are valid. Each succeeds or fails alone, and one that the chain refuses is returned as rejected (CL23). */
@@ -81,7 +112,8 @@ export async function createOrders(connection: Connection, orders: readonly List
   const listed = orders.map((each) => ({ ...each, params: { ...params, ...each.params } }));
   const requests = listed.map(readOrder);
   const { entries } = connection.lookup.sent;
-  const earlier = entries.isEmpty || requests.every(({ trigger }) => trigger === undefined) ? undefined : entries.ended();
+  const waitForEarlier = () => (!requests.some(isEntry) ? endedWithTurn(entries) : entries.isEmpty ? undefined : entries.ended());
+  const earlier = requests.some(({ trigger }) => trigger !== undefined) ? waitForEarlier() : undefined;
   const preparing = Promise.all(listed.map((each, at) => prepareListed(connection, each, requests[at] as OrderRequest)));
   const placing = preparing.then((all) => placeAll(connection, all, earlier));
   const found = await (requests.some(isEntry) ? entries.add(placing) : placing);
@@ -92,10 +124,11 @@ export async function createOrders(connection: Connection, orders: readonly List
  *  orders of earlier calls have ended, and is undefined if there are none. */
 function placeAll(connection: Connection, all: readonly Prepared[], earlier: Promise<void> | undefined): Promise<Found[]> {
   const groups = groupsOf(earlier === undefined ? all : []);
-  async function place(terms: Prepared): Promise<Found> {
+  async function place(terms: Prepared, after?: Promise<unknown>): Promise<Found> {
     const group = terms.mode === "postOnly" ? undefined : groups.get(terms.market);
+    const sendNow = () => send(connection, { ...placingOf(terms), ...(group && { group, sealed: undefined }) });
     try {
-      return await send(connection, { ...placingOf(terms), ...(group && { group, sealed: undefined }) });
+      return await (after === undefined ? sendNow() : connection.lookup.sent.hold(terms, () => after.then(sendNow)));
     } catch (error) {
       if (error instanceof ClientError) return { terms, state: "rejected", why: error.message };
       throw error;
@@ -107,7 +140,7 @@ function placeAll(connection: Connection, all: readonly Prepared[], earlier: Pro
     return isEntry(terms) ? own.add(place(terms)) : place(terms);
   });
   const entriesEnded = Promise.all([earlier, own.ended()]);
-  return Promise.all(all.map((terms, at) => begun[at] ?? entriesEnded.then(() => place(terms))));
+  return Promise.all(all.map((terms, at) => begun[at] ?? place(terms, entriesEnded)));
 }
 
 async function prepareListed(
@@ -145,7 +178,7 @@ export async function editOrder(
   const isTrigger = String(id).startsWith(TRIGGER_PREFIX) || TRIGGER_PRICES.some((key) => isGiven(params[key]));
   if (!isTrigger) return entries.add(editing());
   // OM16: a new size may be that of an order on its way. Its reads would show the market, so it waits before them.
-  if (isGiven(amount)) await entries.ended();
+  if (isGiven(amount)) await endedWithTurn(entries);
   return editing();
 }
 
@@ -231,16 +264,20 @@ function keptParamsOf(market: MarketInfo, old: KnownOrder, { type, params }: { r
   return { reduceOnly, timeInForce, triggerDirection, triggerPrice, slippage: slippagePpm ? slippagePpm / 1_000_000 : undefined };
 }
 
-async function prepare(connection: Connection, placing: Placing): Promise<Prepared> {
-  const { market, request } = placing;
+function prepare(connection: Connection, placing: Placing): Promise<Prepared> {
+  const { trigger } = placing.request;
+  return ifValid(placing, () => (trigger === undefined ? prepareOrder(connection, placing) : prepareTrigger(connection, placing, trigger)));
+}
+
+/** Throws Refusal if the market has no such order, or `readTerms` finds bad input. */
+async function ifValid<Result>({ market, request }: Placing, readTerms: () => Promise<Result>): Promise<Result> {
   if (!market.isContract && (request.trigger !== undefined || request.isReduceOnly))
     throw new Refusal("NotSupported", "has trigger prices and `reduceOnly` only for perpetuals.");
   if (market.isContract && request.mode === "fillOrKill") throw new Refusal("InvalidOrder", "has no FOK for perpetuals. Use IOC.");
   if (request.followsPosition && (request.trigger === undefined || !request.isReduceOnly))
     throw new Refusal("InvalidOrder", "needs a reduce-only order with a trigger price for `followsPosition`.");
   try {
-    const { trigger } = request;
-    return await (trigger === undefined ? prepareOrder(connection, placing) : prepareTrigger(connection, placing, trigger));
+    return await readTerms();
   } catch (error) {
     throw error instanceof InputError ? new Refusal("InvalidOrder", `${error.message.replace(" (--price)", "")}.`) : error;
   }

@@ -14,7 +14,7 @@ import { HISTORY_GAP, isLive, type Order, type Placing, type Refusal, type Reque
 import { Orders, type OrdersOptions } from "./orders.ts";
 import { type Outcome, outcomeOf } from "./outcome.ts";
 import { type Plan, plansOf } from "./plans.ts";
-import { arrange, type Call } from "./secrecy.ts";
+import { arrange, type Call, mustAwait } from "./secrecy.ts";
 import { cancelOperationOf, isWaitingTrigger, type Operations, type Placement, sealingOf, type Terms } from "./terms.ts";
 import type { Venue } from "./venue.ts";
 
@@ -38,6 +38,8 @@ export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" 
 
 /** A request that is older than this is no longer signed (OM7). */
 const REQUEST_AGE_MS_MAX = 30_000;
+/** How long a call waits for others to be prepared, so that they share a ciphertext (OM17). */
+const NEIGHBOUR_WAIT_MS_MAX = 50;
 /** The SDK's own limit. Further orders wait here, where they can still be refused. */
 const PLACING_MAX = 64;
 /** An urgent transaction has at most 128 slots (MK20). */
@@ -199,18 +201,30 @@ export class OrderManager<Data> {
       }
   }
 
-  /** OM17: the calls reach the SDK in one turn of the event loop, however long each takes to prepare, so that it can join them. */
+  /** OM17: the calls reach the SDK in one turn of the event loop, so that it can join them. One that is slow to prepare follows later. */
   #begin(calls: readonly Call<Data>[]): void {
-    const { begun, untilMs } = arrange(calls, this.orders.due);
+    const { begun, waiting, untilMs } = arrange(calls, this.orders.due);
     clearTimeout(this.#triggerTimer);
-    if (begun.length < calls.length) this.#triggerTimer = setTimeout(() => this.#advanceSoon(), untilMs - Date.now());
+    if (waiting.length > 0) this.#triggerTimer = setTimeout(() => this.#advanceSoon(), untilMs - Date.now());
+    for (const each of waiting) this.#noteWait(each).catch((error) => this.#fail(error));
     const preparing = begun.map(({ all }) => (all[0].request.signed === undefined ? this.#prepare(all) : undefined));
     const allPrepared = Promise.allSettled(preparing);
+    const late = Promise.withResolvers<void>();
+    const timer = begun.length > 1 ? setTimeout(late.resolve, NEIGHBOUR_WAIT_MS_MAX) : undefined;
+    void allPrepared.then(() => clearTimeout(timer));
     for (const [at, call] of begun.entries()) {
-      const sending = preparing[at]?.then((prepared) => allPrepared.then(() => this.#signAndSend(call, prepared)));
+      const needed = () => Promise.allSettled(begun.map((other, index) => (mustAwait(call, other) ? preparing[index] : undefined)));
+      const ready = Promise.race([allPrepared, late.promise.then(needed)]);
+      const sending = preparing[at]?.then((prepared) => ready.then(() => this.#signAndSend(call, prepared)));
       const ids = call.all.map(({ order }) => order.id);
       this.#run(this.#placing, ids, this.#place(call, sending));
     }
+  }
+
+  async #noteWait({ order, request }: Placing<Data>): Promise<void> {
+    if (request.hasWaited || !request.terms?.isReduceOnly) return;
+    request.hasWaited = true;
+    void this.#commit(() => this.orders.save(order));
   }
 
   #pendingExitsOf({ exitIds = [] }: Order<Data>): Placing<Data>[] {
@@ -367,6 +381,6 @@ function refusalOf(outcome: Outcome): Refusal | undefined {
 function requireWanted({ order, request }: Placing<unknown>): void {
   if (order.request !== request) throw notSent("other", "The order has ended.");
   if (order.mustCancel) throw notSent("other", "The order's session ended before the request was sent.");
-  if (Date.now() - request.sentMs > REQUEST_AGE_MS_MAX)
+  if (!request.hasWaited && Date.now() - request.sentMs > REQUEST_AGE_MS_MAX)
     throw notSent("stale", `The request is older than ${REQUEST_AGE_MS_MAX / 1_000} s, and was not sent.`);
 }

@@ -24,6 +24,8 @@ export interface Asked<Data> {
 export interface Request<Data> extends Asked<Data> {
   readonly type: "place" | "replace" | "cancel";
   readonly sentMs: number;
+  /** OM16: of a reduce-only trigger that has waited for an entry. It is never too old, since that entry may be signed. */
+  hasWaited?: true;
   /** OM1: the transaction in hex, stored before any node sees it. No block up to `height` has it. `part` has this request's slots, if
    *  it shares the transaction (OM17). */
   signed?: { readonly bytes: string; readonly part?: Part | undefined; readonly placement: Placement; readonly height: number };

@@ -31,10 +31,18 @@ export interface Call<Data> {
   readonly group?: object | undefined;
 }
 
-/** Returns the calls that may begin, and the time by which the others may. `due` has all orders with a request. */
-export function arrange<Data>(calls: readonly Call<Data>[], due: Iterable<Order<Data>>): { begun: readonly Call<Data>[]; untilMs: number } {
+interface Arranged<Data> {
+  readonly begun: readonly Call<Data>[];
+  /** The triggers of the other calls, of which the first may begin at `untilMs`. */
+  readonly waiting: readonly Placing<Data>[];
+  readonly untilMs: number;
+}
+
+/** `due` has all orders with a request. */
+export function arrange<Data>(calls: readonly Call<Data>[], due: Iterable<Order<Data>>): Arranged<Data> {
+  const waiting: Placing<Data>[] = [];
   let untilMs = Number.POSITIVE_INFINITY;
-  if (!calls.some(({ all: [first] }) => showsEntry(first))) return { begun: calls, untilMs };
+  if (!calls.some(({ all: [first] }) => showsEntry(first))) return { begun: calls, waiting, untilMs };
   const entries = [...due].flatMap(({ request }) => (request !== undefined && isEntry(request.terms) ? request : []));
   const fresh = new Set(calls.flatMap(({ all }) => all.flatMap(({ request }) => (request.signed === undefined ? request : []))));
   // An entry of an earlier ciphertext may be decrypted after this one.
@@ -50,9 +58,17 @@ export function arrange<Data>(calls: readonly Call<Data>[], due: Iterable<Order<
     const lastMs = request.sentMs + TRIGGER_WAIT_MS_MAX;
     if (Date.now() >= lastMs || !entries.some(({ sentMs }) => sentMs <= request.sentMs)) return call;
     untilMs = Math.min(untilMs, lastMs);
+    waiting.push(first);
     return [];
   });
-  return { begun, untilMs };
+  return { begun, waiting, untilMs };
+}
+
+/** Whether a call that was begun together with `other` must not reach the SDK before it. A request without terms may be an entry. */
+export function mustAwait<Data>({ all: [first], group }: Call<Data>, other: Call<Data>): boolean {
+  if (group !== undefined) return other.group === group;
+  const { terms } = other.all[0].request;
+  return showsEntry(first) && (terms === undefined || isEntry(terms));
 }
 
 /** A trigger that is new or grows. One that only moves says nothing about a new order, and is urgent. */

@@ -48,6 +48,15 @@ interface Pending extends Pick<Sending, "order" | "isSameId"> {
   readonly error: ClientError;
 }
 
+/** A call that has not returned. */
+interface Call {
+  order: KnownOrder;
+  /** It has not reached `send` yet. */
+  isHeld: boolean;
+  readonly ended: Promise<void>;
+  end(): void;
+}
+
 export const KNOWN_MAX = 10_000;
 export const PENDING_MAX = 256;
 
@@ -60,8 +69,7 @@ export class SentOrders {
   readonly entries = new PendingEntries();
   readonly #known = new Map<string, KnownOrder>();
   readonly #pending = new Map<string, Pending>();
-  /** Those whose call has not returned. */
-  readonly #sending = new Map<string, { readonly order: KnownOrder; readonly ended: Promise<void> }>();
+  readonly #sending = new Map<string, Call>();
 
   known(name: OrderName): KnownOrder | undefined {
     return this.#known.get(keyOf(name));
@@ -74,24 +82,46 @@ export class SentOrders {
     if (this.#known.size > KNOWN_MAX) this.#known.delete(this.#known.keys().next().value as string);
   }
 
+  /** OM16: the order is on its way while `waitAndSend` waits, so that no cancel overlooks it. Throws ClientError like `send`. */
+  async hold<Result>(order: KnownOrder, waitAndSend: () => Promise<Result>): Promise<Result> {
+    const call = this.#begin(order);
+    try {
+      return await waitAndSend();
+    } finally {
+      call.end();
+    }
+  }
+
   /** OM1: throws ClientError only if the order can never take effect. */
   async send(sender: Pick<Client, "send">, { order, operations, isSameId, sealed, group, prove }: Sending): Promise<"pending" | "open"> {
     const key = keyOf(order);
-    if (this.#pending.has(key) || this.#sending.has(key)) throw notSent("orderOnItsWay", "has an order with this id on its way.");
-    if (this.#pending.size >= PENDING_MAX)
-      throw notSent("tooManyPending", `has ${PENDING_MAX} orders without a result, and sends no more.`);
-    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    this.#sending.set(key, { order, ended });
+    const held = this.#sending.get(key);
+    const call = held?.isHeld === true ? held : this.#begin(order);
+    Object.assign(call, { order, isHeld: false });
     try {
+      if (this.#pending.size >= PENDING_MAX)
+        throw notSent("tooManyPending", `has ${PENDING_MAX} orders without a result, and sends no more.`);
       const outcome = await outcomeOf(sender.send(operations, { sealed, join: { group }, prove }));
       if (outcome.type === "failed") throw outcome.error;
       if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });
       else this.#pending.set(key, { order, isSameId, error: outcome.error });
       return outcome.type === "executed" ? "open" : "pending";
     } finally {
-      this.#sending.delete(key);
-      end();
+      call.end();
     }
+  }
+
+  #begin(order: KnownOrder): Call {
+    const key = keyOf(order);
+    if (this.#pending.has(key) || this.#sending.has(key)) throw notSent("orderOnItsWay", "has an order with this id on its way.");
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    const end = (): void => {
+      if (this.#sending.get(key) === call) this.#sending.delete(key);
+      resolve();
+    };
+    const call: Call = { order, isHeld: true, ended, end };
+    this.#sending.set(key, call);
+    return call;
   }
 
   /** Follows the pending orders of a subaccount that `isWanted` accepts for up to `waitMs`, and returns those that still have no result. */

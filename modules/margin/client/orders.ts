@@ -22,6 +22,7 @@ import { placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_te
 import { cancelTriggerOf, planChange, planPlacement } from "./planner.ts";
 import { amendedTriggerOf, BRACKET_ID_FIRST, type TriggerAmendment, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
 import { type TriggerView, triggerViewOf } from "./views.ts";
+import { awaitEntries, dropWaiting } from "./waiting_triggers.ts";
 
 export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
   /** The order is cut to the position, so it never opens or reverses one. It needs no margin and has no least value. */
@@ -162,7 +163,7 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const placed = { ...placedOfTrigger({ ...asked, id }, account.subaccount), persists };
   const { operations, after } = planPlacement(placed, { marginVersion: version });
   // OM16: it would give away an encrypted order that is on its way.
-  await context.entries.ended();
+  await awaitEntries(context, { subaccount: account.subaccount, id }, how.signal);
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 
@@ -183,7 +184,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   checkTrigger(next, 0);
   const change = { old: placedOfTrigger(old, subaccount), next: placedOfTrigger(next, subaccount), keepsSize: size === undefined };
   const { operations, after } = planChange({ ...health, orders }, change, { marginVersion, shrinking: false }, {});
-  if (next.size > old.size) await context.entries.ended();
+  if (next.size > old.size) await awaitEntries(context, { subaccount, id }, how.signal);
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 
@@ -212,6 +213,7 @@ export async function cancelTrigger(context: MarginContext, request: MarginReque
   const { id, subaccount: given, ...how } = request;
   wholeNumberOf(id, "id", 2 ** 32);
   const { owner, number: subaccount } = await context.tradedFor({ subaccount: given }, URGENT);
+  dropWaiting(context, { subaccount, id });
   const find = async (read: ReadOptions) =>
     (await context.health({ owner, subaccount }, read))?.triggers.find((each) => each.id === id)?.market;
   function send(market: number, waiting?: WaitOptions): Promise<ProvableReceipt> {
