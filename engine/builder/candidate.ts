@@ -26,11 +26,12 @@ export interface Sources {
   readonly limits: TailLimits;
 }
 
-const SHAPE = "expected { groups, transactions }: a list of lists of transactions, and a list of transactions. build() must not be async";
-
 export function readCandidate(given: unknown, sources: Sources): Candidate | string {
-  const { groups: namedGroups, transactions: namedTail } = Object(given) as Readonly<Record<string, unknown>>;
-  if (!Array.isArray(namedGroups) || !Array.from(namedGroups).every(isHashList) || !isHashList(namedTail)) return SHAPE;
+  const { groups: namedGroups, transactions: namedTail, isPromise } = Object(given) as Readonly<Record<string, unknown>>;
+  if (isPromise === true) return "it is a promise; build() must not be async";
+  if (!Array.isArray(namedGroups) || !Array.from(namedGroups).every(isHashList))
+    return "the field groups is missing, or is not a list of lists of transactions";
+  if (!isHashList(namedTail)) return "the field transactions is missing, or is not a list of transactions";
   if (namedGroups.length > 0 && !sources.canSeal) return "it has groups, but takesGroups is false";
   if (namedGroups.length > BUNDLE_GROUPS_MAX) return `it has ${namedGroups.length} groups, and at most ${BUNDLE_GROUPS_MAX} fit`;
   const groups: (readonly ParsedTransaction[])[] = [];

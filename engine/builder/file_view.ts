@@ -39,8 +39,8 @@ export function callBuild(definition: BuilderDefinition, request: BuildRequest, 
     subaccount: (number) => call("subaccount", number),
   };
   try {
-    const offer = definition.build(block);
-    return offer === undefined ? undefined : named(offer);
+    const offer: unknown = definition.build(block);
+    return offer === undefined || offer === null ? undefined : named(offer);
   } finally {
     isRunning = false;
   }
@@ -48,6 +48,7 @@ export function callBuild(definition: BuilderDefinition, request: BuildRequest, 
 
 /** Anything of another shape becomes null, which the builder then refuses. */
 function named(candidate: unknown): unknown {
+  if (candidate instanceof Promise) return { isPromise: true };
   const { groups, transactions, bid } = Object(candidate) as Readonly<Record<string, unknown>>;
   const hashOf = (each: unknown): unknown => (Object(each) as { readonly hash?: unknown }).hash;
   const hashesOf = (list: unknown): unknown => (Array.isArray(list) ? list.map(hashOf) : null);

@@ -73,8 +73,9 @@ t.test("BF1: simulate names gains and errors, the markets can be read, and nothi
 
 const INVALID: readonly (readonly [name: string, build: (block: BlockToBuild) => unknown, message: RegExp])[] = [
   ["a promise", async () => EMPTY, /must not be async/],
-  ["null", () => null, /expected \{ groups, transactions \}/],
-  ["a list with holes", () => ({ groups: new Array(1), transactions: [] }), /expected \{ groups/],
+  ["a result without groups", () => ({ transactions: [] }), /^the field groups is missing/],
+  ["a result without transactions", () => ({ groups: [] }), /^the field transactions is missing/],
+  ["a list with holes", () => ({ groups: new Array(1), transactions: [] }), /not a list of lists/],
   ["an empty group", () => ({ groups: [[]], transactions: [] }), /groups\[0\] is empty/],
   ["a transaction twice", (block) => ({ groups: [[first(block)]], transactions: [first(block)] }), /nonce \d+ of \w+ is used twice/],
   ["a part of a bundle", (block) => ({ ...EMPTY, groups: [block.bundles[0]?.transactions.slice(1)] }), /a part of a searcher's bundle/],
@@ -99,6 +100,11 @@ for (const [name, build, message] of INVALID) {
     t.equal(builder.status.lastFailure, failures[0]);
   });
 }
+
+t.test("BF1: null makes no bid, and is no failure", async (t) => {
+  const { consider, pending, failures } = start(() => null);
+  t.same([consider(pending), failures], [undefined, []]);
+});
 
 t.test("BF2: groups are refused while the chain has no key", async (t) => {
   const { consider, pending, failures } = start((block) => ({ ...EMPTY, groups: [[first(block)]] }));
