@@ -107,7 +107,7 @@ export const BUILDER: Project = {
 
 | Command | What it does |
 |---|---|
-| \`npm run simulate\` | runs the builder in simulated clusters under faults |
+| \`npm run simulate\` | runs the builder in simulated clusters under faults. Use the testnet to show it orders |
 | \`npm run testnet\` | starts validators, a market and the builder, until \`npx sealstone testnet down\` |
 | \`npm run sandwich\` | runs \`sandwich_builder.ts\` against a trader, with unencrypted and with encrypted orders |
 | \`npm run check\` | checks the types |

@@ -1,15 +1,19 @@
 /** A block builder that backruns. A large limit order empties the book up to its limit, and its remainder then rests at that price. This
  *  builder trades with the remainder in the same block. The order gets no worse a price than it has asked for.
  *
- *  The profit is counted at the prices before the order, so the builder keeps a position until you close it. */
+ *  The builder keeps a position until you close it, and takes the best price before the order as fair. A trader can have placed that
+ *  price itself, and can then take up to NOTIONAL_MAX in each block. Use a price from elsewhere before you run this with real funds. */
 
 import { type BlockToBuild, defineBuilder, type MarketOperation, type PlacedOrder } from "../scripts/entries/engine.ts";
 
 /** As a share of the price: the taker fees of opening and closing. */
 const COSTS = 0.002;
-/** In percent: what the proposer gets of the block's fees, and of the expected profit. */
+/** The largest trade of a block, in the smallest unit of the fee asset: 100 USD on a testnet. */
+const NOTIONAL_MAX = 100_000_000n;
+/** In percent: what the proposer gets of the block's fees. The plain builder bids as much. */
 const FEES_BID = 80n;
-const PROFIT_BID = 25n;
+/** The most that a bid exceeds the simulated gain. Anybody can make the group fail, and this much is paid even then. */
+const TIP_MAX = 100n;
 
 export const builder = defineBuilder({
   name: "backrun",
@@ -25,12 +29,18 @@ export const builder = defineBuilder({
       groups: [...plain.groups, [best.target, block.sign(best.operations)]],
       transactions: plain.transactions.filter((transaction) => transaction !== best.target),
     };
+    const { groups, gain } = block.simulate(candidate);
     // The group fails if the builder's account lacks the funds.
-    if (block.simulate(candidate).groups.some(({ error }) => error !== undefined)) return plain;
-    const bid = (FEES_BID * block.simulate(plain).gain + PROFIT_BID * best.profit) / 100n + 1n;
-    return { ...candidate, bid: bid < block.spendable ? bid : block.spendable };
+    if (groups.some(({ error }) => error !== undefined)) return plain;
+    // The expected profit stays out of the bid, since the order may be cancelled. A deposit of the fee asset makes the gain negative.
+    const abovePlain = (FEES_BID * atLeastZero(block.simulate(plain).gain)) / 100n + 1n;
+    const bid = least(abovePlain, atLeastZero(gain) + TIP_MAX);
+    return { ...candidate, bid: least(bid, block.spendable) };
   },
 });
+
+const atLeastZero = (amount: bigint): bigint => (amount > 0n ? amount : 0n);
+const least = (left: bigint, right: bigint): bigint => (left < right ? left : right);
 
 /** The operations that take what `order` leaves in the book, and their profit in the fee asset. */
 function backrunOf(block: BlockToBuild, order: PlacedOrder): { operations: MarketOperation[]; profit: bigint } | undefined {
@@ -40,8 +50,13 @@ function backrunOf(block: BlockToBuild, order: PlacedOrder): { operations: Marke
   const isBuy = order.side === "buy";
   const levels = block.book(order.market)?.[isBuy ? "asks" : "bids"] ?? [];
   const taken = levels.filter(({ price }) => (isBuy ? price <= order.price : price >= order.price));
-  const size = order.size - taken.reduce((sum, level) => sum + level.size, 0);
-  const edge = Math.abs(order.price - (taken[0]?.price ?? order.price)) - COSTS * order.price;
+  const [fair] = taken;
+  if (fair === undefined) return undefined;
+  const remainder = order.size - taken.reduce((sum, level) => sum + level.size, 0);
+  const lotNotional = BigInt(Math.max(order.price, fair.price)) * BigInt(market.tickValue) * market.quoteGrain;
+  // A price says nothing about more lots than were offered at it.
+  const size = Math.min(remainder, fair.size, Number(NOTIONAL_MAX / lotNotional));
+  const edge = Math.abs(order.price - fair.price) - COSTS * order.price;
   if (size <= 0 || edge <= 0) return undefined;
 
   const asset = isBuy ? market.base : market.quote;
