@@ -256,7 +256,7 @@ export class ClusterRun {
         origins: this.#fixture.unfolded.origins,
         byzantine: this.#cluster.counts.byzantine.map((count) => ({ count })),
         signerFaults: this.#signerFaults?.effects() ?? [],
-        builders: this.#desks.map(({ dishonestBids, failureKinds }) => ({ count: dishonestBids + failureKinds })),
+        builders: this.#desks.map((desk) => desk.counts()),
       }),
     };
   }

@@ -15,6 +15,7 @@ import { composeBid, type Draft } from "../byzantine/compose_bid.ts";
 import type { BuilderPlan } from "../scenario/manifest.ts";
 import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
+import type { BuilderCounts } from "../verdict/effects.ts";
 import { createDeskFile } from "./builder_file.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { Fixture } from "./fixture.ts";
@@ -25,10 +26,7 @@ export interface BuilderDesk {
   submit(group: SearcherGroup): void;
   /** Follows its own node's restarts and finalized blocks. */
   observe(event: TraceEvent): void;
-  /** EF3: the bids that it has sent and an honest builder would not have, or not so late. */
-  readonly dishonestBids: number;
-  /** BF5: in how many ways its file has failed. */
-  readonly failureKinds: number;
+  counts(): BuilderCounts;
   close(): void;
 }
 
@@ -55,6 +53,7 @@ export function createBuilderDesk(parts: {
     .filter((each) => each !== account);
   let groups: SearcherGroup[] = [];
   let sequence = 0;
+  let bids = 0;
   let dishonestBids = 0;
 
   const isByzantine = plan.strategy !== "plain" && plan.strategy !== "aggressive";
@@ -153,6 +152,7 @@ export function createBuilderDesk(parts: {
 
   function offer({ leader }: Opportunity, made: MadeBid | undefined): void {
     if (made === undefined) return;
+    bids++;
     const cluster = parts.cluster();
     cluster.emit({ type: "bidMade", atUs: cluster.scheduler.nowUs, validator: index, leader, ...made });
     cluster.transmit(index, leader, { type: "bid", ...made.offered });
@@ -194,12 +194,7 @@ export function createBuilderDesk(parts: {
 
   return {
     onBuildable,
-    get dishonestBids() {
-      return dishonestBids;
-    },
-    get failureKinds() {
-      return file?.failureKinds.size ?? 0;
-    },
+    counts: () => ({ bids, dishonestBids, failureKinds: file?.failureKinds.size ?? 0 }),
     close: () => file?.close(),
     submit(group) {
       const cluster = parts.cluster();

@@ -4,7 +4,7 @@
 import { describeFault } from "../report/describe_fault.ts";
 import { nameOf } from "../report/words.ts";
 import { byzantineEntriesOf, faultEntriesOf } from "../scenario/entries.ts";
-import type { BuilderStrategyName, Fault, FaultAction, FaultType, Scenario, StrategyName } from "../scenario/manifest.ts";
+import type { BuilderPlan, BuilderStrategyName, Fault, FaultAction, FaultType, Scenario, StrategyName } from "../scenario/manifest.ts";
 import type { SignerFaultType } from "../scenario/signer_plan.ts";
 import { writtenNameOf } from "../scenario/write_fault.ts";
 import type { FaultEffects } from "./verdict.ts";
@@ -18,6 +18,15 @@ export interface EffectCount {
   readonly unit?: string | undefined;
 }
 
+export interface BuilderCounts {
+  /** The bids that it has sent, if it runs a file. */
+  readonly bids: number;
+  /** EF3: those that an honest builder would not have sent, or not so late. */
+  readonly dishonestBids: number;
+  /** BF5: in how many ways its file has failed. */
+  readonly failureKinds: number;
+}
+
 /** Each list has the indices of the manifest's list of that name. A missing item counts 0. */
 export interface EffectCounts {
   readonly faults: readonly (EffectCount | undefined)[];
@@ -25,7 +34,7 @@ export interface EffectCounts {
   readonly origins?: readonly number[];
   readonly byzantine: readonly (EffectCount | undefined)[];
   readonly signerFaults?: readonly (EffectCount | undefined)[];
-  readonly builders?: readonly (EffectCount | undefined)[];
+  readonly builders?: readonly (BuilderCounts | undefined)[];
 }
 
 /** The usual reasons for a count of 0. */
@@ -108,7 +117,7 @@ export const unitOfFault = (action: FaultAction): string => LINK_UNITS[writtenNa
 
 export const unitOfStrategy = (strategy: StrategyName): string => STRATEGY_UNITS[strategy] ?? STRATEGY_UNIT;
 
-/** One item for each written fault, strategy, fault of a signer and Byzantine builder of one cluster, as `clustersOf` gives it. */
+/** One item for each written fault, strategy, fault of a signer and builder that is Byzantine or runs a file, of one cluster of `clustersOf`. */
 export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly FaultEffects[] {
   const { byzantine, signers, builders = [], weights, cluster } = scenario;
   const entries = byzantineEntriesOf(byzantine);
@@ -128,12 +137,11 @@ export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly Fa
       isOptional,
       counted: [counts.signerFaults?.[index]],
     })),
-    ...builders.flatMap(({ strategy, fails, isOptional }, index) => {
-      const row = { path: `builders[${index}]`, isOptional, counted: [counts.builders?.[index]] };
-      if (fails === true) return { ...row, fault: `builder ${weights.length + index} runs a file that fails`, unit: "kinds of failure" };
-      if (HONEST_BUILDERS.includes(strategy)) return [];
-      const fault = `builder ${weights.length + index} plays ${strategy}`;
-      return { ...row, fault, unit: "dishonest bids sent" };
+    ...builders.flatMap((plan, index) => {
+      const effect = effectOfBuilder(plan, counts.builders?.[index] ?? { bids: 0, dishonestBids: 0, failureKinds: 0 });
+      if (effect === undefined) return [];
+      const fault = `builder ${weights.length + index} ${effect.does}`;
+      return { path: `builders[${index}]`, fault, unit: effect.unit, isOptional: plan.isOptional, counted: [effect] };
     }),
   ];
   return rows.map((row) => effectsOfRow(cluster === undefined ? row : { ...row, path: `clusters[${cluster - 1}].${row.path}` }));
@@ -144,6 +152,17 @@ interface Row extends Pick<FaultEffects, "path" | "fault" | "unit"> {
   readonly counted: readonly (EffectCount | undefined)[];
   /** Each of its repeats must have an effect. */
   readonly needsEach?: boolean;
+}
+
+/** Undefined for a built-in honest builder. */
+function effectOfBuilder(
+  { strategy, file, fails }: BuilderPlan,
+  { bids, dishonestBids, failureKinds }: BuilderCounts,
+): (EffectCount & { readonly does: string; readonly unit: string }) | undefined {
+  if (fails === true) return { does: "runs a file that fails", unit: "kinds of failure", count: failureKinds };
+  const reason = failureKinds > 0 ? "its file failed, and it never bid" : "it never bid";
+  if (file !== undefined) return { does: "runs a file", unit: "bids sent", count: bids, reason };
+  return HONEST_BUILDERS.includes(strategy) ? undefined : { does: `plays ${strategy}`, unit: "dishonest bids sent", count: dishonestBids };
 }
 
 function faultRowsOf(faults: readonly Fault[], { faults: counts, origins = [...faults.keys()] }: EffectCounts): readonly Row[] {

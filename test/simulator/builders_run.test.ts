@@ -1,10 +1,13 @@
 /** Whole runs with builders: what they build, that they cost nobody a view, and that blocks keep coming at the pace of a chain that has none. */
 
+import { join } from "node:path";
 import t from "tap";
 import { createBuiltShareChecker, hasTimeForBids } from "../../simulator/checks/built_share.ts";
 import { type ScenarioBuilder, scenario } from "../../simulator/scenario/build.ts";
+import { withBuilderFile } from "../../simulator/scenario/builder_files.ts";
 import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../simulator/scenario/manifest.ts";
 import type { TraceEvent } from "../../simulator/trace/events.ts";
+import { gapsOf } from "../../simulator/verdict/verdict.ts";
 import { readCorpus, runScenario } from "../support/simulator.ts";
 
 const VALIDATORS = 4;
@@ -48,6 +51,17 @@ t.test("SIM6: builders: two honest ones build most blocks once they are register
   t.equal(verdict, undefined);
   t.equal(lostViews, 0);
   for (const point of ["blockBuilt", "bundleFinal", "groupIncluded", "tailFromBuilder"]) t.ok((coverage.get(point) ?? 0) > 0, point);
+});
+
+t.test("EF3: a builder's file that never bids leaves a gap in the verdict, and one that bids leaves none", async (t) => {
+  const fileOf = (body: string): string => `export const builder = { name: "own", build(block) { ${body} } };`;
+  const directory = t.testdir({ "throws.ts": fileOf('throw "on purpose";'), "packs.ts": fileOf("return block.pack();") });
+  const gapsWith = (file: string): readonly string[] => {
+    const made = scenario("own file", { validators: VALIDATORS, workload: { clients: 2, perSecond: 10 }, phases: { faultsMs: 1_500 } });
+    return gapsOf({ checks: [], faults: runScenario(withBuilderFile(made.build(), join(directory, file))).faults });
+  };
+  t.same(gapsWith("throws.ts"), ["builders[0] (builder 4 runs a file) had no effect: its file failed, and it never bid"]);
+  t.same(gapsWith("packs.ts"), []);
 });
 
 t.test("createBuiltShareChecker: counts proposals from the first bid on, in the scenarios that are written for it", async (t) => {

@@ -68,7 +68,9 @@ function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<Effec
   return {
     byzantine: byzantine.map((role) => ({ count: sumIn(nodes, idsOf(role)) })),
     builders: nodes.slice(weights.length).map((node) => ({
-      count: readEffectCount(node, "unheldBids") + new Set(readBuilderFailures(node).map(({ kind }) => kind)).size,
+      bids: readEffectCount(node, "bids"),
+      dishonestBids: readEffectCount(node, "unheldBids"),
+      failureKinds: new Set(readBuilderFailures(node).map(({ kind }) => kind)).size,
     })),
   };
 }

@@ -5,8 +5,8 @@ import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, wr
 import { join } from "node:path";
 import type { CountingFeed, FaultFeed } from "./in_force.ts";
 
-/** The id of a fault in force, or the name of a builder's strategy. */
-export type CountName = number | "unheldBids";
+/** The id of a fault in force, or a kind of a builder's bids. */
+export type CountName = number | "bids" | "unheldBids";
 
 export interface EffectCounter {
   count(name: CountName, more?: number): void;

@@ -1,19 +1,21 @@
 /** Records a real builder's bids as it sends them, with the content of their bundles, which nobody else knows until they are decrypted.
  *  It does not change the builder's behaviour. */
 
+import { dirname } from "node:path";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { BundleInside } from "../../simulator/trace/events.ts";
 import { decodeBundle } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
+import { createEffectCounter } from "../faults/effect_counts.ts";
 import { withInstead } from "../faults/instead.ts";
 import { nowUs } from "./now.ts";
 import { createTraceWriter, TRACE_FILES_LIMITS } from "./trace_files.ts";
 import { eventToText } from "./trace_text.ts";
 
 export interface BidRecorderOptions {
-  /** The directory for this builder's trace events. */
+  /** The directory for this builder's trace events, inside its own. */
   readonly directory: string;
   /** The builder's node index, which follows those of the validators. */
   readonly node: number;
@@ -25,6 +27,7 @@ const SEALED_MAX = 1_024;
 export function withBidTrace(parts: Partial<ReplaceableParts>, { directory, node }: BidRecorderOptions): Partial<ReplaceableParts> {
   const { wrapMachine, openNetwork = createNetwork } = parts;
   const writer = createTraceWriter(directory, TRACE_FILES_LIMITS);
+  const effects = createEffectCounter(dirname(directory));
   /** Plaintexts by their ciphertext. */
   const sealed = createBoundedMap<string, Uint8Array>(SEALED_MAX);
 
@@ -46,6 +49,7 @@ export function withBidTrace(parts: Partial<ReplaceableParts>, { directory, node
             const { type: _, ...offered } = message;
             const inside = insideOf(offered.bid.bundle);
             writer.write(eventToText({ type: "bidMade", atUs: nowUs(), validator: node, leader: to, offered, inside }));
+            effects.count("bids");
           }
           network.send(to, message);
         },

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import type { Machine, ReplaceableParts } from "../../../node/machine/machine.ts";
+import { readEffectCount } from "../../../testnet/faults/effect_counts.ts";
 import { withBidTrace } from "../../../testnet/trace/bid_recorder.ts";
 import { createTraceReader } from "../../../testnet/trace/trace_reader.ts";
 import { encodeBundle } from "../../../types/blocks/bid.ts";
@@ -13,8 +14,9 @@ import type { Message } from "../../../types/message.ts";
 import { ALL_SAMPLES } from "../../simulator/report/sample_events.ts";
 
 t.test("TN11: withBidTrace: every bid as it leaves, with what was sealed into its bundle", async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), "bids-"));
-  t.teardown(() => rm(directory, { recursive: true, force: true }));
+  const own = await mkdtemp(join(tmpdir(), "bids-"));
+  const directory = join(own, "facts");
+  t.teardown(() => rm(own, { recursive: true, force: true }));
   const sample = ALL_SAMPLES.find((event) => event.type === "bidMade");
   if (sample === undefined) throw new Error("there is one");
   const sent: Message[] = [];
@@ -32,6 +34,7 @@ t.test("TN11: withBidTrace: every bid as it leaves, with what was sealed into it
   const bids = [ciphertext, new Uint8Array(0), new Uint8Array([9])].map(bidWith);
   for (const bid of bids) network?.send(ValidatorIndex.of(2), bid);
   t.same(sent, bids, "nothing is changed");
+  t.equal(readEffectCount(own, "bids"), 3);
 
   const reported = [...createTraceReader([directory], { removesFiles: false }).read(Number.POSITIVE_INFINITY)];
   t.match(reported, [

@@ -23,7 +23,10 @@ export function findSoakMistakes(options: Pick<SoakOptions, "scenarios" | "lasts
   const count = rounds
     .flatMap(({ scenario }) => clustersOf(scenario))
     .reduce((sum, { faults, phases }) => faults.reduce((own, fault) => own + occurrencesOf(fault, phases.faultsMs), sum), 0);
-  const isCalm = scenarios.flatMap(clustersOf).every((each) => effectsOf(each, { faults: [], byzantine: [] }).length === 0);
+  const isCalm = scenarios.flatMap(clustersOf).every((each) => {
+    const builders = (each.builders ?? []).filter(({ file }) => file === undefined);
+    return effectsOf({ ...each, builders }, { faults: [], byzantine: [] }).length === 0;
+  });
   return [
     ...scenarios.flatMap((scenario) => clustersOf(scenario).flatMap(mistakesOf)),
     ...[clusterMismatch(scenarios)].filter((mismatch) => mismatch !== undefined),
