@@ -48,7 +48,7 @@ export function callBuild(definition: BuilderDefinition, request: BuildRequest, 
 
 /** Anything of another shape becomes null, which the builder then refuses. */
 function named(candidate: unknown): unknown {
-  if (candidate instanceof Promise) return { isPromise: true };
+  if (typeof (Object(candidate) as { readonly then?: unknown }).then === "function") return { isPromise: true };
   const { groups, transactions, bid } = Object(candidate) as Readonly<Record<string, unknown>>;
   const hashOf = (each: unknown): unknown => (Object(each) as { readonly hash?: unknown }).hash;
   const hashesOf = (list: unknown): unknown => (Array.isArray(list) ? list.map(hashOf) : null);
