@@ -7,6 +7,7 @@ import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { unanswered } from "../../../client/modules/failures.ts";
 import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
 import { ALICE, ISSUER } from "../../../test/ledger/ledger_fixture.ts";
+import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 
@@ -36,10 +37,12 @@ const reported = () => ({
 function fixtureOf({ node = reported(), send = async () => RECEIPT, resume = async () => RECEIPT, held = undefined, watch = undefined }) {
   const answer = (value: unknown) => async () => ({ ok: true, value });
   const listed = { markets: node.markets, assets: node.traded, feeLevels: [], orderUnitsMin: 10, version: 2 };
+  const funds = assets.map(({ asset }) => ({ asset, available: 10n ** 30n }));
   const rpc = {
     catalog: answer(catalogOf({ feeAsset: 1, assets: node.assets }, listed)),
     agent: answer(undefined),
     subaccount: answer(held),
+    call: answer({ height: 1, lastMarket: node.markets.length, hasShards: false, prices: [], subaccount: held, funds }),
     book: answer({ bids: [], asks: [] }),
     account: answer({ available: 10n ** 30n }),
     order: () => Promise.reject(new Error("no index")),
@@ -54,7 +57,7 @@ function fixtureOf({ node = reported(), send = async () => RECEIPT, resume = asy
     },
     async send(operations, { onFollowed }) {
       signed.push(operations);
-      onFollowed?.({ bytes: new Uint8Array() });
+      onFollowed?.({ bytes: Uint8Array.of(TRANSACTION_KINDS.open) });
       return send();
     },
     resume,
@@ -86,7 +89,7 @@ t.test("CL21: a node cannot change the assets and markets that the genesis lists
   t.match(await fixtureOf({ node: renamed }).venue.sell({ ...ORDER, market: "WETH/USD" }), { market: 3 }, "later changes are believed");
 });
 
-t.test("CL21: an order is signed again only after a proof that it failed", async (t) => {
+t.test("CL21: an unencrypted order is signed again only after a proof that it failed", async (t) => {
   const failing = (proven: string) => () =>
     Promise.reject(new ClientError("failed", { type: "executed", reason: "freeTooLow", advice: ".", receipt: { ...RECEIPT, proven } }));
   const cases = [
