@@ -8,6 +8,8 @@ import { isShipped } from "../package/links.ts";
 import { type Finding, folderOf, type MarkdownFile, type Project, type SourceFile, walk } from "./project.ts";
 
 const SPECIFICATION = "SPEC.md";
+/** It may only say how today's rules differed, and then defines none. */
+const EARLIER_SPECIFICATION = "/earlier/SPEC.md";
 const PROSE_COLUMNS_MAX = 100;
 
 const LINK = /!?\[[^\]]*\]\(\s*<?([^)\s>]+)>?[^)]*\)/g;
@@ -106,7 +108,8 @@ function checkRules(project: Project): Finding[] {
   const isSpecification = ({ path }: MarkdownFile): boolean => posix.basename(path) === SPECIFICATION;
   const findings = project.documents.filter(isSpecification).flatMap((document): Finding[] => {
     const rules = readRules(document);
-    if (rules.length === 0) return [{ path: document.path, line: 1, rule: "rule-id", message: "no rule (**R1 …**) found" }];
+    if (rules.length === 0 && !document.path.endsWith(EARLIER_SPECIFICATION))
+      return [{ path: document.path, line: 1, rule: "rule-id", message: "no rule (**R1 …**) found" }];
     return rules.flatMap((rule) => {
       const other = first.get(rule.id);
       if (other !== undefined) return [findingAt(rule, `${rule.id} is taken: ${other.path}:${other.line}`)];

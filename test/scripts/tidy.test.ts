@@ -348,8 +348,8 @@ check([
     findings: ["docs/a.md:3 rule-id"],
   },
   {
-    title: "a specification without rules is refused",
-    files: { "ledger/SPEC.md": "# Ledger\n", "ledger/a.ts": "" },
+    title: "a specification without rules is refused, unless it is one of earlier rules",
+    files: { "ledger/SPEC.md": "# Ledger\n", "ledger/earlier/SPEC.md": "# Ledger\n", "ledger/a.ts": "" },
     findings: ["ledger/SPEC.md:1 rule-id"],
   },
 ]);
