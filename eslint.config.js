@@ -26,7 +26,7 @@ export default [
       "scripts/**/*.ts",
       "client/dashboard/**/*.tsx",
     ],
-    ignores: ["modules/*/test/**", "modules/*/state/**", "modules/*/earlier/**", ...RELEASED_PATHS],
+    ignores: ["modules/*/test/**", "modules/*/state/**", "modules/*/earlier/**", "modules/options/portfolio/**", ...RELEASED_PATHS],
     languageOptions: { parser: tseslint.parser, parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     plugins: { "@typescript-eslint": tseslint.plugin },
     rules: { "@typescript-eslint/no-floating-promises": "error", "@typescript-eslint/no-misused-promises": "error" },

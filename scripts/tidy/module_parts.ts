@@ -5,6 +5,7 @@ export type ModulePart = "list" | "api" | "state" | "client" | "browser" | "node
 const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
   state: "state",
   earlier: "state",
+  portfolio: "state",
   client: "client",
   panel: "browser",
   node: "node",

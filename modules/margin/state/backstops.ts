@@ -3,7 +3,7 @@
 import { HALVINGS_MAX, OVERDUE_EXTRA_PPM, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM, sumOf } from "./numbers.ts";
 import type { Pool } from "./pool.ts";
-import type { Account, Contract, Position } from "./records.ts";
+import type { Account, Contract, Position, SeriesRules } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import {
@@ -25,7 +25,6 @@ import {
   initialPpmAt,
   isLarge,
   isOpenToTakeover,
-  maintenanceAfterLiquidation,
   maintenanceOf,
   positionsMaintenanceOf,
   type Target,
@@ -174,6 +173,7 @@ function restoringPpmOf({ context }: Store, account: Account, value: number): nu
 
 /** X153: the perpetuals of a portfolio in which a liquidation order would lower its maintenance margin. */
 function relievingPerpetualsOf({ context }: Store, account: Account): Contract[] {
+  const { maintenanceAfterLiquidation } = account.rules as SeriesRules;
   const perpetuals = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive && contract.rules === undefined);
   context.work.charge((perpetuals.length + 1) * valuationWorkOf(account));
   const maintenance = positionsMaintenanceOf(account);

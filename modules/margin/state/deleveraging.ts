@@ -8,10 +8,10 @@ import { emitClosed } from "./events.ts";
 import { mulDivFloor, smallest, sumOf } from "./numbers.ts";
 import { endStaleOrders } from "./orders.ts";
 import { takeDeleveraging } from "./passes.ts";
-import { type Account, type Contract, type Position, STATUS } from "./records.ts";
+import type { Account, Contract, Position, SeriesRules } from "./records.ts";
 import { SLOTS } from "./slot_set.ts";
 import type { Store } from "./store.ts";
-import { equityOf, lossOf, netLossesOf, positionValueOf, watchedEquityOf } from "./valuation.ts";
+import { equityOf, positionValueOf, watchedEquityOf } from "./valuation.ts";
 
 /** X163: returns count in steps of 2^-16, and those above 2,048 are equal, which keeps a key exact. */
 const RETURN_SCALE = 2 ** 16;
@@ -26,35 +26,15 @@ export interface Cuts {
 /** Returns whether the contract's fund had to be deleveraged. */
 export function deleverageIfBelowFloor(store: Store, contract: Contract, cuts: Cuts): boolean {
   const fund = store.fundOf(contract);
-  if (fund.isPortfolio) return deleveragePortfolio(store, fund, contract.floor, cuts);
+  if (fund.isPortfolio)
+    return (fund.rules as SeriesRules).deleverageFund(fund, contract.floor, (position, cut) => deleverage(store, position, cut, cuts));
   const position = fund.positionIn(contract) as Position;
-  if (position.size === 0 || fund.cash + positionValueOf(position, contract.watched) >= contract.floor) return false;
+  if (position.size === 0) return false;
+  // Covered series pass through the fund while they settle.
+  const equity = fund.isCovered ? watchedEquityOf(fund) : fund.cash + positionValueOf(position, contract.watched);
+  if (equity >= contract.floor) return false;
   deleverage(store, position, { total: Math.abs(position.size), spare: Math.max(0, equityOf(fund) - contract.floor) }, cuts);
   return true;
-}
-
-/** Closes the unhedged lots of a fund that holds series, if it would fall below its floor (X99). Closing a position that gains would
- *  spare its other side a loss, at the expense of the winners. Returns whether the fund had anything to close. */
-function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: Cuts): boolean {
-  if (watchedEquityOf(fund) >= floor) return false;
-  const positions = fund.positions.filter(({ size, contract }) => size !== 0 && contract.status !== STATUS.settling);
-  const { changes } = store.context;
-  const losses = netLossesOf(positions, changes);
-  const loss = sumOf(losses);
-  const spare = Math.max(0, equityOf(fund) - floor);
-  for (const [index, position] of positions.entries()) {
-    const netLoss = losses[index] as number;
-    const total = changes.hedgesOffsetLosses ? unhedgedLotsOf(position, netLoss) : Math.abs(position.size);
-    if (total > 0) deleverage(store, position, { total, spare: loss === 0 ? 0 : mulDivFloor(spare, netLoss, loss) }, cuts);
-  }
-  return changes.hedgesOffsetLosses ? loss > 0 : positions.length > 0;
-}
-
-/** The lots that cause a position's net loss: ⌈lots · net loss / loss⌉. */
-function unhedgedLotsOf(position: Position, netLoss: number): number {
-  const lots = Math.abs(position.size);
-  const loss = lossOf(position);
-  return netLoss === 0 ? 0 : lots - mulDivFloor(lots, loss - netLoss, loss);
 }
 
 /** Closes `total` lots of a fund against the other side, which shares `spare`. Some stay if `cuts.max` holders have too few lots (X131). */

@@ -337,13 +337,8 @@ function passesMarginTest(side: Side, contract: Contract, size: number, price: n
 const closesNearMark = (side: Side, contract: Contract, size: number, price: number): boolean =>
   size <= side.reducible && (side.isSell ? contract.price.mark - price : price - contract.price.mark) <= discountOf(contract);
 
-/** X151: such a fill must not use the margin of a debt for the positions that stay. */
-function removesHedge({ account, changes, isSell }: Side, contract: Contract, size: number): boolean {
-  const { rules } = account;
-  if (rules === undefined || !changes.fillsKeepInitial) return false;
-  const legs = [{ contract, lots: isSell ? -size : size }];
-  return rules.initialOf(account, legs, "withoutOrders") > rules.initialOf(account, NO_LEGS, "withoutOrders");
-}
+const removesHedge = ({ account, changes, isSell }: Side, contract: Contract, size: number): boolean =>
+  changes.fillsKeepInitial && account.rules?.removesHedge(account, { contract, lots: isSell ? -size : size }) === true;
 
 /** X109, X110: what is left of `equity`, that after a fill, for the margin of positions. -1 if the pool does not lend what the fill needs. */
 function equityBesideDebt(side: Side, collateral: Collateral, equity: number): number {

@@ -27,7 +27,6 @@ import {
   healthRankOf,
   isLarge,
   liquidationSizeOf,
-  maintenanceAfterLiquidation,
   maintenanceMargin,
   maintenanceOf,
   positionsMaintenanceOf,
@@ -210,7 +209,7 @@ function weightedPositionsOf(account: Account): { contract: Contract; size: numb
   return account.positions.flatMap((position) => {
     const { contract, size } = position;
     if (size === 0 || !contract.isActive || contract.isOption) return [];
-    const weight = account.isPortfolio ? whole - maintenanceAfterLiquidation(position) : maintenanceMargin(contract, size);
+    const weight = account.rules ? whole - account.rules.maintenanceAfterLiquidation(position) : maintenanceMargin(contract, size);
     return weight > 0 ? { contract, size, weight } : [];
   });
 }

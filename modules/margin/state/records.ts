@@ -52,6 +52,8 @@ export class Contract implements Row {
   rules: SeriesRules | undefined = undefined;
   perpetual: Contract = this;
   isOption = false;
+  /** A series whose expiry has a ceiling. Its holders can pay at every settlement price. */
+  isCovered = false;
   /** X152: a series that counts in the open interest of its perpetual, its part of that in scaled base units; in a perpetual, their sum. */
   isShared = false;
   counted = 0;
@@ -179,8 +181,9 @@ export class Account implements Row {
   agedNotional = 0;
   mode: number = MODE.cross;
   isCalled = false;
-  /** Set while it is a portfolio, which is an account with lots or orders in a series. */
+  /** Set while it has lots or orders in a series. If all of those are covered, nothing is ever due for it. Otherwise it is a portfolio. */
   rules: SeriesRules | undefined = undefined;
+  isCovered = false;
   /** X67: its owner only trades with it. */
   isVault = false;
   /** X38: set while it has any. */
@@ -194,7 +197,7 @@ export class Account implements Row {
   }
 
   get isPortfolio(): boolean {
-    return this.rules !== undefined;
+    return this.rules !== undefined && !this.isCovered;
   }
 
   get isFund(): boolean {
@@ -203,7 +206,7 @@ export class Account implements Row {
 
   /** X41: no bound on the prices of its perpetuals tells when something is due, so it is valued at every change of a price. */
   get isScanned(): boolean {
-    return this.rules !== undefined || this.collateral !== undefined;
+    return this.isPortfolio || this.collateral !== undefined;
   }
 
   positionIn(contract: Contract): Position | undefined {
@@ -355,4 +358,9 @@ export interface SeriesRules {
   coveredLots(account: Account, contract: Contract, order: Order): number | undefined;
   passesMarginTest(fill: Fill): boolean;
   capLotsOf(series: Contract): number;
+
+  /** These three are asked only of a portfolio (X151, X98, X99). `close` deleverages `total` lots, whose other side shares `spare`. */
+  removesHedge(account: Account, leg: Leg): boolean;
+  maintenanceAfterLiquidation(position: Position): number;
+  deleverageFund(fund: Account, floor: number, close: (position: Position, cut: Record<"total" | "spare", number>) => void): boolean;
 }

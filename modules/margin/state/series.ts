@@ -10,7 +10,7 @@ export class SeriesList {
   rules: SeriesRules | undefined;
   /** By market. */
   all: readonly Contract[] = [];
-  /** The slots of the accounts, other than funds, that have lots or orders in a series. */
+  /** The slots of the portfolios, other than funds. */
   readonly holders = new Set<number>();
   /** The slots of the accounts that were read before `rules` came, and lack their positions in series. */
   readonly unread = new Set<number>();
@@ -41,7 +41,8 @@ export class SeriesList {
   /** Call when the account has gained or lost a position in a series. */
   noteHolder(account: Account): void {
     account.rules = account.positions.some(({ contract }) => contract.rules !== undefined) ? this.rules : undefined;
-    if (account.rules === undefined || account.isFund) this.holders.delete(account.slot);
+    account.isCovered = account.rules !== undefined && account.positions.every(({ contract }) => contract.isCovered || !contract.rules);
+    if (!account.isPortfolio || account.isFund) this.holders.delete(account.slot);
     else this.holders.add(account.slot);
   }
 }

@@ -30,7 +30,7 @@ export * from "./collateral.ts";
 export { emitClosed } from "./events.ts";
 export { checkExposure } from "./exposure.ts";
 export { isDepositValid, openFund } from "./listing.ts";
-export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
+export { isProductBelow, mulDivFloor, PPM, rateCeil, sumOf } from "./numbers.ts";
 export { endOrders } from "./orders.ts";
 export type { Pool } from "./pool.ts";
 export { checkLoss } from "./profits.ts";

@@ -157,12 +157,6 @@ export function discountOf({ price, maintenancePpm, isOption, forward }: Contrac
 export const liquidationSizeOf = ({ pool, notional }: Contract, lots: number): number =>
   Math.min(lots, Math.max(Math.ceil(lots / LIQUIDATION_SLICES), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
 
-/** X98: the maintenance margin of an account with series after a liquidation order has filled in this position. */
-export function maintenanceAfterLiquidation({ account, contract, size }: Position): number {
-  const lots = -Math.sign(size) * liquidationSizeOf(contract, Math.abs(size));
-  return account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? 0;
-}
-
 /** The maintenance margin after a trade that leaves this equity, with that of the debt. */
 export function maintenanceAfterTrade(account: Account, leg: Leg, equity: number): number {
   const { rules, collateral } = account;
@@ -224,4 +218,11 @@ export function netLossesOf(positions: readonly Position[], changes: Changes): n
     gains.set(perpetual, Math.max(0, -net));
     return Math.max(0, net);
   });
+}
+
+/** The lots that cause a position's net loss: ⌈lots · net loss / loss⌉. */
+export function unhedgedLotsOf(position: Position, netLoss: number): number {
+  const lots = Math.abs(position.size);
+  const loss = lossOf(position);
+  return netLoss === 0 ? 0 : lots - mulDivFloor(lots, loss - netLoss, loss);
 }

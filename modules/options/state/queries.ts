@@ -5,10 +5,10 @@ import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { type Contract, equityOf, initialOf, maintenanceOf, mulDivFloor, type Position } from "../../margin/state/service.ts";
 import type { options } from "../api.ts";
+import { scenarioLossesOf } from "../portfolio/requirements.ts";
+import { movePpmOf } from "../portfolio/scenarios.ts";
 import { decodeWords, LISTED_VAULTS_MAX } from "../wire/series.ts";
 import type { ExpiryKey, Parts } from "./context.ts";
-import { scenarioLossesOf } from "./portfolio.ts";
-import { movePpmOf } from "./scenarios.ts";
 import { type Expiry, expiriesOf, expiryKeyOf, Series } from "./series.ts";
 import { coverOf, findVault, type Vault, vaultAt } from "./vaults.ts";
 

@@ -1,25 +1,16 @@
-/** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). Margin itself liquidates
- *  them (X98) and passes them to its funds (X99). */
+/** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). */
 
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import {
-  type Account,
-  type Contract,
-  equityOf,
-  LOTS_MAX,
-  openInterestValueOf,
-  type SeriesRules,
-  STATUS,
-} from "../../margin/state/service.ts";
+import { type Account, type Contract, LOTS_MAX, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
-import { separateCapLeftOf } from "../earlier/separate_cap.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
-import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
+import { findPortfolioError, lotsBelowCapOf, reserveOf } from "../portfolio/bounds.ts";
+import { displaceSmallAccounts } from "../portfolio/displacement.ts";
+import { deleverageFund, maintenanceAfterLiquidation } from "../portfolio/liquidation.ts";
+import * as portfolio from "../portfolio/requirements.ts";
 import type { Parts } from "./context.ts";
-import { displaceSmallAccounts } from "./displacement.ts";
 import { endSecond, planMoves } from "./marks.ts";
-import * as portfolio from "./portfolio.ts";
 import { readSeries, type Series, saveSeries } from "./series.ts";
 import { vaultAllowsFill, vaultAt, vaultCoveredLots, vaultRefusalOf } from "./vaults.ts";
 
@@ -34,7 +25,7 @@ export function createRules(parts: Parts): SeriesRules {
     planMoves: (perpetuals) => planMoves(parts, perpetuals),
     endSecond() {
       endSecond(parts);
-      displaceSmallAccounts(parts);
+      if (parts.store.series.holders.size > 0) displaceSmallAccounts(parts);
     },
     // X67: a vault's cash covers all that it can lose.
     maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
@@ -47,6 +38,9 @@ export function createRules(parts: Parts): SeriesRules {
       account.isVault ? vaultCoveredLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
     passesMarginTest: (fill) => (fill.account.isVault ? vaultAllowsFill(fill) : portfolio.passesMarginTest(fill, parts.context.changes)),
     capLotsOf: (series) => capLotsOf(parts, series),
+    removesHedge: portfolio.removesHedge,
+    maintenanceAfterLiquidation,
+    deleverageFund: (fund, floor, close) => deleverageFund(parts, fund, floor, close),
   };
   return rules;
 }
@@ -61,28 +55,11 @@ function refusalOf(parts: Parts, account: Account, series: Series, order: { read
   return account.isVault ? vaultRefusalOf(parts, account, series, order) : 0;
 }
 
-function findPortfolioError({ store, limits }: Parts, account: Account): "noRoom" | "marginTooLow" | undefined {
-  if (account.rules !== undefined) return undefined;
-  if (store.series.holders.size >= limits.portfoliosMax) return "noRoom";
-  return equityOf(account) < PORTFOLIO_UNITS_MIN * account.pool.unit ? "marginTooLow" : undefined;
-}
-
-/** X97: a withdrawal must leave the net value of the options, which only a model has priced, and at least the minimum equity. */
-function reserveOf({ positions, pool }: Account): number {
-  let value = 0;
-  for (const { contract, size } of positions) if (contract.isOption) value += size * contract.price.lotValue;
-  return Math.max(value, PORTFOLIO_UNITS_MIN * pool.unit);
-}
-
-function capLotsOf({ store }: Parts, series: Contract): number {
-  const { pool, listing, longs, notional } = series;
+function capLotsOf(parts: Parts, series: Contract): number {
+  const { pool, longs, notional } = series;
   let assetCapacity = NOTIONAL_MAX;
-  for (const other of store.series.all) if (other.longs !== 0 && other.pool === pool) assetCapacity -= other.longs * other.notional;
-  // Series share the cap on open interest with their perpetual (X152).
-  const ownLots = series.isShared
-    ? (listing.capUnits * pool.unit - openInterestValueOf(series, longs)) / series.weight
-    : separateCapLeftOf(store, series) / notional;
-  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetCapacity / notional))));
+  for (const other of parts.store.series.all) if (other.longs !== 0 && other.pool === pool) assetCapacity -= other.longs * other.notional;
+  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(lotsBelowCapOf(parts, series), assetCapacity / notional))));
 }
 
 /** The keys of an ordered table whose key is one word. */

@@ -31,6 +31,8 @@ export const lotNotionalOf = (contract: Contract): bigint => max(forwardOf(contr
 /** Defined while the account has lots or orders in a series. */
 export const rulesOf = ({ positions }: Account): SeriesRules | undefined =>
   positions.find(({ contract }) => contract.series !== undefined)?.contract.series?.rules;
+export const isCovered = ({ mode, positions }: Account): boolean =>
+  mode !== "fund" && positions.some(({ contract }) => contract.series?.ceiling !== undefined);
 export const discountOf = (contract: Contract): bigint =>
   isOption(contract) ? min(contract.mark / 4n, forwardOf(contract) / 400n) : (contract.mark * maintenanceRateOf(contract)) / (2n * MILLION);
 /** X54: the band of an option is the initial rate of its forward. */

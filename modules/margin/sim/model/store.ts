@@ -98,6 +98,8 @@ export interface Series {
   readonly expiryMs: number;
   readonly kind: "future" | "call" | "put";
   readonly strike: bigint;
+  /** The highest settlement price of a covered series. */
+  readonly ceiling?: bigint | undefined;
   readonly rules: SeriesRules;
 }
 

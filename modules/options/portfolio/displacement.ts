@@ -13,11 +13,11 @@ import {
   POSITION_WORK,
   PPM,
 } from "../../margin/state/service.ts";
+import type { Parts } from "../state/context.ts";
+import { Series } from "../state/series.ts";
+import { endRound } from "../state/vaults.ts";
 import { price as blackPrice } from "../wire/black.ts";
 import { PORTFOLIO_UNITS_MIN, YEAR_SECONDS } from "../wire/series.ts";
-import type { Parts } from "./context.ts";
-import { Series } from "./series.ts";
-import { endRound } from "./vaults.ts";
 
 export function displaceSmallAccounts(parts: Parts): void {
   const { store, limits } = parts;

@@ -2,8 +2,8 @@
 
 import { type Contract, PPM, type Price } from "../../margin/state/service.ts";
 import { FALL_PPM_MAX, MOVE_PPM_MIN } from "../limits.ts";
+import type { Series, SeriesPrice } from "../state/series.ts";
 import { ln, priceAt, sqrt } from "../wire/black.ts";
-import type { Series, SeriesPrice } from "./series.ts";
 
 /** The move of each scenario in halves of the underlying's move, and the factor of its volatility. */
 const HALVES = [-2, -2, -1, -1, 0, 0, 1, 1, 2, 2, -6, 6] as const;

@@ -4,9 +4,9 @@ import type { Changes } from "../../../types/revisions.ts";
 import type { Account, Contract, Fill, Leg, Order, Price } from "../../margin/state/service.ts";
 import * as margin from "../../margin/state/service.ts";
 import { SOLD_PPM } from "../limits.ts";
+import type { Series, SeriesPrice } from "../state/series.ts";
 import { addLinear, addOption, CURVE_LENGTH, peakLossOf } from "./curve.ts";
 import { lotLossesOf, SCENARIOS, worstLossOf } from "./scenarios.ts";
-import type { Series, SeriesPrice } from "./series.ts";
 
 const { NO_LEGS, PPM, STATUS } = margin;
 
@@ -97,6 +97,10 @@ export function passesMarginTest(fill: Fill, changes: Changes): boolean {
   // Without equity h is 0 and cannot fall, so the margin must not rise either.
   return after <= before && !margin.isProductBelow(equityAfter, before, equity, after);
 }
+
+/** X151: such a fill must not use the margin of a debt for the positions that stay. */
+export const removesHedge = (account: Account, leg: Leg): boolean =>
+  initialOf(account, [leg], "withoutOrders") > initialOf(account, NO_LEGS, "withoutOrders");
 
 /** The account's loss on one underlying in each scenario. Empty unless it has options there. */
 export function scenarioLossesOf({ positions }: Account, perpetual: Contract): number[] {

@@ -5,11 +5,11 @@
 
 import { PPM } from "../../margin/state/service.ts";
 import { DECAY_SECONDS } from "../limits.ts";
+import type { Scenarios, Series, SeriesPrice } from "../state/series.ts";
 import { normalCdf, priceAt, sqrt } from "../wire/black.ts";
 import { YEAR_SECONDS } from "../wire/series.ts";
 import { volatilityPpmAt } from "../wire/surface.ts";
 import { scenarioPriceOf } from "./scenarios.ts";
-import type { Scenarios, Series, SeriesPrice } from "./series.ts";
 
 /** For each point, a scenario with its move: −3, −1, −½, 0, ½, 1 and 3 moves. */
 const POINTS = [10, 0, 2, 4, 6, 8, 11] as const;
