@@ -190,6 +190,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A trader's own open orders, such as eight reduce-only ones, or its liquidation can keep it from closing a position.",
   },
+  oneHeaderAfterSealed: {
+    revision: 3,
+    modules: ["kernel"],
+    without: "Up to three empty blocks follow each block with sealed transactions, and the next order waits behind them.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

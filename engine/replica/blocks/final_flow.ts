@@ -211,8 +211,11 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   noteBuilt(context, executed);
   const { sealedCount, executedHeight } = next.header;
   // CL32: the senders of sealed transactions wait for proofs of their results.
-  const isProofDue = sealedCount > 0 && context.application.query("changesAt", executedHeight).headersAfterSealed;
-  if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(next.header.height);
+  const changes = sealedCount > 0 ? context.application.query("changesAt", executedHeight) : undefined;
+  const isProofDue = changes?.headersAfterSealed === true;
+  const isOwnStateKept = changes?.oneHeaderAfterSealed === true && !applied.isHeaderRequested;
+  const named = isOwnStateKept ? next.header.height : Height.next(next.header.height);
+  if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(named);
   const { sealing, quotes } = context;
   sealing?.lanes.execute(next.blockHash);
   // SP7: a row that waits is in no pool (M2), so it matters only if something else of its sender does.

@@ -39,8 +39,7 @@ export interface PendingWork {
   noteViewLost(view: View): void;
   /** Whether a block up to this view has content that is not final. */
   hasUnfinalContent(view: View): boolean;
-  /** MK31: there is work until the tip names a state after this height. A node cannot know which state a header will name, and often
-   *  keeps another one for proofs, so the first header that names this height may be of no use to it. */
+  /** MK31: there is work until the tip names the state of this height, or a later one. */
   requestHeader(height: Height): void;
   /** What the blocks from the tip down to the head carry. */
   carriedByTip(finalHash: BlockHash): Carried;
@@ -146,7 +145,7 @@ export function createPendingWork(sources: Sources): PendingWork {
   function isHeaderAwaited(): boolean {
     if (requestedHeight === undefined) return false;
     const named = tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight;
-    return (named ?? heads.executedHeight - 1) <= requestedHeight;
+    return (named ?? heads.executedHeight - 1) < requestedHeight;
   }
 
   return {

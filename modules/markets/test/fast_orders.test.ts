@@ -61,10 +61,8 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
   t.match(bought, { status: "filled", receipt: { proven: "result", status: { lane: "sealed" } } });
   t.equal(asked.filter((path) => path.includes("/orders/")).length, 1);
   const { height, hash } = bought.receipt;
-  await until("two headers have followed", async () => (await jsonOf(node, "status")).executedHeight >= height + 2);
   for (let count = 0; count < 10; count++) t.ok((await rpc.receiptProof(hash, { waitMs: 50 })).ok);
-  // The second header may be proposed before the first one's block is executed, and then a third is needed.
-  t.ok((await jsonOf(node, "status")).executedHeight <= height + 3);
+  t.equal((await jsonOf(node, "status")).executedHeight, height + 1);
 });
 
 /** As another program would: this one does not learn of the nonce. It is sealed, so that its proof needs no heartbeat. */

@@ -6,6 +6,8 @@
  *  SP14: on a busy chain most heights are never named, and most headers have no certificate of their own. The pattern repeats, so it can miss
  *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate.
  *
+ *  CL32: only one header follows a sealed block. So consecutive states are frozen from that block on, until one of them is certified.
+ *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
  *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are
  *  frozen too. A heartbeat may name any height, so consecutive states are always frozen. */
@@ -67,6 +69,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   /** The last multiple that was frozen, and the last height that is frozen with it. */
   let run = { fromHeight: 0, toHeight: 0 };
   let finalHeight = 0;
+  let sealedHeight = 0;
   let misses = 0;
   let awaitedBlocks = 0;
   const restsUntilMs = { candidates: 0, multiples: 0 };
@@ -116,6 +119,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       awaitedBlocks = Math.max(0, awaitedBlocks - blocks.length);
       for (const { blockHash, header, certificate } of blocks) {
         finalHeight = header.height;
+        if (header.sealedCount > 0) sealedHeight = header.height;
         misses += candidates.filter(({ height }) => height < header.executedHeight).length;
         candidates = candidates.filter(({ height }) => height >= header.executedHeight);
         multiples = multiples.filter(({ height }) => height >= header.executedHeight);
@@ -127,7 +131,8 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
         candidates = candidates.filter(({ height }) => height > accounts.height);
         misses = 0;
       }
-      if (candidates.length < (isStale() || isFast() ? PROVEN_HEIGHTS_APART : 1)) addCandidate(nowMs);
+      const isHeaderDue = (latest?.accounts.height ?? 0) < sealedHeight;
+      if (candidates.length < (isStale() || isFast() || isHeaderDue ? PROVEN_HEIGHTS_APART : 1)) addCandidate(nowMs);
     },
   };
 }

@@ -12,6 +12,7 @@ interface Shape {
   /** The height that its header names; one lower than its own when left out. */
   readonly names?: number;
   readonly isOwn?: boolean;
+  readonly sealedCount?: number;
 }
 
 /** A node that executes blocks one by one; `count` records in its table. */
@@ -25,10 +26,10 @@ function nodeOf(count = 100) {
     },
     () => false,
   );
-  const execute = (nowMs: number, { names = height, isOwn = true }: Shape = {}): void => {
+  const execute = (nowMs: number, { names = height, isOwn = true, sealedCount = 0 }: Shape = {}): void => {
     height++;
     const blockHash = `block ${height}`;
-    const header = { height, executedHeight: names };
+    const header = { height, executedHeight: names, sealedCount };
     const certificate = { ballot: { kind: "commit", blockHash: isOwn ? blockHash : "a later one" } };
     accounts.noteFinal([{ blockHash, header, certificate } as unknown as FinalizedBlock], nowMs);
   };
@@ -58,6 +59,20 @@ t.test("createCertifiedAccounts: a height that headers pass over is given up, on
   t.equal(latest(), undefined);
   execute(40, { names: 3 });
   t.same(latest(), [3, 5]);
+});
+
+t.test("CL32: the first header that names a sealed block's state, or the next one, certifies it, whatever was frozen before", async (t) => {
+  for (const names of [2, 3]) {
+    const { execute, latest, frozen } = nodeOf();
+    execute(0);
+    execute(10, { names: 0, sealedCount: 1 });
+    execute(20, { names: 0 });
+    execute(30, { names });
+    t.same(latest(), [names, 4]);
+    const count = frozen.length;
+    execute(40, { names });
+    t.equal(frozen.length, count, "and then one state at a time is frozen again");
+  }
 });
 
 t.test("createCertifiedAccounts: a large table is frozen less often", async (t) => {
