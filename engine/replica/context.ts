@@ -182,6 +182,10 @@ export function armBodyGrace(context: Context): void {
   armTimer(context, "bodies", bodyGraceMs);
 }
 
+/** True if what is missing for this view is requested at once, because gossip has just failed to bring a transaction. */
+export const isGraceSkipped = ({ isObserver, blocks }: Context, view: View): boolean =>
+  !isObserver && view <= (blocks.noGraceUntilView ?? -1);
+
 export function penalizePeer(context: Context, peer: PeerKey, reason: PenaltyReason): void {
   context.outbox.effects.push({ type: "penalize", sender: { type: "relay", peer }, reason });
 }

@@ -12,7 +12,17 @@ import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { validateBid } from "../builders/bid_flow.ts";
 import { notifyBuildable } from "../builders/opportunities.ts";
-import { armBodyGrace, armTimer, begunBlockOf, type Context, isEpochClosing, isRequested, recountWork, sendRequest } from "../context.ts";
+import {
+  armBodyGrace,
+  armTimer,
+  begunBlockOf,
+  type Context,
+  isEpochClosing,
+  isGraceSkipped,
+  isRequested,
+  recountWork,
+  sendRequest,
+} from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
 import { fitsBlockGas } from "../offer_flow.ts";
@@ -33,9 +43,9 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
   const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
   context.blocks.transactionCache.noteOpened(proposal.transactionHashes);
   if (body.state !== "incomplete") return settle(context, body);
-  const isGraceSkipped = !context.isObserver && proposal.header.view <= (context.blocks.noGraceUntilView ?? -1);
-  body.graceEndMs ??= context.nowMs + (isGraceSkipped ? 0 : context.config.bodyGraceMs);
-  if (isGraceSkipped) fetchMissing(context);
+  const isSkipped = isGraceSkipped(context, proposal.header.view);
+  body.graceEndMs ??= context.nowMs + (isSkipped ? 0 : context.config.bodyGraceMs);
+  if (isSkipped) fetchMissing(context);
   else armBodyGrace(context);
 }
 

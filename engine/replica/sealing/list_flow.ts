@@ -12,7 +12,7 @@ import type { SealedAdmission } from "../../mempool/sealed_pool.ts";
 import { leaderWaitMs } from "../blocks/hedges.ts";
 import { findListed } from "../blocks/held.ts";
 import { pushEntries } from "../blocks/push.ts";
-import { armBodyGrace, armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
+import { armBodyGrace, armTimer, type Context, isGraceSkipped, penalizePeer, sendRequest } from "../context.ts";
 import { requestSignature } from "../lease/requests.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
 
@@ -76,7 +76,9 @@ export function acceptList(context: Context, from: Sender, list: InclusionList):
   sealing.inclusion.add(list, isHeld);
   // Gossip gets a moment to bring what the list names and we lack; a build that waits for it asks at once.
   const isOurs = context.consensus.leaderOf(list.view) === sealing.self;
-  if (isOurs && !list.entries.every(isHeld)) armBodyGrace(context);
+  if (!isOurs || list.entries.every(isHeld)) return;
+  if (isGraceSkipped(context, list.view)) askForMissing(context, sealing, list.view);
+  armBodyGrace(context);
 }
 
 /** Requests missing entries from the author of each list, so that invented entries delay only their own list. One author is asked for an
