@@ -20,7 +20,7 @@ import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
 import { withLocations } from "./logs/block_locations.ts";
 import { expiredEpochs } from "./logs/evidence_log.ts";
 import type { LogPositions } from "./logs/journal_codec.ts";
-import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./logs/live_state.ts";
+import { isRecoverable, type JournalChange, NO_CHANGE, type StoredFinality } from "./logs/live_state.ts";
 import type { StoredOperation } from "./logs/operation_log.ts";
 import type { FrameLocation, LogStart } from "./logs/segmented_log.ts";
 import { historyBytes, nextBeginning, removePruned } from "./pruning.ts";
@@ -282,9 +282,9 @@ class FileStore implements Store {
     const openedFirst = this.#saveOpened(checked.operations);
     if (isJournaled) {
       const change = { records, finality: storedFinality, blocks: storedBlocks, shares, stop };
-      // V4: finality rests on commit votes that a quorum has synced, so it may be lost in a power cut and recovered. Everything else
-      // must be synced.
-      const isLazy = !hasEvidence && openedFirst === undefined && isFinalityAlone(change);
+      // V4: finality rests on commit votes that a quorum has synced, so it may be lost in a power cut and recovered, like the shares
+      // that it has released. Everything else must be synced.
+      const isLazy = !hasEvidence && isRecoverable(change);
       this.#saveInJournal(change, { isLazy, blockPayloads: saved.payloads });
     }
     finality.append(storedFinality);
@@ -338,7 +338,7 @@ class FileStore implements Store {
 
   #appendSynced(entries: readonly OperationEntry[]): readonly StoredOperation[] {
     const { journal, operations } = this.#parts;
-    journal.sync();
+    if (entries.some(({ height }) => height <= journal.live.finalHeight)) journal.sync();
     const stored = operations.append(entries);
     operations.sync();
     this.#synced = { ...this.#synced, operations: operations.end, operationHeight: operations.lastHeight };

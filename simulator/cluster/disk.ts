@@ -28,7 +28,7 @@ export interface SimulatedDisk {
   commit(): void;
   /** Simulates the death of the process. The write in progress is kept, lost or torn; a torn write is lost too, since the file store
    *  truncates what its journal does not cover. With `lost` and `torn`, unsynced data also disappears: the execution results of recent
-   *  saves, back to the last one with decryption results, and trailing saves that hold only finality (V4). */
+   *  saves, back to the last one with decryption results, and trailing saves that hold only finality and shares (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
   /** Replaces the last execution results, which were never certified. */
   replaceOperations(operations: readonly OperationEntry[]): void;
@@ -86,9 +86,9 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
 
   function loseUnsynced(): void {
     const synced = Math.max(openedSaves, 1 + log.findLastIndex(outlastsPowerCut));
-    const hasLostFinality = log.slice(synced).some(({ finality }) => finality.length > 0);
-    if (hasLostFinality) log = log.slice(0, synced);
-    if (!loseOperations() && hasLostFinality) rebuild();
+    const hasLostFrames = log.slice(synced).some(({ finality, shares }) => finality.length + shares.length > 0);
+    if (hasLostFrames) log = log.slice(0, synced);
+    if (!loseOperations() && hasLostFrames) rebuild();
   }
 
   /** Drops unsynced execution results. Returns whether there were any, in which case the index is rebuilt. */

@@ -158,9 +158,9 @@ export class LiveState {
   }
 }
 
-/** V4: whether a change holds only finality, which can be recovered from a quorum. */
-export function isFinalityAlone({ records, blocks, shares, stop, beginning, evidenceStart }: JournalChange): boolean {
-  return records.length === 0 && blocks.length === 0 && shares.length === 0 && (stop ?? beginning ?? evidenceStart) === undefined;
+/** V4: whether a change holds only finality, which a quorum can give again, and our decryption shares, which follow from it. */
+export function isRecoverable({ records, blocks, stop, beginning, evidenceStart }: JournalChange): boolean {
+  return records.length === 0 && blocks.length === 0 && (stop ?? beginning ?? evidenceStart) === undefined;
 }
 
 export function stopAfter(stop: SigningStop | undefined, change: StopChange | undefined): SigningStop | undefined {

@@ -29,7 +29,7 @@ const opened = (height: number, provers?: readonly number[]): OperationEntry => 
 });
 const plain = (height: number): OperationEntry => ({ ...fixtures.operationOf(height), openings: [] });
 
-/** Blocks 1 to 4 with our shares of them; 1 and 2 are final and executed. */
+/** Blocks 1 to 4 with our shares of them; 1 and 2 are final and executed. The save of block 5 syncs all that. */
 const BEFORE: readonly Durable[] = [
   {
     ...EMPTY,
@@ -37,6 +37,7 @@ const BEFORE: readonly Durable[] = [
     shares: [1, 2, 3, 4].map((height) => fixtures.sharesOf(height)),
   },
   { ...EMPTY, finality: [fixtures.finalityOf(1), fixtures.finalityOf(2)], operations: [plain(1), opened(2)] },
+  { ...EMPTY, blocks: [{ blockHash: blockHashOf(5), block: blockOf(5) }] },
 ];
 const SAVE: Durable = { ...EMPTY, finality: [fixtures.finalityOf(3, 4), fixtures.finalityOf(4)], operations: [opened(3), opened(4)] };
 /** The same heights, opened a second time with other proofs of the failures. */
@@ -52,16 +53,10 @@ async function changesOf(save: Durable): Promise<readonly string[]> {
 }
 
 t.test(
-  "R9: save: operations with decryption results are synced before the journal frame; others are written after it, and neither is synced",
+  "R9: save: operations with decryption results are synced before the journal frame, others are written after it, and no frame is synced",
   async (t) => {
-    t.same(await changesOf(SAVE), [
-      "append operations",
-      "sync operations",
-      "append journal",
-      "sync journal",
-      "append finality",
-      "write counter",
-    ]);
+    t.same(await changesOf(SAVE), ["append operations", "sync operations", "append journal", "append finality", "write counter"]);
+    t.same(await changesOf({ ...EMPTY, shares: [fixtures.sharesOf(5)] }), ["append journal", "write counter"]);
     t.same(await changesOf({ ...SAVE, operations: [plain(3), plain(4)] }), [
       "append journal",
       "append finality",
@@ -79,6 +74,13 @@ t.test("save: decryption results that come after the finality of their height, a
   const again = await open(disk.crash("powerLost"));
   t.same(again.operation(Height.of(4)), opened(4));
   t.same(again.operation(Height.of(3)), plain(3), "the one below it is there as well");
+});
+
+t.test("V4: a power cut after a save with decryption results, its blocks and our shares are pending again", async (t) => {
+  const disk = new FaultyDisk();
+  const store = await open(disk);
+  for (const save of [...BEFORE, SAVE]) await store.save(save);
+  t.same(await validate({ disk: disk.crash("powerLost"), label: "after the save" }), { hasCut: true });
 });
 
 interface Crashed {
@@ -126,6 +128,7 @@ async function validate({ disk, label }: Crashed): Promise<{ readonly complaint?
     return { complaint: `${label}: recovers something else than the twin`, hasCut };
   if (isThere) await store.save({ ...EMPTY, operations: AGAIN.operations });
   else await store.save(AGAIN);
+  await store.close();
   const last = await open(disk.crash("powerLost"));
   const end = describeStore(twinAfter([...BEFORE, isThere ? SAVE : AGAIN]), 5);
   return describeStore(last, 5) === end ? { hasCut } : { complaint: `${label}: ends differently`, hasCut };
@@ -147,7 +150,7 @@ for (const mode of ["kill", "powerLost", { torn: 1 }, { torn: 2 }] as const) {
           if (complaint !== undefined) complaints.push(complaint);
           if (hasCut) cuts += 1;
         }
-        t.ok(points >= 12, `${points} crash points`);
+        t.ok(points >= 10, `${points} crash points`);
         t.ok(cuts > 0, "some crashes left openings above the final head, which were cut off and reported");
         t.same(complaints, []);
       },

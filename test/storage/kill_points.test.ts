@@ -142,10 +142,9 @@ function operationsOf(store: Store): number {
   return height;
 }
 
-/** V4: a power cut may take the last saves that held nothing but finality and what execution gives again. */
+/** V4: a power cut may take the last saves that held nothing but finality, shares and what execution gives again. */
 function leastSynced(acknowledged: number): number {
-  const mayGo = ({ records, blocks, evidence, shares, operations }: Durable): boolean =>
-    [records, blocks, evidence, shares].every(({ length }) => length === 0) && operations.every(({ openings }) => openings.length === 0);
+  const mayGo = ({ records, blocks, evidence }: Durable): boolean => [records, blocks, evidence].every(({ length }) => length === 0);
   return 1 + SAVES.slice(0, acknowledged).findLastIndex((save) => !mayGo(save));
 }
 
@@ -163,7 +162,8 @@ function validate(
   if (held === undefined) return `neither ${least} to ${acknowledged} nor ${acknowledged + 1} saves:\n${found}`;
   const operations = operationsOf(store);
   const kept = mode === "kill" ? OPERATION_HEIGHTS : OPENED_HEIGHTS;
-  const leastOperations = acknowledged > 0 ? (kept[acknowledged - 1] as number) : 0;
+  const lasting = Math.min(held, acknowledged);
+  const leastOperations = lasting > 0 ? (kept[lasting - 1] as number) : 0;
   if (operations < leastOperations) return `operations up to ${operations}, ${leastOperations} were acknowledged`;
   if (operations > store.finalHeight) return `operations up to ${operations}, final is ${store.finalHeight}`;
   const snapshotHeight = store.recovered.snapshot?.height ?? 0;
