@@ -1,7 +1,8 @@
 /** V1: decides how long a leader with pending work waits before it proposes, so that views leave CPU time for everything else. The cost
  *  of a view is measured locally, so validators on a shared or slow machine make fewer and fuller blocks. There is no delay after an
  *  idle period, when waiting would gather nothing, or while the sealed lane is paused (E3), since that pause lasts a number of blocks.
- *  SP13: during a backlog views get less of the time, so blocks are fuller. V13: while builders bid, the delay may be longer.
+ *  SP13: during a backlog views get less of the time, so blocks are fuller. V13: while builders bid for large blocks, the delay may
+ *  be longer.
  *
  *  It reads no clock. Consensus takes the delay once, when a view begins (consensus/pacemaker.ts). */
 
@@ -31,6 +32,8 @@ const COST_PART = 1 / 8;
 const ARRIVALS_MIN = 2;
 /** V13: builders count as present for this many views after a bid or a built block. */
 const BUILDER_VIEWS = 16;
+/** V13: a builder needs no extra time for a block with at most this many transactions. */
+const BUILDER_TRANSACTIONS_MIN = 32;
 /** V13: the delay is then at most this multiple of the usual bound, which is still less than any follower waits. */
 const BUILDER_DELAY_FACTOR = 3;
 
@@ -64,7 +67,7 @@ export function createViewPacing({
   let builderViewsLeft = 0;
 
   function boundMs(): number {
-    if (builderViewsLeft === 0 || deltaMs === undefined) return delayMsMax;
+    if (builderViewsLeft === 0 || deltaMs === undefined || Math.max(carried, arrivals) <= BUILDER_TRANSACTIONS_MIN) return delayMsMax;
     return Math.min(BUILDER_DELAY_FACTOR * delayMsMax, deltaMs() / 2);
   }
 

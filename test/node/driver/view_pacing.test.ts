@@ -154,9 +154,9 @@ t.test("V1: after a block that gathered two batches the next view waits, but not
 
 t.test("V13: for 16 views after a bid or a built block, a costly view waits up to half of Δ and three times the usual bound", async (t) => {
   const built = { type: "proposal", proposal: { header: { transactionCount: 0 }, bid: {} } } as ReplicaInput;
-  const delayOf = ({ sign = built, views = 2, deltaMs = 1_000, costMs = 500 }) => {
+  const delayOf = ({ sign = built, views = 2, deltaMs = 1_000, costMs = 500, count = 33 }) => {
     const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 50, deltaMs: () => deltaMs });
-    for (const input of [sign, arrivalOf(2)]) pacing.note(input, 1_000);
+    for (const input of [sign, arrivalOf(count)]) pacing.note(input, 1_000);
     for (let view = 1; view <= views; view++) {
       pacing.noteBusy(costMs);
       pacing.note(voteIn(view), 1_000);
@@ -166,5 +166,6 @@ t.test("V13: for 16 views after a bid or a built block, a costly view waits up t
   t.strictSame([delayOf({}), delayOf({ sign: { type: "bid" } as ReplicaInput }), delayOf({ sign: PROPOSAL })], [150, 150, 50]);
   t.strictSame([delayOf({ deltaMs: 160 }), delayOf({ deltaMs: 100 })], [80, 50]);
   t.strictSame([delayOf({ views: 15 }), delayOf({ views: 16 })], [150, 50]);
+  t.equal(delayOf({ count: 32 }), 50, "a small block waits no longer than without builders");
   t.equal(delayOf({ costMs: 5 }), 15, "a cheap view waits no longer than without builders");
 });
