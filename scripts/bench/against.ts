@@ -11,6 +11,7 @@ import { compareEncryption, ENCRYPTION_ROW } from "./encryption_row.ts";
 import { untilInterrupted } from "./harness.ts";
 import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
 import { ordersRowsOf, rowOf } from "./orders/rows.ts";
+import { comparePerpetuals, PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
 
@@ -21,7 +22,7 @@ export interface ComparisonPlan {
   readonly pairs: number;
   /** Undefined if no row of orders is wanted. */
   readonly orders?: OrdersTiming | undefined;
-  /** The rows `start`, `browser-encryption`, `orders-…` and `signers-…` run only if they are named here. */
+  /** The rows `start`, `browser-encryption`, `perpetual-orders`, `orders-…` and `signers-…` run only if they are named here. */
   readonly only?: readonly string[];
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
@@ -53,6 +54,7 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
       if (only.includes(ENCRYPTION_ROW.name)) rows.push(await compareEncryption({ ours: own, theirs: other }, { pairs, say }));
+      if (only.includes(PERPETUALS_ROW.name)) rows.push(await comparePerpetuals({ ours: own, theirs: other }, { pairs }));
       for (const row of SIGNERS_ROWS.filter(({ name }) => only.includes(name))) {
         const sides = { theirs: signersSideOf(other, { seconds, signal }), ours: signersSideOf(own, { seconds, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));

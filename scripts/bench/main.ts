@@ -26,6 +26,7 @@ import type { HoldPlan } from "./orders/hold.ts";
 import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./orders/index.ts";
 import { ORDERS_ROWS, ordersRowsOf, rowOf } from "./orders/rows.ts";
 import { STEPS } from "./orders/steps.ts";
+import { PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
@@ -55,7 +56,7 @@ const NAMES = [
   CPU_ORDERS,
 ];
 const ROW_NAMES = [
-  ...[...ROWS, ...ORDERS_ROWS, ENCRYPTION_ROW].map(({ name }) => name),
+  ...[...ROWS, ...ORDERS_ROWS, ENCRYPTION_ROW, PERPETUALS_ROW].map(({ name }) => name),
   CPU_ORDERS,
   PAGES_BENCH.name,
   ...[START_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
