@@ -195,6 +195,11 @@ export const CHANGES = {
     modules: ["kernel"],
     without: "Up to three empty blocks follow each block with sealed transactions, and the next order waits behind them.",
   },
+  quietBandStays: {
+    revision: 3,
+    modules: ["markets"],
+    without: "Five minutes after the last trade, a spot market has no lower band, so a mistyped sale can meet a bid at any price.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

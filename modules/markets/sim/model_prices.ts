@@ -29,7 +29,7 @@ export const isInAuction = ({ auctionAtMs }: ModelMarket): boolean => auctionAtM
 export function pricesOf(
   market: ModelMarket,
   best: BestPrices,
-  { timeMs, bandPpm }: { readonly timeMs: number; readonly bandPpm: number },
+  { timeMs, bandPpm, quietBandStays }: { readonly timeMs: number; readonly bandPpm: number; readonly quietBandStays: boolean },
 ): Prices {
   const widthOf = (price: bigint): bigint => greatest(1n, (price * BigInt(bandPpm)) / MILLION);
   const within = (low: bigint, high: bigint) => ({ low: greatest(low, 1n), high: least(high, PRICE_HIGHEST) });
@@ -37,8 +37,11 @@ export function pricesOf(
   const now = Math.floor(timeMs / MINUTE_MS);
   const [reference, itsMinute] = minute < now || meanBefore === 0n ? [mean, minute] : [meanBefore, minuteBefore];
   if (reference !== 0n) {
-    const width = widthOf(reference) << BigInt(Math.max(0, Math.min(DOUBLINGS_MAX, now - itsMinute - 1)));
-    const below = best.ask === 0n ? width : greatest(width, 2n * (reference - best.ask));
+    const doublings = quietBandStays ? 0 : Math.max(0, Math.min(DOUBLINGS_MAX, now - itsMinute - 1));
+    const width = widthOf(reference) << BigInt(doublings);
+    const toAsk = reference - best.ask;
+    const beyondAsk = quietBandStays ? least(toAsk, best.ask / 2n) : toAsk;
+    const below = best.ask === 0n ? width : greatest(width, toAsk + beyondAsk);
     const above = greatest(width, 2n * (best.bid - reference));
     return { ...best, reference, ...within(reference - below, reference + above) };
   }

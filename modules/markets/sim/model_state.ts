@@ -103,7 +103,8 @@ export class ModelState {
   /** The best prices before the block, and the reference and band of version 2. */
   pricesIn(market: ModelMarket): Prices {
     const best = this.before.get(market.market)?.best ?? { bid: 0n, ask: 0n };
-    return pricesOf(market, best, { timeMs: this.timeMs, bandPpm: this.parameters.bandPpm });
+    const { quietBandStays } = this.changes;
+    return pricesOf(market, best, { timeMs: this.timeMs, bandPpm: this.parameters.bandPpm, quietBandStays });
   }
 
   unitOf({ quote }: ModelMarket): bigint {

@@ -45,7 +45,7 @@ export function sendSale(state: MarketsState, sale: Parameters<MarketsService["s
     throw new TypeError("a sale needs a limit and a size in range and free money, and an earlier one must have ended");
   const quoteAsset = markets.get(market, MARKET.quote);
   if (holdings.find(subaccount, quoteAsset) === 0 && holdings.records.count >= limits.holdingsMax) return false;
-  const band = new Band();
+  const band = new Band({ isForCollateral: true });
   band.load(state, market, timeMs);
   const terms = {
     id: SENT_ORDER_ID_FIRST + market,

@@ -19,6 +19,12 @@ export class Band {
   reference = 0;
   low = 1;
   high = PRICE_MAX - 1;
+  readonly #isForCollateral: boolean;
+
+  /** X54: a sale of collateral has its limit from the index, and never rests. So only time can widen its band. */
+  constructor({ isForCollateral = false } = {}) {
+    this.#isForCollateral = isForCollateral;
+  }
 
   /** For a spot market it reads the best prices. The band that clamps limits needs them as they were before the block. */
   load(state: MarketsState, market: number, timeMs: number): void {
@@ -32,11 +38,13 @@ export class Band {
     const now = Math.floor(timeMs / MINUTE_MS);
     const isLast = markets.get(market, MARKET.minute) < now || markets.get(market, MARKET.meanBefore) === 0;
     const reference = markets.get(market, isLast ? MARKET.mean : MARKET.meanBefore);
-    const idle = now - markets.get(market, isLast ? MARKET.minute : MARKET.minuteBefore) - 1;
+    const { quietBandStays } = state.changes;
+    const doubles = this.#isForCollateral || !quietBandStays;
+    const idle = doubles ? now - markets.get(market, isLast ? MARKET.minute : MARKET.minuteBefore) - 1 : 0;
     this.#around(reference, widthOf(reference, bandPpm) * (1 << Math.min(Math.max(idle, 0), DOUBLINGS_MAX)));
     const bid = book.best(market, false);
     const ask = book.best(market, true);
-    if (reference !== 0) return this.#widen(bid, ask);
+    if (reference !== 0) return this.#widen(bid, ask, quietBandStays ? Math.ceil(ask / 2) : 1);
     if (isInAuction(state, market)) return;
     if (bid !== 0) this.low = Math.max(1, bid - widthOf(bid, bandPpm));
     if (ask !== 0) this.high = Math.min(PRICE_MAX - 1, ask + widthOf(ask, bandPpm));
@@ -47,8 +55,8 @@ export class Band {
   }
 
   /** X82: two accounts can trade at any price, but an order that anybody could have taken shows that the reference is wrong. */
-  #widen(bid: number, ask: number): void {
-    if (ask !== 0) this.low = Math.max(1, Math.min(this.low, 2 * ask - this.reference));
+  #widen(bid: number, ask: number, lowMin: number): void {
+    if (ask !== 0) this.low = Math.min(this.low, Math.max(lowMin, 2 * ask - this.reference));
     this.high = Math.min(PRICE_MAX - 1, Math.max(this.high, 2 * bid - this.reference));
   }
 
