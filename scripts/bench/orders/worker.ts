@@ -71,6 +71,8 @@ async function runStep(
     orderCount++;
     return send();
   });
+  // A client reads the genesis with its first order, which is no cost of an order.
+  await Promise.allSettled(senders.map((send) => send()));
   const before = await usageOf(venue);
   requestCount = 0;
   const result = await (arrivals.type === "held"
