@@ -62,9 +62,12 @@ export function createJoiner<Result extends { readonly type: string; readonly re
 /** The status that the part would have had alone. Its height, position and fee are those of the whole. */
 export function statusOfPart(status: ExecutedStatus, { first, count }: Part): ExecutedStatus {
   if (status.operationCodes.length === 0) return status;
-  const { advice, ...rest } = status;
   const operationCodes = status.operationCodes.slice(first, first + count);
-  const own = { ...rest, operationCodes, operationCodeNames: status.operationCodeNames.slice(first, first + count) };
+  const operationCodeNames = status.operationCodeNames.slice(first, first + count);
+  // The usual case takes one copy, and not three.
+  if (status.code === 0 && status.advice === undefined) return { ...status, operationCodes, operationCodeNames };
+  const { advice, ...rest } = status;
+  const own = { ...rest, operationCodes, operationCodeNames };
   if (operationCodes.every((code) => code === 0)) return { ...own, code: 0, codeName: "ok" };
   // The node's advice is for the first failure.
   return advice !== undefined && status.operationCodes.findIndex((code) => code !== 0) >= first ? { ...own, advice } : own;

@@ -112,6 +112,12 @@ export function gasOfSlots(bytes: Uint8Array, start: number, end: number, { isFl
 export function gasOfOperations(operations: readonly Operation[], weights: Weights): number {
   const heads = new Uint8Array(operations.length * STRIDE);
   // In the head of a long operation, `index` holds the module and the operation's number.
-  for (const [slot, { kind, index }] of operations.entries()) heads.set([kind, 0, index & 0xff, index >> 8], slot * STRIDE);
+  let at = 0;
+  for (const { kind, index } of operations) {
+    heads[at] = kind;
+    heads[at + 2] = index & 0xff;
+    heads[at + 3] = index >> 8;
+    at += STRIDE;
+  }
   return gasOfSlots(heads, 0, heads.length, weights);
 }
