@@ -200,6 +200,11 @@ export const CHANGES = {
     modules: ["markets"],
     without: "Five minutes after the last trade, a spot market has no lower band, so a mistyped sale can meet a bid at any price.",
   },
+  segregatedMargin: {
+    revision: 3,
+    modules: ["margin"],
+    without: "A venue cannot segregate margin or isolate a contract, so one product can cost the insurance fund of another.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

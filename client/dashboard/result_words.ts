@@ -24,6 +24,7 @@ const ORDERS: Words = {
   cancelTooCostly: "The venue was too busy for this cancel. Try again, or use Cancel all.",
   sealedOnly: "Your account may take liquidity only with encrypted orders for a while. Use a market or a limit order.",
   otherShard: "This market cannot take these steps together. Send the order first, and then its stops.",
+  otherProduct: "This account holds another product, which cannot share margin with this one. Close that first, or use another account.",
   tooManyPositions: "You have positions or orders in as many markets as an account may. Close one first.",
   tooManyTriggers: "An account has at most 16 stop and take-profit orders. Cancel one.",
   triggerReached: "The mark has already passed the trigger price. Choose another, or trade at the market.",

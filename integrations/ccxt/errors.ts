@@ -31,6 +31,7 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
   InvalidOrder: [
     "optionUnknown",
     "otherShard",
+    "otherProduct",
     "priceOutOfRange",
     "sizeZero",
     "endPassed",

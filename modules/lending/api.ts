@@ -155,7 +155,9 @@ export const lending = defineModule({
   },
   errors: {
     subaccountNotFound: "Open this subaccount in the markets first.",
-    subaccountInUse: "This subaccount has spot orders, is a vault, or belongs to the venue. Use another subaccount.",
+    subaccountInUse:
+      "This subaccount has spot orders, is a vault, belongs to the venue, or holds a product that cannot share an account with " +
+      "collateral. Use another subaccount, and move the cash that you borrow.",
     wrongAsset: "This collateral is sold for another asset than the one that the margin account holds. Use another subaccount.",
     collateralNotFound: "The asset of this spot market is no collateral. See the list of collateral.",
     poolNotFound: "This asset has no pool. A pool opens with the first collateral that is sold for it.",

@@ -18,6 +18,7 @@ import {
   feeTiersOutput,
   healthOutput,
   listing,
+  marginKind,
   mode,
   profitTerms,
   side,
@@ -87,7 +88,12 @@ export const margin = defineModule({
       ],
       errors: ["revisionTooLow", "repaymentTooHigh", "badTick", "badPrice", "alreadyRepaid"],
     },
-    3: { operations: ["amendTrigger", "cancelTriggers"], events: ["triggerUpdated"], errors: ["openSizeDiffers"] },
+    3: {
+      parameters: ["margin"],
+      operations: ["amendTrigger", "cancelTriggers", "segregateMargin", "openIsolatedContract"],
+      events: ["triggerUpdated", "marginSegregated", "contractIsolated"],
+      errors: ["openSizeDiffers", "otherProduct", "badLastDay", "alreadySegregated"],
+    },
   },
   maturity: "beta",
   hasCache: true,
@@ -122,10 +128,13 @@ export const margin = defineModule({
     withdrawFund: 64,
     amendTrigger: 64,
     cancelTriggers: 64,
+    segregateMargin: 16,
+    openIsolatedContract: 256,
   },
   needs: [markets, venue, oracles],
-  /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
-  parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees },
+  /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts.
+   *  `margin` is the kind that a new venue begins with (X420). */
+  parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees, margin: marginKind },
   tables: {
     /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which it was selected for liquidation (X43). */
     accounts: {
@@ -282,6 +291,10 @@ export const margin = defineModule({
     },
     /** X342: cancels the triggers with ids from `fromId` to `toId`. `market` may be ALL_MARKETS. */
     cancelTriggers: { subaccount: t.u16, market: t.u32, fromId: t.u32, toId: t.u32 },
+    /** X425: switches a running venue to segregated margin. What still needs portfolio margin is ended from `lastDayMs` on. */
+    segregateMargin: { lastDayMs: t.u64 },
+    /** X423: `openContract` for a contract that shares no account with another. */
+    openIsolatedContract: { ...listing, ...terms },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -334,6 +347,9 @@ export const margin = defineModule({
       marketIndex: t.u32,
       hasFired: t.bool,
     },
+    marginSegregated: { lastDayMs: t.u64 },
+    /** Follows the `contractOpened` of an isolated contract. */
+    contractIsolated: { market },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },
@@ -343,6 +359,8 @@ export const margin = defineModule({
     /** X283: the most that a contract's fund can repay now. */
     repayable: { input: { market: t.u32 }, output: { grains: t.u64 } },
     profitTerms: { input: {}, output: profitTerms },
+    /** X425: the kind of margin, and how many accounts and series still need portfolio margin after a switch. */
+    segregation: { input: {}, output: { margin: marginKind, lastDayMs: t.u64, mixedAccounts: t.u32, portfolioSeries: t.u32 } },
     /** X239: the tiers by ascending volume, and the volume of this account, which is 0 if it is no margin account. */
     feeTiers: { input: id, output: feeTiersOutput },
     /** The accounts with positions in an asset, the lowest h first. Start with `from` 0; if `next` is not 0, ask again from there. */

@@ -48,6 +48,7 @@ export const MARKET_CODES = {
   withdrawalLimit: 98,
   sealedOnly: 99,
   otherShard: 100,
+  otherProduct: 127,
 } as const;
 export type MarketCodeName = keyof typeof MARKET_CODES;
 
@@ -131,5 +132,9 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   otherShard: describe(
     "Linked operations concern two shards, a bundle's group or a bridged call leaves the hub, or this needs a market on the hub.",
     "Send the operations without a link and outside a group, or let the venue move the market to the hub.",
+  ),
+  otherProduct: describe(
+    "The margin account holds another product, or one of the two contracts is isolated.",
+    "Move cash to another subaccount and order there, or first close all that this one holds. Orders that only reduce are accepted.",
   ),
 };

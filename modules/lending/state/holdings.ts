@@ -91,6 +91,8 @@ export function post(parts: Parts, { subaccount, market, lots }: Input<"post">):
   if (total > margin.LOTS_MAX || total * lotValue > capOf(parts, listing)) return "capReached";
   const account = margin.openAccount(store, subaccount, store.pools.get(listing.spot.quote) as margin.Pool);
   if (typeof account === "string") return account === "wrongAsset" || account === "noRoom" ? account : "subaccountInUse";
+  if (!margin.mayPost(store, account)) context.markets.settleCancels(account.slot);
+  if (!margin.mayPost(store, account)) return "subaccountInUse";
   const isNew = account.collateral === undefined;
   if (isNew && context.tables.holders.count >= limits.accountsMax) return "noRoom";
   if (lotsOf(account, listing) === 0 && holdingsOf(account).length >= HOLDINGS_MAX) return "tooManyAssets";

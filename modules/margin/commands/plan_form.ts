@@ -1,5 +1,6 @@
 /** UP13: the contracts of a plan, as a list. */
 
+import * as z from "zod";
 import { strict } from "../../../node/config/named_modules.ts";
 import { assetNumber, decimal, feedSymbol, listField, type PlanForm, percent, whole } from "../../../node/config/plan_values.ts";
 import { formatPercent, InputError, parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
@@ -22,7 +23,13 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
           tick: decimal,
           initialMargin: percent.default(bounds.INITIAL_PPM_DEFAULT),
           capUnits: whole.default(bounds.CAP_UNITS_DEFAULT),
-        }).transform(({ quote, initialMargin, ...rest }) => ({ ...rest, asset: quote, initialPpm: initialMargin })),
+          isolated: z.boolean({ error: "must be true or false" }).default(false),
+        }).transform(({ quote, initialMargin, isolated, ...rest }) => ({
+          ...rest,
+          asset: quote,
+          initialPpm: initialMargin,
+          isIsolated: isolated,
+        })),
       format: bounds.formatContractList,
     }),
   },

@@ -36,6 +36,7 @@ import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../wire/contracts.ts";
+import type { MarginKind } from "../wire/query_outputs.ts";
 import { nextMarginOf, signedPlanOf, VALIDATOR_KEY } from "./fixture.ts";
 
 export const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
@@ -54,6 +55,8 @@ export interface ChainSetting {
   readonly feeds: string;
   readonly contracts: readonly ListedContract[];
   readonly fees?: { readonly takerPpm: number; readonly makerPpm: number; readonly rebatePpm: number };
+  /** Portfolio margin unless given. Segregated margin needs revision 3. */
+  readonly margin?: MarginKind;
   readonly limits?: MarginLimits;
   readonly marketLimits?: MarketLimits;
   /** 0 unless given. */
@@ -191,6 +194,7 @@ function genesisOf({
   fees = DEFAULT_CONTRACT_FEES,
   later = [],
   version = margin.version,
+  margin: kind = "portfolio",
 }: ChainSetting): Genesis {
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   const timing = { deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, keygenWindowMs: 1_000 };
@@ -198,7 +202,7 @@ function genesisOf({
   const modules = [
     plannedModuleOf(venue, { keys: encodeKeys([VENUE]), threshold: 1, guardian: GUARDIAN, delayMs: 0 }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS), feeds }),
-    plannedModuleOf(atVersion(margin, version), { contracts: formatContractList(contracts), ...fees }),
+    plannedModuleOf(atVersion(margin, version), { contracts: formatContractList(contracts), ...fees, margin: kind }),
     ...later.map(({ state, parameters }) => plannedModuleOf(state.api, parameters)),
   ];
   return withLatestMarkets<Genesis>({

@@ -105,7 +105,7 @@ const hasDelistings = (seed: number): boolean => seed % 10 === 4;
 /** These seeds also amend triggers, one of them before and after its version allows it. */
 const hasAmendments = (seed: number): boolean => seed % 10 === 7 || seed % 10 === 8;
 
-function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
+function settingOf(seed: number): Required<Omit<ChainSetting, "later" | "margin">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
   return {
     people: [...TRADERS, AGENT],

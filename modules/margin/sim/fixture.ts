@@ -39,6 +39,7 @@ import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { formatContractList, type ListedContract } from "../wire/contracts.ts";
+import type { MarginKind } from "../wire/query_outputs.ts";
 
 export const idOf = (name: string): AccountId => toHex(sha256(asciiBytes(`margin world: ${name}`)));
 
@@ -67,6 +68,8 @@ export interface FixtureOptions {
   readonly revision?: number;
   /** Of margin; the latest unless given. */
   readonly version?: number;
+  /** Portfolio margin unless given. Segregated margin needs revision 3. */
+  readonly margin?: MarginKind;
   readonly accountDeposit?: bigint;
   /** Of the chain. Transactions then offer what `feePerTransaction` asks. */
   readonly chain?: Partial<Genesis["parameters"]>;
@@ -319,7 +322,14 @@ function genesisOf(options: FixtureOptions): Genesis {
     plannedMarketsOf(markets),
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: feedList }),
-    plannedModuleOf(atVersion(margin, options.version ?? margin.version), { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
+    plannedModuleOf(atVersion(margin, options.version ?? margin.version), {
+      contracts,
+      takerPpm: 0,
+      makerPpm: 0,
+      rebatePpm: 0,
+      margin: options.margin ?? "portfolio",
+      ...fees,
+    }),
     ...later.flatMap(({ state, parameters }) => (parameters === undefined ? [] : [plannedModuleOf(state.api, parameters)])),
   ];
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };

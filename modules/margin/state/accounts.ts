@@ -12,6 +12,7 @@ import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { equityBesideOrders } from "./order_count.ts";
 import type { Pool } from "./pool.ts";
+import { mayTakeOver } from "./products.ts";
 import { checkLoss } from "./profits.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -103,6 +104,7 @@ export function setTopUp(
 export function setBackstop(store: Store, account: Account, grains: number): Outcome {
   const { emit } = store.context;
   const units = strengthUnitsOf({ account, strength: strengthOf(store, account, grains) });
+  if (grains > 0 && !mayTakeOver(store, account)) return "otherProduct";
   if (grains > 0 && store.freePositionsOf(account) === 0) return "tooManyPositions";
   if (grains > 0 && units < SHARE_UNITS_MIN) return "marginTooLow";
   if (grains > 0 && !store.offers.has(account.slot) && store.offers.size >= store.limits.offersMax) {

@@ -3,6 +3,7 @@
 import { HALVINGS_MAX, OVERDUE_EXTRA_PPM, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM, sumOf } from "./numbers.ts";
 import type { Pool } from "./pool.ts";
+import { groupOf, heldGroupOf, mayTakeOver, SHARED_GROUP } from "./products.ts";
 import type { Account, Contract, Position, SeriesRules } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
@@ -40,9 +41,12 @@ export interface Offer {
   readonly strength: number;
 }
 
-/** An offer's strength is min(its amount, free margin). It is 0 if the account can take nothing, being paused (X68) or without room. */
+/** An offer's strength is min(its amount, free margin). It is 0 if the account can take nothing, being paused (X68), without room,
+ *  or with a product that is never taken over (X424). */
 export const strengthOf = (store: Store, account: Account, grains: number): number =>
-  store.freePositionsOf(account) === 0 || isPaused(store, account) ? 0 : Math.min(grains, freeMarginOf(account));
+  store.freePositionsOf(account) === 0 || isPaused(store, account) || !mayTakeOver(store, account)
+    ? 0
+    : Math.min(grains, freeMarginOf(account));
 
 /** All offers, the strongest first. `measure` says how strong one is. */
 export function offersOf(store: Store, measure: (offer: Offer) => number): Offer[] {
@@ -63,22 +67,22 @@ export function offersWorkOf({ offers, accounts }: Store): number {
 /** The measure by which offers in different assets compare. */
 export const strengthUnitsOf = ({ strength, account }: Omit<Offer, "grains">): number => Math.floor(strength / account.pool.unit);
 
-/** The backstops of one block: for each asset the strongest offers, in a queue that rotates with the height. */
+/** The backstops of one block: the strongest offers for each asset and each isolated contract, in a queue that rotates with the height. */
 export class Backstops {
   readonly #store: Store;
   /** A backstop may take only some positions, and tries smaller shares (X153). */
   readonly #isPartial: boolean;
-  readonly #queues = new Map<Pool, Account[]>();
+  readonly #queues = new Map<string, Account[]>();
 
   constructor(store: Store) {
     this.#store = store;
     this.#isPartial = store.context.changes.partialBackstops;
     store.context.work.charge(offersWorkOf(store));
     const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
-    for (const [pool, own] of Map.groupBy(offers, ({ account }) => account.pool)) {
+    for (const [key, own] of Map.groupBy(offers, ({ account }) => queueKeyOf(account.pool, heldGroupOf(store, account)))) {
       const queue = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
       const first = store.context.block.height % queue.length;
-      this.#queues.set(pool, [...queue.slice(first), ...queue.slice(0, first)]);
+      this.#queues.set(key, [...queue.slice(first), ...queue.slice(0, first)]);
     }
   }
 
@@ -86,7 +90,7 @@ export class Backstops {
   buyFromFund(contract: Contract): void {
     const store = this.#store;
     const isDue = (): boolean => lotsForSale(store, contract) > 0;
-    this.#ask(contract.pool, isDue, (taker, grains) => {
+    this.#ask(queueKeyOf(contract.pool, groupOf(contract)), isDue, (taker, grains) => {
       // X98: an offer covers series only while its account has some.
       if (contract.rules !== undefined && !taker.isPortfolio) return PASSED;
       const position = store.fundOf(contract).positionIn(contract) as Position;
@@ -108,7 +112,7 @@ export class Backstops {
     const { work } = store.context;
     const isDue = (): boolean => isOpenToTakeover(target);
     let relieving: readonly Contract[] | undefined;
-    this.#ask(account.pool, isDue, (taker, grains) => {
+    this.#ask(queueKeyOf(account.pool, heldGroupOf(store, account)), isDue, (taker, grains) => {
       const isPlainOffer = account.rules !== undefined && !taker.isPortfolio;
       let positions = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive);
       if (!this.#isPartial) return isPlainOffer ? PASSED : this.#takeShare({ taker, ...target }, grains, positions);
@@ -149,9 +153,9 @@ export class Backstops {
   }
 
   /** `take` returns the value that the backstop took, or PASSED. One that takes 0 leaves the queue, which bounds the work done in vain. */
-  #ask(pool: Pool, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
+  #ask(key: string, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
     const store = this.#store;
-    const queue = this.#queues.get(pool) ?? [];
+    const queue = this.#queues.get(key) ?? [];
     for (let left = queue.length; left > 0 && isDue(); left--) {
       const taker = queue.shift() as Account;
       const grains = store.offers.get(taker.slot) ?? 0;
@@ -162,6 +166,9 @@ export class Backstops {
     }
   }
 }
+
+/** X424: an offer of an account that holds nothing covers no isolated contract, or dust in one could take it from all the others. */
+const queueKeyOf = ({ asset }: Pool, group = SHARED_GROUP): string => `${asset} ${group}`;
 
 /** X157: the share that brings h a little above 1, and is enough for X44's least value after rounding to lots. */
 function restoringPpmOf({ context }: Store, account: Account, value: number): number {

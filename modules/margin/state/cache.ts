@@ -49,6 +49,20 @@ export abstract class Cache {
     this.keys = new Keys(context);
   }
 
+  /** X420: undefined under portfolio margin, and 0 if the venue began with segregated margin. */
+  get lastDayMs(): number | undefined {
+    return this.context.markets.marginTerms.lastDayMs();
+  }
+
+  get isSegregated(): boolean {
+    return this.lastDayMs !== undefined;
+  }
+
+  /** X425: what still needs portfolio margin is being ended, or has ended. */
+  get isPastLastDay(): boolean {
+    return this.context.block.timeMs >= (this.lastDayMs ?? Number.POSITIVE_INFINITY);
+  }
+
   contract(market: number): Contract | undefined {
     return this.#byMarket.get(market);
   }
@@ -179,6 +193,7 @@ export abstract class Cache {
         this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
       for (const each of [contract, ...this.series.of(contract)]) each.listing = listing;
       contract.state = tables.contractStates.get({ market }) ?? NO_CONTRACT_STATE;
+      contract.isIsolated = markets.marginTerms.isIsolated(market);
       this.#byMarket.set(market, contract);
       this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));
     }

@@ -39,7 +39,7 @@ export function setTick(store: Store, contract: Contract, { tick, priceDecimals,
   if (tickValue === undefined) return "badTick";
   const plan = planTickChange({ ...listing, mark: price.mark, maintenancePpm, unit: pool.unit }, { ...opening, tickValue });
   if (typeof plan === "string" || !keepsSumsExact(store, contract, plan.oldMark)) return "badTick";
-  const successor = addContract(store, opening, tickValue);
+  const successor = addContract(store, { ...opening, isIsolated: contract.isIsolated }, tickValue);
   if (successor === undefined) return "noRoom";
   successor.price = { ...NO_PRICE, mark: plan.newMark, lotValue: plan.newMark * tickValue };
   successor.watched = successor.price;

@@ -12,6 +12,7 @@ import { bookEntryFill, bookTriggerFill } from "./exits.ts";
 import { checkExposure } from "./exposure.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen, hasStaleOrders } from "./orders.ts";
+import { mayHold } from "./products.ts";
 import { checkLossAt } from "./profits.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -224,6 +225,7 @@ export class Fills {
     // X286: it was sent before the wait began.
     if (side.isForced && isFarJumpWaiting(this.#store, contract)) return 0;
     if ((side.flags & ONLY_REDUCES) !== 0 || onlyReduces(contract, side.changes)) return Math.min(size, side.reducible);
+    if (!mayHold(this.#store, account, contract)) return Math.min(size, side.reducible);
     if (side.hasPosition) return size;
     // Only a triggered order comes without a position. Its counterparty may need one too.
     const { limits, context } = this.#store;

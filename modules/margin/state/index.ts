@@ -18,6 +18,7 @@ import { createQueries } from "./queries.ts";
 import type { MarginService } from "./service.ts";
 import type { RowEditor, SideTables } from "./side_tables.ts";
 import { Store } from "./store.ts";
+import { beginSegregated } from "./transition.ts";
 
 /** The module's own limits bound its work. The kernel's count (MK7) must never end a call: X45 has to reach every account, and what a call
  *  reads again after a rollback differs between nodes, since dry runs roll back too. */
@@ -56,6 +57,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       },
       activate() {
         store.rebuild();
+        beginSegregated(store);
         openListed(store);
         setListedTiers(store);
         store.flush();

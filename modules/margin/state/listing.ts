@@ -13,14 +13,16 @@ import { type Account, type Contract, MODE } from "./records.ts";
 import type { Store } from "./store.ts";
 import { rateCapUnitsOf } from "./valuation.ts";
 
-type Opening = ValuesOf<typeof margin.operations.openContract>;
+type Opening = ValuesOf<typeof margin.operations.openContract> & { readonly isIsolated?: boolean | undefined };
 type Terms = Omit<ValuesOf<typeof margin.operations.setTerms>, "market">;
 
 /** Opens the contracts of the plan's parameters that do not exist yet. Throws, which drops the plan, if one cannot be opened. */
 export function openListed(store: Store): void {
-  const { parameters, oracles } = store.context;
-  const { contracts, ...fees } = parameters;
-  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of bounds.parseContractList(contracts)) {
+  const { parameters, oracles, api } = store.context;
+  const { contracts, takerPpm, makerPpm, rebatePpm } = parameters;
+  const fees = { takerPpm, makerPpm, rebatePpm };
+  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits, isIsolated } of bounds.parseContractList(contracts)) {
+    if (isIsolated && api.version < 3) throw new Error(`margin cannot isolate ${symbol} before version 3; raise it in the same plan`);
     const feed = oracles.feedOf(symbol);
     const decimals = oracles.feed(feed)?.decimals;
     if (decimals === undefined) throw new Error(`margin: no feed has the symbol ${symbol}; list it in the parameters of the oracles`);
@@ -33,23 +35,30 @@ export function openListed(store: Store): void {
       sizeDecimals: `${size.denominator}`.length - 1,
       initialPpm,
       capUnits,
+      isIsolated,
       ...fees,
     });
+    if (outcome === "contractExists" && isIsolated && !findContract(store, { feed, asset })?.isIsolated)
+      throw new Error(`margin cannot isolate ${symbol}, which is listed already; settle it, and then list it again`);
     if (outcome === "ok" || outcome === "contractExists") continue;
     throw new Error(`margin cannot list ${symbol} in asset ${asset} (${outcome}): ${store.context.api.errors[outcome].advice}`);
   }
 }
 
 export function openContract(store: Store, opening: Opening): Outcome {
-  const { oracles } = store.context;
-  const { feed, asset } = opening;
-  if (oracles.feed(feed) === undefined) return "feedNotFound";
+  const { oracles, changes } = store.context;
+  if (opening.isIsolated && !changes.segregatedMargin) return "revisionTooLow";
+  if (oracles.feed(opening.feed) === undefined) return "feedNotFound";
   const tickValue = tickValueOf(store, opening);
   if (tickValue === undefined) return "badListing";
-  const feeds = oracles.numbersOf(feed);
-  if (store.contracts.some(({ listing }) => feeds.includes(listing.feed) && listing.asset === asset)) return "contractExists";
+  if (findContract(store, opening) !== undefined) return "contractExists";
   if (!areTermsValid(store, opening)) return "badTerms";
   return addContract(store, opening, tickValue) === undefined ? "noRoom" : "ok";
+}
+
+function findContract({ context, contracts }: Store, { feed, asset }: Pick<Opening, "feed" | "asset">): Contract | undefined {
+  const feeds = context.oracles.numbersOf(feed);
+  return contracts.find(({ listing }) => feeds.includes(listing.feed) && listing.asset === asset);
 }
 
 /** Opens the market of a valid listing. Undefined if the chain has no room for it. */
@@ -63,12 +72,14 @@ export function addContract(store: Store, opening: Opening, tickValue: number): 
   const market = markets.openContract({ quote: asset, lot, tickValue });
   const account = market < 0 ? undefined : openFund(store, store.openPool(asset), { feed: firstFeed, subaccount: fund });
   if (account === undefined) return undefined;
+  if (opening.isIsolated) markets.marginTerms.isolate(market);
   const contract = store.putListing(market, { ...opening, tickValue, fund });
   oracles.boundJumps({ feed, market }, opening.initialPpm);
   store.openPosition(account, contract);
   store.editContract(contract);
   contract.floor = floorOf(account.cash);
   emit.contractOpened({ ...opening, market, tickValue });
+  if (opening.isIsolated) emit.contractIsolated({ market });
   return contract;
 }
 

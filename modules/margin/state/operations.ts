@@ -21,6 +21,7 @@ import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import { repayFromFund } from "./repayments.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
+import { segregateMargin } from "./transition.ts";
 import { amendTrigger, cancelTrigger, placeTrigger } from "./triggers.ts";
 
 type Name = keyof typeof margin.operations;
@@ -89,6 +90,8 @@ function venueRules(store: Store) {
   const asGuardian = (act: () => Outcome): Outcome => (venue.isGuardian() || venue.isApproved() ? act() : "notGuardian");
   return {
     openContract: (input) => asVenue(() => openContract(store, input)),
+    openIsolatedContract: (input) => asVenue(() => openContract(store, { ...input, isIsolated: true })),
+    segregateMargin: ({ lastDayMs }) => asVenue(() => segregateMargin(store, lastDayMs)),
     setTerms: ({ market, ...terms }) => asVenue(() => onto(contractOf(store, market), (contract) => setTerms(store, contract, terms))),
     settleContract: ({ market }) => asVenue(() => onto(contractOf(store, market), (contract) => settleContract(store, contract))),
     repayFromFund: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => repayFromFund(store, contract, input))),

@@ -7,6 +7,7 @@ import { isClosing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
 import { debtInitialMargin } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
+import { mayHold } from "./products.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
@@ -39,15 +40,16 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
     if ((position?.reducers ?? 0) >= places && replaced === 0) return -MARKET_CODES.tooManyOrders;
     return Math.min(size, reducibleOf(held, isSell));
   }
-  if (position === undefined && store.findRoomError(account, 1) !== undefined) {
+  const isOtherProduct = !mayHold(store, account, contract);
+  if (position === undefined && !isOtherProduct && store.findRoomError(account, 1) !== undefined) {
     const isFull = store.context.tables.positions.count >= store.limits.positionsMax;
     return isQuote ? 0 : -(isFull ? MARKET_CODES.noRoom : MARKET_CODES.tooManyOrders);
   }
   const buys = (position?.buys ?? 0) - (isSell ? 0 : replaced);
   const sells = (position?.sells ?? 0) - (isSell ? replaced : 0);
-  if (onlyReduces(contract, store.context.changes)) {
+  if (isOtherProduct || onlyReduces(contract, store.context.changes)) {
     const left = Math.max(0, reducibleOf(held, isSell) - (isSell ? sells : buys));
-    return isQuote || size <= left ? Math.min(size, left) : -MARKET_CODES.marketClosed;
+    return isQuote || size <= left ? Math.min(size, left) : -MARKET_CODES[isOtherProduct ? "otherProduct" : "marketClosed"];
   }
   const covered = (contract.rules ?? account.rules)?.coveredLots(account, contract, { isSell, size, buys, sells });
   if (covered !== undefined) return covered;

@@ -15,6 +15,7 @@ import { orderIdOf, shownSizeOf } from "./exits.ts";
 import { fundingSumOf } from "./funding.ts";
 import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
+import { mixedAccountsOf, productsOf } from "./products.ts";
 import { releasesOf } from "./profits.ts";
 import { type Account, type Contract, MODE, type Position, type Trigger } from "./records.ts";
 import { repayableOf } from "./repayments.ts";
@@ -34,7 +35,11 @@ export function createQueries(store: Store): Queries {
       return query(input);
     };
   return {
-    contracts: synced(() => ({ timeMs: block.timeMs, contracts: store.contracts.map((contract) => contractView(store, contract)) })),
+    contracts: synced(() => ({
+      timeMs: block.timeMs,
+      contracts: store.contracts.map((contract) => contractView(store, contract)),
+      ...(store.lastDayMs !== undefined && { segregation: { lastDayMs: store.lastDayMs } }),
+    })),
     health: synced((key) => healthOf(store, key)),
     withdrawals: synced(({ owner, subaccount }) => {
       const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];
@@ -47,6 +52,7 @@ export function createQueries(store: Store): Queries {
       return contract && { grains: repayableOf(store, contract) };
     }),
     profitTerms: synced(() => profitTermsView(store)),
+    segregation: synced(() => segregationView(store)),
     feeTiers: synced(({ owner, subaccount }) => {
       const { markets } = store.context;
       const account = store.accounts[markets.subaccountOf(owner, subaccount)];
@@ -84,6 +90,13 @@ function profitTermsView(store: Store): Output<"profitTerms"> {
   return { waitSeconds, frozenUntilMs: frozenUntilMs > block.timeMs ? frozenUntilMs : 0 };
 }
 
+function segregationView(store: Store): Output<"segregation"> {
+  const { lastDayMs } = store;
+  if (lastDayMs === undefined) return { margin: "portfolio", lastDayMs: 0, mixedAccounts: 0, portfolioSeries: 0 };
+  const portfolioSeries = store.series.all.filter(({ isCovered }) => !isCovered).length;
+  return { margin: "segregated", lastDayMs, mixedAccounts: mixedAccountsOf(store).length, portfolioSeries };
+}
+
 function contractView(store: Store, contract: Contract): Output<"contracts">["contracts"][number] {
   const { markets, oracles } = store.context;
   const { market, price, longs, fundingPpm, graceUntilMs, breakerUntilMs, maintenancePpm, floor } = contract;
@@ -101,6 +114,7 @@ function contractView(store: Store, contract: Contract): Output<"contracts">["co
     status: CONTRACT_STATUSES[contract.status] as (typeof CONTRACT_STATUSES)[number],
     isHalted: markets.stateOf(market) !== MARKET_STATES.open,
     ...(markets.stateOf(market) === MARKET_STATES.noTakers && { isPostOnly: true }),
+    ...(contract.isIsolated && { isIsolated: true }),
     ...bestBeyondMarkOf(store, contract),
     ...(valuation.isTickTooCoarse(contract, store.context.changes) && { isTickTooCoarse: true }),
     ...(high !== 0 && markets.stateOf(market) === MARKET_STATES.cancelsOnly && { settlementRange: { low, high } }),
@@ -142,6 +156,7 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     topUpSource,
     topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
+    ...(store.isSegregated && { products: productsOf(account) }),
     positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
     triggers: account.triggers.map((trigger) => triggerView(account, trigger)),
   };

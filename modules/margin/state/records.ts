@@ -54,6 +54,8 @@ export class Contract implements Row {
   isOption = false;
   /** A series whose expiry has a ceiling. Its holders can pay at every settlement price. */
   isCovered = false;
+  /** X423: of a perpetual. An account that holds it holds nothing else. */
+  isIsolated = false;
   /** X152: a series that counts in the open interest of its perpetual, its part of that in scaled base units; in a perpetual, their sum. */
   isShared = false;
   counted = 0;

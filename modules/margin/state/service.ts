@@ -33,6 +33,7 @@ export { isDepositValid, openFund } from "./listing.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil, sumOf } from "./numbers.ts";
 export { endOrders } from "./orders.ts";
 export type { Pool } from "./pool.ts";
+export { mayPost } from "./products.ts";
 export { checkLoss } from "./profits.ts";
 export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
 export { Account, Contract, NO_PRICE, type Position, type Price, STATUS } from "./records.ts";

@@ -11,6 +11,7 @@ import { emitClosed } from "./events.ts";
 import { checkExposure } from "./exposure.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { endStaleOrders } from "./orders.ts";
+import { mayHold } from "./products.ts";
 import { checkLoss } from "./profits.ts";
 import type { Account, Contract, Leg, Position } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -171,9 +172,10 @@ export function sellFromFund(store: Store, sale: FundSale): void {
 /** A paused account may only reduce its positions (X68). */
 export const isPaused = ({ context }: Store, { slot }: Account): boolean => context.markets.pausedTillMsOf(slot) > context.block.timeMs;
 
-/** A taker must not be paused, and needs room and initial margin for the legs. `gain` is the equity that comes with the legs. */
+/** A taker must not be paused or hold another product, and needs room and initial margin. `gain` is the equity that comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (isPaused(store, taker)) return "noRight";
+  if (!legs.every(({ contract }) => mayHold(store, taker, contract))) return "otherProduct";
   const equity = eligibleEquityOf(taker) - doubtfulLossOf(store, taker);
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {

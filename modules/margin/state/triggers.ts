@@ -11,6 +11,7 @@ import type { Outcome } from "./context.ts";
 import { emitTriggerUpdated } from "./events.ts";
 import { entryLotsOf, exitsOf, orderIdOf, reducibleBy, shownSizeOf } from "./exits.ts";
 import { acceptedLots } from "./orders.ts";
+import { mayHold } from "./products.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf, firesOnFall, reducibleOf, valuationWorkOf } from "./valuation.ts";
@@ -31,6 +32,8 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   const { price, pool } = contract;
   const validity = validateTerms(store, account, contract, placed);
   if (validity !== "ok") return validity;
+  // X425: a mixed account can still protect the positions that it has.
+  if (!mayHold(store, account, contract) && !(placed.isReduceOnly && account.positionIn(contract))) return "otherProduct";
   if (isReached(placed, price.mark)) return "triggerReached";
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
   const exits = placed.isExit ? exitsOf(account, placed) : [];

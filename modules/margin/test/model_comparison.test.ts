@@ -14,6 +14,8 @@ const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFe
 /** exits_model.test.ts reaches these. */
 const OF_EXITS = ["moveExits", "amendTrigger", "cancelTriggers", "openSizeDiffers"];
 const OF_DELISTING = ["setTick", "settleAt", "withdrawFund", "badTick", "badPrice"];
+/** products_model.test.ts reaches these. */
+const OF_PRODUCTS = ["segregateMargin", "openIsolatedContract", "otherProduct", "badLastDay", "alreadySegregated"];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -21,9 +23,7 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
-  ].filter(
-    (name) => !OF_DELISTING.includes(name) && !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && !OF_EXITS.includes(name),
-  );
+  ].filter((name) => ![...OF_DELISTING, ...OF_REVISION_1, "revisionTooLow", ...OF_EXITS, ...OF_PRODUCTS].includes(name));
 }
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {

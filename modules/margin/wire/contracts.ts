@@ -20,6 +20,8 @@ export const CAP_UNITS_DEFAULT = 10_000_000;
 export const WHOLE_SHARE_PPM = 1_000_000;
 /** The upper ends of the bands in which `atRisk` counts accounts, as the move against them that starts their liquidation. */
 export const DISTANCE_BANDS_PPM = [0, 10_000, 20_000, 50_000, 100_000, 200_000] as const;
+/** X425: how far ahead the last day of a switch to segregated margin may be. No series runs longer. */
+export const TRANSITION_DAYS_MAX = 731;
 
 export const DEFAULT_CONTRACT_FEES = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } as const;
 
@@ -36,30 +38,37 @@ export interface ListedContract {
   readonly initialPpm?: number;
   /** X37: the cap on the value of open interest, in units of the quote asset. */
   readonly capUnits?: number;
+  /** X423: an account that holds it holds nothing else. It needs version 3. */
+  readonly isIsolated?: boolean;
 }
 
-const ITEM = /^ *([^ :]+):(\d{1,10}):(\d{1,16}(?:\.\d{1,18})?):(\d{1,16}(?:\.\d{1,18})?)(?::([^ :]+)(?::(\d{1,10}))?)? *$/;
+/** A listed contract with its defaults. `isIsolated` is absent unless it is true. */
+export type ParsedContract = ListedContract & Required<Pick<ListedContract, "initialPpm" | "capUnits">>;
 
-/** The parameter `contracts`, as in "BTC/USD:1:0.001:0.5:5%:20000000": feed, asset, lot, tick, initial rate and cap. */
+const ITEM = /^ *([^ :]+):(\d{1,10}):(\d{1,16}(?:\.\d{1,18})?):(\d{1,16}(?:\.\d{1,18})?)(?::([^ :]+)(?::(\d{1,10})(:isolated)?)?)? *$/;
+
+/** The parameter `contracts`, as in "BTC/USD:1:0.001:0.5:5%:20000000": feed, asset, lot, tick, initial rate and cap. The item of an isolated
+ *  contract ends with ":isolated". */
 export function formatContractList(contracts: readonly ListedContract[]): string {
-  const items = contracts.map(({ feed, asset, lot, tick, initialPpm = INITIAL_PPM_DEFAULT, capUnits = CAP_UNITS_DEFAULT }) =>
-    [feed, asset, lot, tick, formatPercent(initialPpm), capUnits].join(":"),
+  const items = contracts.map(({ feed, asset, lot, tick, initialPpm = INITIAL_PPM_DEFAULT, capUnits = CAP_UNITS_DEFAULT, isIsolated }) =>
+    [feed, asset, lot, tick, formatPercent(initialPpm), capUnits, ...(isIsolated ? ["isolated"] : [])].join(":"),
   );
   return items.join(",");
 }
 
 /** An item may leave out the cap, or the initial rate and the cap. Throws InputError for another form. Ranges are not validated. */
-export function parseContractList(text: string): readonly Required<ListedContract>[] {
+export function parseContractList(text: string): readonly ParsedContract[] {
   const items = text.trim() === "" ? [] : text.split(",").filter((item) => !isTierItem(item));
   return items.map((item) => {
-    const [, feed, asset, lot, tick, initial, cap] = ITEM.exec(item) ?? [];
+    const [, feed, asset, lot, tick, initial, cap, isolated] = ITEM.exec(item) ?? [];
     if (feed === undefined || lot === undefined || tick === undefined) {
       throw new InputError(
         'the parameter "contracts" must list feed, asset, lot, tick, rate and cap, as in "BTC/USD:1:0.001:0.5:5%:20000000"',
       );
     }
     const initialPpm = initial === undefined ? INITIAL_PPM_DEFAULT : parsePercent(initial, "an initial rate");
-    return { feed, asset: Number(asset), lot, tick, initialPpm, capUnits: cap === undefined ? CAP_UNITS_DEFAULT : Number(cap) };
+    const capUnits = cap === undefined ? CAP_UNITS_DEFAULT : Number(cap);
+    return { feed, asset: Number(asset), lot, tick, initialPpm, capUnits, ...(isolated !== undefined && { isIsolated: true }) };
   });
 }
 

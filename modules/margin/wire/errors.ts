@@ -47,4 +47,9 @@ export const errors = {
   badPrice: "Give a whole number of ticks within the marks of the last hour before the halt and the hour before that.",
   alreadyRepaid: "This fund has already paid exactly this list. To pay it again on purpose, change an amount.",
   openSizeDiffers: "The trigger no longer has the size that the amendment names. Read it again, and amend what is open now.",
+  otherProduct:
+    "This account holds another product, or one of the two contracts is isolated. Move cash to another subaccount and use that, or " +
+    "first close all that this one holds.",
+  badLastDay: `Name a last day that is still ahead when the announcement runs, by at most ${bounds.TRANSITION_DAYS_MAX} days.`,
+  alreadySegregated: "This venue has segregated margin, and its last day has come. Nothing is left to do.",
 };

@@ -8,11 +8,18 @@ import { FEE_TIERS_MAX } from "./fee_tiers.ts";
 /** X50, X42, X29: `stale` has no valid index, `grace` follows a gap, and `settling` closes its positions. */
 export const CONTRACT_STATUSES = ["stale", "live", "grace", "settling"] as const;
 export const ACCOUNT_MODES = ["cross", "isolated", "fund"] as const;
+/** X420: whether an account may hold several products, or only one. */
+export const MARGIN_KINDS = ["portfolio", "segregated"] as const;
+export type MarginKind = (typeof MARGIN_KINDS)[number];
+/** X421: `series` are covered. `portfolioSeries` were listed before a switch, and may stand beside perpetuals until its last day. */
+export const PRODUCTS = ["perpetuals", "series", "portfolioSeries", "collateral"] as const;
+export type Product = (typeof PRODUCTS)[number];
 
 export const signed = t.integer(-Number.MAX_SAFE_INTEGER);
 export const side = t.enum("buy", "sell");
 export const status = t.enum(...CONTRACT_STATUSES);
 export const mode = t.enum(...ACCOUNT_MODES);
+export const marginKind = t.enum(...MARGIN_KINDS);
 
 /** A maker pays `makerPpm` or gets `rebatePpm`. */
 export const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
@@ -77,6 +84,8 @@ const contractView = {
   isPostOnly: t.optional(t.bool),
   /** The best bid if it is above the mark, or the best ask if it is below. It is absent unless the market trades continuously. */
   bestBeyondMark: t.optional(t.u32),
+  /** X423: an account that holds it holds nothing else. It is absent otherwise. */
+  isIsolated: t.optional(t.bool),
   /** X272: orders may only reduce positions. It is absent otherwise. */
   isTickTooCoarse: t.optional(t.bool),
   /** X275: the prices that `settleAt` accepts. Only a halted contract has them. */
@@ -113,7 +122,12 @@ const positionView = {
   sells: t.u64,
 };
 
-export const contractsOutput = { timeMs: t.u64, contracts: t.list(t.object(contractView), bounds.CONTRACTS_MAX) };
+export const contractsOutput = {
+  timeMs: t.u64,
+  contracts: t.list(t.object(contractView), bounds.CONTRACTS_MAX),
+  /** X420: it is absent under portfolio margin. `lastDayMs` is 0 if the venue began with segregated margin. */
+  segregation: t.optional(t.object({ lastDayMs: t.u64 })),
+};
 
 export const healthOutput = {
   asset: t.u32,
@@ -132,6 +146,8 @@ export const healthOutput = {
   topUpLimit: t.u64,
   /** What its standing offer still takes. */
   backstop: t.u64,
+  /** X421: what it has lots, orders or triggers in, or has posted. It is absent under portfolio margin. */
+  products: t.optional(t.list(t.enum(...PRODUCTS), PRODUCTS.length)),
   positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
   triggers: t.list(
     t.object({

@@ -35,6 +35,8 @@ export const MARKET = {
   meanBefore: 27,
   /** SH2: not 0 while the market trades on another shard. On the hub it is that shard's number. */
   away: 28,
+  /** X423: 1 for an isolated contract. */
+  isIsolated: 29,
   ...POOLED,
   keyWords: 0,
 } as const;
@@ -169,6 +171,9 @@ export const MARKETS_META = {
   /** The slot that takes the fees (X330), and the number of FEE_TIER records. Both are 0 until the venue sets them. */
   feeSubaccount: 25,
   feeTiers: 26,
+  /** X420: 1 under segregated margin, and the last day of a switch to it (X425). */
+  isSegregated: 27,
+  lastDayMs: 28,
 } as const;
 
 /** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */

@@ -20,6 +20,7 @@ import { createGoverning } from "./governing.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
+import { createMarginTerms } from "./margin_terms.ts";
 import { MARKET, MARKET_ASSET, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { endMarketOrders } from "./market_orders.ts";
@@ -37,6 +38,7 @@ export class ModuleService implements MarketsService {
   readonly venueSubaccount: number;
   readonly guarding: Guarding;
   readonly shards: ShardsService;
+  readonly marginTerms: MarketsService["marginTerms"];
   readonly #id: number;
   readonly #parts: ServiceParts;
   readonly #state: MarketsState;
@@ -54,9 +56,11 @@ export class ModuleService implements MarketsService {
     this.#state = parts.state;
     this.#frame = parts.declared.frame;
     this.#party = new MarketParty(parts.state, this.#envelope);
+    const beforeWrite = (): void => this.#beforeWrite(1);
+    this.marginTerms = createMarginTerms(parts.state, beforeWrite, (market) => this.#own(market));
     this.guarding = createGuarding(parts.state, {
       checked: (subaccount) => this.#guarded(subaccount),
-      beforeWrite: () => this.#beforeWrite(1),
+      beforeWrite,
       beforeChange: (work) => this.#beforeChange(work),
     });
   }

@@ -5,6 +5,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import type { Market, MarketAsset, MarketParameters, Sharding, SubaccountId } from "../../../types/markets/markets.ts";
 import type { Governing } from "./governor_service.ts";
+import type { MarginTerms } from "./margin_terms_service.ts";
 import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
 
 /** The options as signed, and how the order came about. */
@@ -383,6 +384,7 @@ export interface MarketsService {
   /** Only for the module that offers the `fillListener`. */
   readonly guarding: Guarding;
   readonly shards: ShardsService;
+  readonly marginTerms: MarginTerms;
 
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;

@@ -194,7 +194,14 @@ const ROWS: readonly Row[] = [
 
 t.test("X19: every code of the markets has a row, and a meaning", async (t) => {
   // Only a listener brings the first three of these about (X120). modules/guards/test shows each, and modules/shards/test the last.
-  const shown = new Set([...ROWS.map(({ code }) => code), "subaccountPaused", "withdrawalLimit", "sealedOnly", "otherShard"]);
+  const shown = new Set([
+    ...ROWS.map(({ code }) => code),
+    "subaccountPaused",
+    "withdrawalLimit",
+    "sealedOnly",
+    "otherShard",
+    "otherProduct",
+  ]);
   t.strictSame(
     Object.keys(MARKET_CODES).filter((name) => !shown.has(name as MarketCodeName)),
     [],

@@ -29,7 +29,7 @@ const OUT_OF_REACH = {
   "quotes and takeovers": "quoteCrossed quoteTooOld quoteNumberAhead notOpenToTakeover badShare fundCannotSell",
   "other commands of an owner": "subaccountNotEmpty notEmpty sameSubaccount nothingWaiting stillWaiting nothingOwed",
   "the venue": `termsOutOfRange sameAsset notVenue assetNotRegistered assetAdmitted assetWithoutUnit marketNumberWrong notApproved notGuardian
-    feedNotFound contractExists badListing badTerms notHalted repaymentTooHigh badTick badPrice alreadyRepaid`,
+    feedNotFound contractExists badListing badTerms notHalted badLastDay alreadySegregated repaymentTooHigh badTick badPrice alreadyRepaid`,
   "witnesses and repairs": `notWitness badEntries reportAhead logMismatch nothingNew staleRound creditsStopped mayNotStop notStopped noReserve
     noRepair staleList wrongStep deficitLeft reportEarly`,
   evictions: "badAccounts nothingToEvict archiveFull",

@@ -3,6 +3,7 @@
 import { besideOrders, descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
+import { holdsCovered } from "./products.ts";
 import { noteLoss } from "./profits.ts";
 import { checkExposure } from "./spare_margin.ts";
 import type { Account, Input, Model, Pool, Result } from "./store.ts";
@@ -134,6 +135,7 @@ export function setBackstop(model: Model, account: Account, { grains }: Input<"s
     store.set(holder, { offer });
     context.emit.backstopSet({ ...holder.id, grains: offer });
   };
+  if (grains > 0n && holdsCovered(model, account)) return "otherProduct";
   if (grains > 0n && !mayHold(model, account, 1)) return "tooManyPositions";
   const units = strengthOf(model, account, grains) / account.pool.unit;
   if (grains > 0n && units < 1_000n) return "marginTooLow";

@@ -6,6 +6,7 @@ import { ALL_MARKETS, ORDER_ID_MAX } from "../../../../types/markets/markets.ts"
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { canFundTrade, equityOf, lotValueOf, MILLION, maintenanceOf, max } from "./amounts.ts";
 import { endTrigger, reportTrigger } from "./changes.ts";
+import { isOtherProduct } from "./products.ts";
 import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
 import { coveredOf, entryLotsOf, isReached, orderIdOf, positionLotsOf } from "./triggers.ts";
@@ -41,6 +42,7 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
     const { isExit, entryId } = terms;
     const refusal = refusalOfTerms(model, account, contract, terms);
     if (refusal !== undefined) return refusal;
+    if (isOtherProduct(model, account, contract)) return "otherProduct";
     if (isReached(terms, contract)) return "triggerReached";
     if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
     const [sibling, third] = isExit ? exitsOf(account, terms.market, entryId) : [];

@@ -129,7 +129,11 @@ export const BRANCHES_OF_EXITS = [
 /** Those of a change of tick and of a named settlement price. */
 export const BRANCHES_OF_DELISTING = ["X274 odd lots close", "X274 position moves", "X274 trigger moves", "X275 final mark"] as const;
 
+/** Those of chains with an isolated contract or covered series. */
+export const BRANCHES_OF_PRODUCTS = ["X421 order of another product"] as const;
+
 export type Branch =
+  | (typeof BRANCHES_OF_PRODUCTS)[number]
   | (typeof BRANCHES_OF_EXITS)[number]
   | (
       | typeof BRANCHES_OF_DELISTING

@@ -15,6 +15,7 @@ import { setTick, settleContract } from "./delisting.ts";
 import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
+import { segregateMargin } from "./products.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { repayFromFund, withdrawFund } from "./repayments.ts";
 import { narrowed } from "./rows.ts";
@@ -55,6 +56,8 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   moveExits: agent.moveExits,
   amendTrigger: agent.amendTrigger,
   cancelTriggers: agent.cancelTriggers,
+  segregateMargin,
+  openIsolatedContract: (model, input) => venue.openContract(model, { ...input, isIsolated: true }),
 };
 
 const UNBOUNDED = 2 ** 30;
@@ -99,6 +102,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         health: unanswered,
         withdrawals: unanswered,
         profitTerms: unanswered,
+        segregation: unanswered,
         feeTiers: unanswered,
         atRisk: unanswered,
         takeovers: unanswered,

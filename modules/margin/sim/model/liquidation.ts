@@ -20,7 +20,8 @@ import {
 import { sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
 import { orderRules } from "./orders.ts";
-import type { Account, Contract, Model, Pool, Position } from "./store.ts";
+import { contractsOf, holdsCovered, lineNameOf } from "./products.ts";
+import type { Account, Contract, Model, Position } from "./store.ts";
 import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 import { fire, type Held, selectTriggers } from "./triggers.ts";
 import { setField } from "./version_1.ts";
@@ -31,7 +32,7 @@ interface Queued {
 }
 
 export const strengthOf = (model: Model, account: Account, offer = account.offer): bigint =>
-  amounts.mayHold(model, account, 1) ? min(offer, freeMarginOf(account)) : 0n;
+  amounts.mayHold(model, account, 1) && !holdsCovered(model, account) ? min(offer, freeMarginOf(account)) : 0n;
 
 export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
   let forced: readonly Queued[] = [];
@@ -57,10 +58,10 @@ function selectForLiquidation(model: Model, bestOf: BestPrice): readonly Queued[
   const { store, limits } = model;
   const { changes } = model.context;
   const second = Math.floor(model.context.block.timeMs / 1_000);
-  const lines = new Map(store.pools.map((pool) => [pool, lineOf(model, pool)]));
+  const lines = linesOf(model);
   const queue: Queued[] = [];
   for (const contract of store.contracts) {
-    const { fund, pool } = contract;
+    const { fund } = contract;
     const forSale = fund.positions.filter((each) => each.size !== 0n && amounts.canFundTrade(model, each.contract));
     const isSelected = fund.selectedSecond !== second && forSale.length > 0;
     const value = amounts.countedOf(model, fund.positions);
@@ -69,7 +70,7 @@ function selectForLiquidation(model: Model, bestOf: BestPrice): readonly Queued[
     if (!isSelected) continue;
     setField(model, fund, "selectedSecond", second);
     for (const { contract: held } of forSale) {
-      askInTurn(model, lines.get(pool) ?? [], {
+      askInTurn(model, lines.get(lineNameOf(fund, [held])) ?? [], {
         hasSeries: held.series !== undefined,
         isNeeded: () => saleableOf(model, held) > 0n,
         ask: (each) =>
@@ -103,7 +104,7 @@ function selectForLiquidation(model: Model, bestOf: BestPrice): readonly Queued[
     if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
     const isNeeded = (): boolean => isOpenToTakeover(model, account, isOverdue);
     const whole = { hasSeries, ask: (taker: Account) => takeShare(model, { taker, target: account }, activePositionsOf(model, account)) };
-    askInTurn(model, lines.get(account.pool) ?? [], {
+    askInTurn(model, lines.get(lineNameOf(account, contractsOf(model, account))) ?? [], {
       isNeeded,
       ...(changes.partialBackstops ? inParts(model, { target: account, isOverdue }) : whole),
     });
@@ -165,10 +166,15 @@ function hasMarket(bestOf: BestPrice, { contract, size }: Position): boolean {
   return best > 0n && (size > 0n ? best >= contract.mark - discount : best <= contract.mark + discount);
 }
 
-function lineOf(model: Model, pool: Pool): Account[] {
-  const { store, limits, context } = model;
-  const offers = store.accounts
-    .filter((account) => account.pool === pool && account.offer > 0n)
+function linesOf(model: Model): ReadonlyMap<string, Account[]> {
+  const backstops = model.store.accounts.filter(({ offer }) => offer > 0n);
+  const groups = Map.groupBy(backstops, (account) => lineNameOf(account, contractsOf(model, account)));
+  return new Map(Array.from(groups, ([name, own]) => [name, lineOf(model, own)]));
+}
+
+function lineOf(model: Model, backstops: readonly Account[]): Account[] {
+  const { limits, context } = model;
+  const offers = backstops
     .map((account) => ({ account, strength: strengthOf(model, account) }))
     .filter(({ strength }) => strength > 0n)
     .sort((left, right) => descending(left.strength, right.strength));

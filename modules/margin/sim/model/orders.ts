@@ -6,6 +6,7 @@ import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets
 import * as amounts from "./amounts.ts";
 import { equityOf, initialMargin, MILLION, maintenanceOf, max, min, positionOf, reducibleOf, sum, worstCaseLots } from "./amounts.ts";
 import { change, credit, endsReducers, putPosition } from "./changes.ts";
+import { isOtherProduct } from "./products.ts";
 import { noteLoss } from "./profits.ts";
 import { checkExposure, doubtfulLossOf } from "./spare_margin.ts";
 import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
@@ -85,7 +86,8 @@ function partyOf(model: Model, slot: number, market: number, flags: number, volu
   const contract = store.clearedOf(market) as Contract;
   const tiers = store.tiers.filter(({ fromUnits }) => BigInt(volume) >= BigInt(fromUnits) * contract.pool.unit);
   const direction = (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n;
-  return { account, contract, position: positionOf(account, contract), direction, flags, tiers, mayGrow: amounts.mayGrow(model, contract) };
+  const mayGrow = amounts.mayGrow(model, contract) && !isOtherProduct(model, account, contract);
+  return { account, contract, position: positionOf(account, contract), direction, flags, tiers, mayGrow };
 }
 
 function accept(model: Model, party: Party, { size, replaced }: { readonly size: number; readonly replaced: number }): number {
@@ -98,6 +100,10 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
     if (replaced > 0 || party.position.reducers < limits.reducersMax + reserve) return Math.min(size, Number(reducible(party)));
     model.reach("X70 too many reduce-only orders");
     return -MARKET_CODES.tooManyOrders;
+  }
+  if (isOtherProduct(model, account, contract)) {
+    model.reach("X421 order of another product");
+    return has(party, "quote") ? 0 : -MARKET_CODES.otherProduct;
   }
   const isTableFull = store.positionCount >= limits.positionsMax;
   if (isNew(party) && (isTableFull || !amounts.mayHold(model, account, 1))) {

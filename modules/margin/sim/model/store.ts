@@ -111,6 +111,8 @@ export interface Contract extends Prices {
   readonly market: number;
   readonly listing: Omit<Input<"openContract">, keyof Terms>;
   readonly terms: Terms;
+  /** X423: of a perpetual. */
+  readonly isIsolated?: boolean | undefined;
   /** Of a perpetual, once something has set a field. */
   readonly state?: ContractState;
   /** X275: the marks that bound a settlement price. */
@@ -192,6 +194,8 @@ export class Store {
   /** Each is undefined until something sets it. */
   readonly waitSeconds: number | undefined = undefined;
   readonly frozenUntilMs: number | undefined = undefined;
+  /** X420: undefined under portfolio margin. */
+  readonly segregation: { readonly lastDayMs: bigint } | undefined = undefined;
   readonly version: number = 0;
   readonly second: number = 0;
   readonly sequence: number = 0;

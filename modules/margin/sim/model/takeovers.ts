@@ -3,6 +3,7 @@
 import * as amounts from "./amounts.ts";
 import { abs, equityOf, MILLION, maintenanceOf, min, positionOf, sum, withLots } from "./amounts.ts";
 import { change, endReducers, moveCash, reportClosed, sideOf } from "./changes.ts";
+import { isOtherProduct } from "./products.ts";
 import { noteLoss } from "./profits.ts";
 import { checkExposure, doubtfulLossOf } from "./spare_margin.ts";
 import type { Account, Contract, Model, Result } from "./store.ts";
@@ -103,6 +104,7 @@ export function takeFromFund(model: Model, taker: Account, contract: Contract, w
 }
 
 function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain: bigint): Exclude<Result, "ok"> | undefined {
+  if (parts.some(({ contract }) => isOtherProduct(model, taker, contract))) return "otherProduct";
   const after = parts.reduce((account, { contract, lots }) => withLots(account, contract, lots), taker);
   const added = after.positions.length - taker.positions.length;
   if (added > 0 && !amounts.mayHold(model, taker, added)) return "tooManyPositions";

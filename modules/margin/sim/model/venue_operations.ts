@@ -10,15 +10,19 @@ import type { Account, Contract, Input, Model, Pool, Result, Terms } from "./sto
 /** Opens the contracts of a plan. Throws if one is refused. */
 export function activate(model: Model): void {
   model.store.set(model.store, { version: model.context.api.version });
-  const { contracts, ...fees } = model.context.parameters;
-  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of parseContractList(contracts)) {
+  const { contracts, margin: kind, ...fees } = model.context.parameters;
+  if (kind === "segregated" && model.store.segregation === undefined) {
+    if (!model.context.changes.segregatedMargin || model.store.traders.length > 0) throw new Error("it cannot begin segregated");
+    model.store.set(model.store, { segregation: { lastDayMs: 0n } });
+  }
+  for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits, isIsolated } of parseContractList(contracts)) {
     const feed = model.context.oracles.feedOf(symbol);
     if (isListed(model, { feed, asset })) continue;
     const size = digitsOf(lot);
     const step = digitsOf(tick);
     const shift = (model.context.oracles.feed(feed)?.decimals ?? 0) - step.decimals;
     const listing = { feed, asset, lot: Number(size.digits), sizeDecimals: size.decimals, tick: Number(scale(step.digits, shift)) };
-    const result = list(model, { ...listing, initialPpm, capUnits, ...fees });
+    const result = list(model, { ...listing, initialPpm, capUnits, isIsolated, ...fees });
     if (result !== "ok") throw new Error(`${symbol}: ${result}`);
   }
   for (const tier of parseTiers(contracts)) {
@@ -41,11 +45,14 @@ export function scale(value: bigint, exponent: number): bigint {
 const isListed = ({ store, context }: Model, { feed, asset }: { readonly feed: number; readonly asset: number }): boolean =>
   store.contracts.some(({ listing }) => context.oracles.numbersOf(feed).includes(listing.feed) && listing.asset === asset);
 
-export const openContract = (model: Model, input: Input<"openContract">): Result =>
+type Opening = Input<"openContract"> & Pick<Contract, "isIsolated">;
+
+export const openContract = (model: Model, input: Opening): Result =>
   model.context.venue.isApproved() ? list(model, input) : "notApproved";
 
-function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: Input<"openContract">): Result {
+function list(model: Model, { feed, asset, lot, sizeDecimals, tick, isIsolated, ...terms }: Opening): Result {
   const { store, context } = model;
+  if (isIsolated && !context.changes.segregatedMargin) return "revisionTooLow";
   const source = context.oracles.feed(feed);
   const quote = context.markets.asset(asset);
   if (source === undefined) return "feedNotFound";
@@ -59,12 +66,12 @@ function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: 
   const pool = store.pools.find((each) => each.asset === asset) ?? addPool(model, quote);
   const listing = { feed, asset, lot, sizeDecimals, tick };
   if (!areTermsValid(model, { listing, pool }, terms)) return "badTerms";
-  return addContract(model, { listing, terms, tickValue, pool });
+  return addContract(model, { listing, terms, tickValue, pool, isIsolated });
 }
 
 export function addContract(
   model: Model,
-  { listing, terms, tickValue, pool }: Pick<Contract, "listing" | "terms" | "tickValue" | "pool">,
+  { listing, terms, tickValue, pool, isIsolated }: Pick<Contract, "listing" | "terms" | "tickValue" | "pool" | "isIsolated">,
 ): Result {
   const { store, context, limits } = model;
   const { feed, asset, lot } = listing;
@@ -74,11 +81,12 @@ export function addContract(
   const fund = fundOf(model, Math.min(...context.oracles.numbersOf(feed)), pool);
   const amounts = { mark: 0n, fundingSum: 0n, fundingPpm: 0n, dust: 0n, longs: 0n, forcedLots: 0n, floor: (3n * fund.cash) / 4n };
   const times = { validMs: 0, graceUntilMs: 0, breakerUntilMs: 0 };
-  const contract: Contract = { market, listing, terms, tickValue, pool, fund, status: "stale", ...amounts, ...times };
+  const contract: Contract = { market, listing, terms, tickValue, pool, fund, isIsolated, status: "stale", ...amounts, ...times };
   store.set(store, { contracts: [...store.contracts, contract] });
   putPosition(model, fund, positionOf(fund, contract));
   context.oracles.boundJumps({ feed, market }, terms.initialPpm);
   context.emit.contractOpened({ market, ...listing, tickValue, ...terms });
+  if (isIsolated) context.emit.contractIsolated({ market });
   return "ok";
 }
 
