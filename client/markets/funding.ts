@@ -40,8 +40,8 @@ export function planFunding({ owner, asset, grains, shard, means }: Need, state:
   const available = funds && (funds.find((each) => each.asset === asset.asset)?.available ?? 0n);
   function beside(all: readonly Hold[]) {
     const holds = all.filter((each) => each.asset === asset.asset);
-    const rivals = holds.filter(({ subaccount }) => subaccount === owner.number);
-    const left = { holdings: [], shardHoldings: freeAfter(held, asset.asset, rivals) };
+    const ofSubaccount = holds.filter(({ subaccount }) => subaccount === owner.number);
+    const left = { holdings: [], shardHoldings: freeAfter(held, asset.asset, ofSubaccount) };
     const promised = holds.reduce((sum, { deposited }) => sum + deposited, 0);
     return { ...gatheringOf(owner, { held: left, to: shard, asset: asset.asset, grains }), promised: unitsOf(asset, promised) };
   }
