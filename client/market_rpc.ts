@@ -6,6 +6,7 @@ import * as routes from "../types/markets/routes.ts";
 import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import type { Answer } from "./http.ts";
+import { objectOf } from "./json.ts";
 import {
   type BookAnswer,
   bookOf,
@@ -28,6 +29,18 @@ import {
 
 interface CallOptions {
   readonly signal?: AbortSignal | undefined;
+}
+
+/** CL28: an order whose status should come with the proof of its transaction. */
+export interface WantedOrder extends SubaccountId {
+  readonly id: number;
+  /** The status is not proven. It is undefined if the node sent none, as one of release 0.5.0 does. */
+  onStatus(status: OrderStatus | undefined): void;
+}
+
+interface ProofOptions extends CallOptions {
+  readonly waitMs?: number | undefined;
+  readonly order?: WantedOrder | undefined;
 }
 
 /** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state. */
@@ -67,7 +80,7 @@ export interface MarketRpc {
    *  event. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
   /** The proof for `verifyReceipt`. Fails like `marketEvent`, after waiting for up to `waitMs`, which must be below the request's deadline. */
-  receiptProof(hash: TransactionHash, options?: CallOptions & { readonly waitMs?: number | undefined }): Promise<Answer<CertifiedAccount>>;
+  receiptProof(hash: TransactionHash, options?: ProofOptions): Promise<Answer<CertifiedAccount>>;
   /** The proof for `verifyOpenOrder`. Fails like `marketEvent`. */
   orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
@@ -91,8 +104,15 @@ export function createMarketRpc(get: Get): MarketRpc {
     latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>
       get(pathOf(routes.marketEventRoute, { place: `${height}.${index}`, fast: 1 }), marketProofOf, options),
-    receiptProof: (hash, options) =>
-      get(pathOf(routes.receiptProofRoute, { hash, waitMs: options?.waitMs, fast: 1 }), marketProofOf, options),
+    receiptProof(hash, options) {
+      const { waitMs, order } = options ?? {};
+      const named = { account: order?.owner, subaccount: order?.number, order: order?.id };
+      function read(json: unknown): CertifiedAccount | undefined {
+        order?.onStatus(orderStatusOf(objectOf(json)?.order));
+        return marketProofOf(json);
+      }
+      return get(pathOf(routes.receiptProofRoute, { hash, waitMs, ...named, fast: 1 }), read, options);
+    },
     orderProof: ({ owner, number, id }, options) =>
       get(pathOf(routes.orderProofRoute, { id: owner, number, order: id, fast: 1 }), marketProofOf, options),
   };

@@ -13,9 +13,7 @@ import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type {
   ModuleOperation,
   OperationOptions,
-  OperationResult,
   ProvableReceipt,
-  Receipt,
   TransactionOptions,
   WaitOptions,
 } from "../modules/interface.ts";
@@ -32,14 +30,14 @@ import {
   type MarketName,
   type MarketsContext,
   type OfSubaccount,
-  orUndefined,
   requireVersion2,
   SEND_KEYS,
   wholeNumberOf,
 } from "./context.ts";
 import { depositOf, type Funding, notSent, planFunding, requireFunds, unitsOf } from "./funding.ts";
+import { followOutcome, outcomeOf, type UnindexedOrder } from "./outcome.ts";
 import { PendingOrders } from "./pending_orders.ts";
-import { type OrderView, orderViewOf } from "./views.ts";
+import type { OrderView } from "./views.ts";
 
 export interface OrderTerms extends OfSubaccount {
   readonly market: MarketName;
@@ -70,11 +68,6 @@ export type OrderResult = (OrderView | UnindexedOrder) & {
   readonly receipt: ProvableReceipt;
 };
 
-/** The order was accepted, but no node said in time what became of it. `order` may say it later. */
-type UnindexedOrder = Pick<OrderView, "market" | "symbol" | "id" | "side"> & { readonly status: "accepted" } & {
-  readonly [K in Exclude<keyof OrderView, "market" | "symbol" | "id" | "side" | "status">]?: undefined;
-};
-
 export interface CancelRequest extends OfSubaccount, OperationOptions {
   /** Left out: all orders. */
   readonly id?: number | undefined;
@@ -95,7 +88,6 @@ const RACES = ["subaccountExists", "freeTooLow", "otherShard"];
 const ATTEMPTS_MAX = 3;
 const IS_PUBLIC = "The order was encrypted and is public now, so it was not sent again. Others may trade ahead of another one like it.";
 const PREVIEW_DEPTH = 100;
-const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
 
 type SentOperation = Operation | ModuleOperation;
 
@@ -143,7 +135,7 @@ export async function placeDecimalOrder(
       const receipt = await sendAndProveRace(context, operations, {
         ...options,
         ...(options.sealed === false ? {} : { spareSlots, debits: isCold ? [asset.asset] : undefined }),
-        onReported: outcome.onReported,
+        ...outcome.options,
         onFollowed({ bytes }) {
           isSealed = bytes[0] !== TRANSACTION_KINDS.open;
         },
@@ -351,38 +343,6 @@ function previewIn(
 export const notPerpetual = ({ symbol, series }: MarketInfo): string =>
   `${symbol} is a ${series?.kind}; trade it with \`sealstone options\`, or with client.use(options)`;
 
-/** CL28: a node answers from the events of the order's block. One of an earlier release waits for its index, and until then may report
- *  an earlier order with the same id. */
-export async function outcomeOf(
-  { client }: MarketsContext,
-  market: MarketInfo,
-  order: SubaccountId & { readonly id: number; readonly side: Side; readonly height: number },
-): Promise<OrderView | UnindexedOrder> {
-  const { id, side } = order;
-  for (let count = 0; count < INDEX_POLLING.countMax; count++) {
-    // The order is placed, so a read that fails must not look like an order that failed.
-    const status = await client.read(async (rpc) => orUndefined(await rpc.order({ ...order, from: order.height }))).catch(() => null);
-    if (status === null) break;
-    if (status !== undefined && status.height >= order.height) return orderViewOf(market, id, status);
-    await new Promise((resolve) => setTimeout(resolve, INDEX_POLLING.pauseMs));
-  }
-  return { market: market.market, symbol: market.symbol, id, side, status: "accepted" };
-}
-
-/** CL28: reads the order's outcome as soon as a node reports its block, while the proof is awaited. */
-export function followOutcome(context: MarketsContext, market: MarketInfo, order: Omit<Parameters<typeof outcomeOf>[2], "height">) {
-  let early: { readonly height: number; readonly outcome: ReturnType<typeof outcomeOf> } | undefined;
-  const after = ({ height }: Pick<Receipt, "height">) =>
-    early?.height === height ? early.outcome : outcomeOf(context, market, { ...order, height });
-  function onReported(result: OperationResult): void {
-    if (!result.ok) return;
-    early = { height: result.height, outcome: after(result) };
-    // Nobody awaits it if the report was false.
-    void Promise.allSettled([early.outcome]);
-  }
-  return { onReported, after };
-}
-
 const holdingIn = (held: Pretrade["subaccount"], { asset }: TradedAsset) => held?.holdings.find((each) => each.asset === asset);
 
-export { notSent };
+export { followOutcome, notSent, outcomeOf };

@@ -7,6 +7,7 @@ import type { InferShape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import type { FeeOptions } from "../fees.ts";
 import type { Part } from "../links/joining.ts";
+import type { WantedOrder } from "../market_rpc.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure } from "./failures.ts";
 
@@ -56,7 +57,9 @@ export interface TransactionOptions extends OperationOptions {
   /** For extensions: the slots that an encrypted order would need more if it had a deposit. With it, even 0, the deposit does not show in
    *  the envelope or in any request (CL47). Cold money is then revived only for `debits`. */
   readonly spareSlots?: number | undefined;
-  /** For extensions: gets a node's report of the result, while the call waits for its proof. */
+  /** For extensions: the order that the operations place, whose status then comes with the proof (CL28). */
+  readonly order?: WantedOrder | undefined;
+  /** For extensions: gets a node's report of the result while the call waits for its proof, unless that request asks for `order`. */
   readonly onReported?: ((result: OperationResult) => void) | undefined;
   /** For extensions: gets the version of the transaction that was executed, or else the last one that was signed (FE17). */
   readonly onFollowed?: ((transaction: PreparedTransaction) => void) | undefined;

@@ -22,7 +22,7 @@ interface Share extends Naming {
 }
 
 /** Any other option is about a transaction of the caller's own. */
-const SHARED_OPTIONS = ["sealed", "prove", "codes", "onFollowed", "onReported"];
+const SHARED_OPTIONS = ["sealed", "prove", "codes", "order", "onFollowed", "onReported"];
 const SEALED_OPTIONS = [...SHARED_OPTIONS, "atomic", "spareSlots"];
 const JOIN_OPTIONS = [...SEALED_OPTIONS, "join", "onSigned", "signal"];
 

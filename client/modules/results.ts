@@ -31,21 +31,22 @@ export interface Naming extends Pick<TransactionOptions, "codes"> {
   readonly parts?: EncodedOperations["parts"];
 }
 
+interface Reported extends Pick<TransactionOptions, "signal" | "order"> {
+  readonly transaction: Relayed;
+  readonly status: ExecutedStatus;
+}
+
 /** CL18: proves what a node has reported. CL31: the preferred node is first asked to hold the request until it has the proof. That takes no
  *  turn among the client's questions, which a priority call may need. Whatever fails there is left to the search among all nodes. */
 export async function proveReported(
   { nodes, options }: Session,
-  {
-    transaction,
-    status,
-    signal,
-  }: { readonly transaction: Relayed; readonly status: ExecutedStatus; readonly signal?: AbortSignal | undefined },
+  { transaction, status, signal, order }: Reported,
 ): Promise<Outcome | Failure> {
   const node = await nodes.inOrder()[0]?.connect();
   if (node?.ok === true && commitsToResults(node.chain)) {
     const receipt = await createLongPoll()(options.requestDeadlineMs / 2, async (waitMs) => ({
       ok: true,
-      value: await node.light.receipt(transaction.hash, { waitMs, signal }),
+      value: await node.light.receipt(transaction.hash, { waitMs, signal, order }),
     }));
     const proven = receipt.ok && receipt.value.ok ? receipt.value.value : undefined;
     if (proven?.height === status.height && proven.codes !== undefined && isAsReported(proven.codes, status)) {
@@ -53,6 +54,8 @@ export async function proveReported(
       if (node.progress.height < status.height) node.progress.note({ height: status.height }, performance.now());
       return { ok: true, status, proven: "result" };
     }
+    // A node whose proof fails is not believed about the order either.
+    order?.onStatus(undefined);
   }
   return nodes.ask((each) => proveResult(each, transaction, signal), signal);
 }

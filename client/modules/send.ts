@@ -51,7 +51,7 @@ const PRIORITY_IN_FLIGHT_MAX = 32;
 /** CL43: the share of a request's deadline for which the call after a failed transaction waits for another node. */
 const SUSPECT_WAIT_SHARE = 0.05;
 
-type Sent = Naming & WaitOptions & Pick<Offers, "earlier"> & Pick<TransactionOptions, "onReported">;
+type Sent = Naming & WaitOptions & Pick<Offers, "earlier"> & Pick<TransactionOptions, "order" | "onReported">;
 
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
@@ -99,7 +99,7 @@ export function createTransactions(session: Session): Transactions {
     options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
     if (followed.mayRedraft && canSignAgain()) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
-    const result = await resultOf(session, followed, { ...how, signal, onReported: options.onReported });
+    const result = await resultOf(session, followed, { ...how, signal, order: options.order, onReported: options.onReported });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
     if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError")
@@ -279,7 +279,7 @@ async function awaitResult(session: Session, transaction: PreparedTransaction, h
 
 /** CL18: proves what a node has reported, and explains it. */
 async function resultOf(session: Session, { result: followed, transaction, earlier }: Followed, how: Sent): Promise<OperationResult> {
-  const { prove = true, signal } = how;
+  const { prove = true, signal, order } = how;
   const { nonce, expiryHeight } = termsOf(transaction);
   const relayed = { ...transaction, expiryHeight };
   // The expiry comes from the signed bytes, since a node could report an earlier one.
@@ -295,8 +295,8 @@ async function resultOf(session: Session, { result: followed, transaction, earli
   const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given });
   const explain = (outcome: Outcome) => withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
   const reported = { ok: true, status: followed.status, proven: "none" } as const;
-  if (prove) how.onReported?.(explain(reported));
-  const outcome = prove ? await proveReported(session, { transaction: relayed, status: followed.status, signal }) : reported;
+  if (prove && order === undefined) how.onReported?.(explain(reported));
+  const outcome = prove ? await proveReported(session, { transaction: relayed, status: followed.status, signal, order }) : reported;
   if (!outcome.ok) {
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };

@@ -19,7 +19,7 @@ import {
 } from "../rpc/values.ts";
 import { t } from "../schema/index.ts";
 import { GONE_REASONS, type GoneReason } from "./market_event.ts";
-import { type AgentRights, MARKET_STATES, type MarketState } from "./markets.ts";
+import { type AgentRights, MARKET_STATES, type MarketState, ORDER_ID_MAX } from "./markets.ts";
 
 export const BOOK_DEPTH_MAX = 1_000;
 export const CANDLES_MAX = 1_000;
@@ -360,6 +360,8 @@ export const marketEventRoute = defineRoute({
   errors: NO_PROOF,
 });
 
+const marketProof = certifiedProof.named("MarketProof");
+
 export const receiptProofRoute = defineRoute({
   method: "GET",
   path: "/v1/transactions/:hash/proof",
@@ -367,10 +369,15 @@ export const receiptProofRoute = defineRoute({
   parameters: {
     hash: hashParameter,
     waitMs: parameter(t.integer(0, 10_000).describe("how long to wait for a certified state that has it"), { isOptional: true }),
+    account: parameter(t.account.describe("with `order`: its owner"), { isOptional: true, error: SUBACCOUNT }),
+    subaccount: parameter(t.u16.describe("with `order`: its subaccount"), { default: 0, error: SUBACCOUNT }),
+    order: parameter(t.integer(0, ORDER_ID_MAX - 1).describe("an order that the transaction placed; adds its status"), { isOptional: true }),
     fast,
   },
   advice: "send the hash that submit returned",
-  response: certifiedProof.named("MarketProof"),
+  response: t
+    .object({ ...certifiedProof.shape, order: t.optional(orderRoute.response).describe("not proven; left out: the node knows none") })
+    .named("ReceiptProof"),
   errors: NO_PROOF,
 });
 
@@ -380,6 +387,6 @@ export const orderProofRoute = defineRoute({
   summary: "The proof of an open order",
   parameters: { ...ofOrder, fast },
   advice: "for example /v1/accounts/<key>/subaccounts/0/orders/7/proof",
-  response: receiptProofRoute.response,
+  response: marketProof,
   errors: NO_PROOF,
 });

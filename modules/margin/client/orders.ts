@@ -92,8 +92,8 @@ export async function place(
     }),
   );
   const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
-  const { onReported, after } = followOutcome(context, market, { ...owner, id, side });
-  const receipt = await context.send(join(placing, { id, ticks, lots }), { ...how, ...(codes && { codes }), sealed, onReported });
+  const { options, after } = followOutcome(context, market, { ...owner, id, side });
+  const receipt = await context.send(join(placing, { id, ticks, lots }), { ...how, ...(codes && { codes }), sealed, ...options });
   return { ...(await after(receipt)), receipt };
 }
 

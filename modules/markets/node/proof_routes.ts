@@ -1,14 +1,13 @@
 /** X60: serves an event, a receipt or an open order with its Merkle path to a state root that the validators certified. */
 
 import type { CertifiedState } from "../../../node/modules/service.ts";
-import type { NodeCore } from "../../../node/rpc/core.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import type { ServedRoute } from "../../../node/rpc/http/serve.ts";
 import { serveStored } from "../../../node/rpc/http/serve_stored.ts";
 import { executionOrdersOf } from "../../../node/rpc/readers/execution_order.ts";
 import { ask } from "../../../node/threads/ask.ts";
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
-import type { Height, TransactionHash } from "../../../types/ids.ts";
+import type { Height } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
 import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
@@ -19,6 +18,7 @@ import { type MarketsView, NO_HISTORY, NO_MARKETS, servingMarkets } from "./rout
 import type { CurrentMarkets, ReceiptHistory } from "./service.ts";
 
 const NOT_YET = busy("no certified header names a state that has this yet");
+const NOT_FINAL = notFound(NOT_FINAL_MESSAGE, "ask /v1/transactions/<hash> where it stands");
 const RECENT_BLOCKS_MAX = 4;
 
 export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
@@ -26,16 +26,22 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const receiptsAt = createBlockReceipts(view);
   return [
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
-    serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, fast }, { req }) => {
-      async function respond() {
-        const receipts = view.service?.receipts;
-        return receipts === undefined
-          ? failureResponse(NO_MARKETS)
-          : proveReceipt(hash, { core: view.core, receipts, receiptsAt }, { fast });
-      }
-      const status = waitMs > 0 && view.service?.receipts?.history !== undefined ? await ask(view.core, "transaction", hash) : undefined;
-      if (status?.status !== "final") return respond();
-      return view.service?.waitForProof({ height: status.height, fast, waitMs, signal: req.raw.signal })?.then(respond) ?? respond();
+    serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, account, subaccount, order: id, fast }, { req }) => {
+      const { core, service } = view;
+      const receipts = service?.receipts;
+      if (service === undefined || receipts === undefined) return failureResponse(NO_MARKETS);
+      const { history } = receipts;
+      if (history === undefined) return failureResponse(NO_HISTORY);
+      const status = await ask(core, "transaction", hash);
+      if (status.status !== "final") return failureResponse(NOT_FINAL);
+      const name = account === undefined || id === undefined ? undefined : { owner: account, number: subaccount, id };
+      const [outcome] = await Promise.all([
+        name && history.order(name, status.height),
+        waitMs > 0 ? service.waitForProof({ height: status.height, fast, waitMs, signal: req.raw.signal }) : undefined,
+      ]);
+      const stored = await receiptsAt(status.height);
+      const proven = await proveReceipt(status, { history, stored, certified: receipts.certified({ fast }) });
+      return proven instanceof Response ? proven : { ...proven, order: name && outcome && { id: name.id, ...outcome } };
     }),
     serveMarkets(orderProofRoute, ({ id: owner, number, order: id, fast }, markets) =>
       proveOrder({ owner, number, id }, markets, { fast }),
@@ -88,19 +94,14 @@ function createBlockReceipts(view: MarketsView) {
   };
 }
 
-async function proveReceipt(
-  hash: TransactionHash,
-  given: { readonly core: NodeCore; readonly receipts: ReceiptHistory; readonly receiptsAt: ReturnType<typeof createBlockReceipts> },
-  choice: FastChoice,
-) {
-  const { core, receipts, receiptsAt } = given;
-  const { history } = receipts;
-  const certified = receipts.certified(choice);
-  if (history === undefined) return failureResponse(NO_HISTORY);
-  const status = await ask(core, "transaction", hash);
-  const stored = status.status === "final" ? await receiptsAt(status.height) : undefined;
-  if (status.status !== "final" || stored === undefined)
-    return failureResponse(notFound(NOT_FINAL_MESSAGE, "ask /v1/transactions/<hash> where it stands"));
+interface Proving {
+  readonly history: NonNullable<ReceiptHistory["history"]>;
+  readonly stored: Awaited<ReturnType<ReturnType<typeof createBlockReceipts>>>;
+  readonly certified: CertifiedState | undefined;
+}
+
+async function proveReceipt(status: { readonly height: Height; readonly index: number }, { history, stored, certified }: Proving) {
+  if (stored === undefined) return failureResponse(NOT_FINAL);
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);
   const { operation, orders } = stored;
   const receipt = receiptAt(operation, status.index);

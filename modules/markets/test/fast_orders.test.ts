@@ -59,10 +59,28 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
   });
   const bought = await client.use(markets).markets.buy({ market: 1, size: "0.2", price: "100" });
   t.match(bought, { status: "filled", receipt: { proven: "result", status: { lane: "sealed" } } });
-  t.equal(asked.filter((path) => path.includes("/orders/")).length, 1);
+  t.equal(asked.filter((path) => path.includes("/orders/")).length, 0, "the fill came with the proof");
   const { height, hash } = bought.receipt;
   for (let count = 0; count < 10; count++) t.ok((await rpc.receiptProof(hash, { waitMs: 50 })).ok);
   t.equal((await jsonOf(node, "status")).executedHeight, height + 1);
+});
+
+t.test("CL28: buy: has the same outcome from a node that sends no status with the proof", async (t) => {
+  const asked: string[] = [];
+  const earlier: Fetch = (url, init) => {
+    asked.push(new URL(url).pathname);
+    return fetch(url.replace(/(\/proof\?.*)&order=\d+/, "$1"), init);
+  };
+  const outcomes = [];
+  for (const own of [undefined, earlier]) {
+    await traderOf(bob).send(order("sell"), OPEN);
+    const client = createClient({ url: node.rpcUrl, chainId, account: alice, fetch: own, deadlineMs: 60_000, requestDeadlineMs: 60_000 });
+    const { status, filled, remaining, averagePrice, fee } = await client.use(markets).markets.buy({ market: 1, size: "0.2", price: "100" });
+    outcomes.push({ status, filled, remaining, averagePrice, fee });
+  }
+  t.match(outcomes[0], { status: "filled", filled: "0.200" });
+  t.strictSame(outcomes[1], outcomes[0]);
+  t.equal(asked.filter((path) => path.includes("/orders/")).length, 1);
 });
 
 /** As another program would: this one does not learn of the nonce. It is sealed, so that its proof needs no heartbeat. */
