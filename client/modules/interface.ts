@@ -30,7 +30,8 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
   readonly expiresAfter?: number | undefined;
   /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. It is called again, with
    *  the same nonce, if no node took the transaction because its offer was too low, and with a new nonce after the
-   *  transaction has failed for too little gas. With `join`, store `part` too. */
+   *  transaction has failed for too little gas. With `join`, store `part` too; it is then also called again, with the same
+   *  nonce, after the `onSigned` of another call in the transaction has thrown. */
   readonly onSigned?: ((transaction: PreparedTransaction & Pick<ResumeOptions, "part">) => unknown) | undefined;
 }
 

@@ -42,7 +42,7 @@ export interface Transactions {
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<OperationResult>;
 }
 
-export type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax"> & { readonly canSignAgain?: () => boolean };
+export type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax" | "withdrawn">;
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
@@ -73,7 +73,7 @@ export function createTransactions(session: Session): Transactions {
   const wake = createWake(session, sendAsIs);
 
   async function submit(drafted: Drafted, encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
-    const { prove, codes, signal, canSignAgain = () => true } = options;
+    const { prove, codes, signal } = options;
     if (!drafted.ok) return notSent(drafted);
     const { draft } = drafted;
     const signed = await sign(draft, options);
@@ -86,7 +86,6 @@ export function createTransactions(session: Session): Transactions {
       draft,
       isStored: options.onSigned !== undefined,
       async sign() {
-        if (!canSignAgain()) return undefined;
         const next = await sign(draft, options);
         if (next.ok) sentWith.set(next.transaction, how);
         return next.ok ? next.transaction : undefined;
@@ -98,7 +97,7 @@ export function createTransactions(session: Session): Transactions {
     sentWith.set(followed.transaction, { ...how, earlier: followed.earlier });
     options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
-    if (followed.mayRedraft && canSignAgain()) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
+    if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
     const result = await resultOf(session, followed, { ...how, signal, order: options.order, onReported: options.onReported });
     if (result.type !== "unfinished") return withRevivalAdvice(result, draft);
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
@@ -221,6 +220,7 @@ async function draftAt(
     isRepeated: true,
     spareSlots: options.spareSlots,
     gasMax: options.gasMax,
+    withdrawn: options.withdrawn,
   });
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
@@ -234,10 +234,9 @@ const defaultLifetime = (isSealed: boolean): number =>
   EXPIRES_AFTER + (isSealed ? 0 : (crypto.getRandomValues(new Uint8Array(1))[0] as number));
 
 /** A signer may wait for a person, so only the caller's signal limits it. */
-async function sign(
-  draft: Draft,
-  { onSigned, join, signal }: TransactionOptions,
-): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
+async function sign(draft: Draft, options: SendingOptions): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
+  const { onSigned, join, signal, withdrawn } = options;
+  const withdrawnBefore = withdrawn?.size;
   const aborted = Promise.withResolvers<undefined>();
   const abort = (): void => aborted.resolve(undefined);
   signal?.addEventListener("abort", abort, { once: true });
@@ -254,7 +253,8 @@ async function sign(
   if ("type" in transaction) return withAdvice(transaction);
   join?.check?.();
   await onSigned?.(transaction);
-  return { ok: true, transaction };
+  // OL16: this version holds a call that has left, so no node gets it.
+  return withdrawn?.size === withdrawnBefore ? { ok: true, transaction } : sign(draft, options);
 }
 
 function termsOf({ bytes }: PreparedTransaction): NonNullable<ReturnType<typeof envelopeOf>> {

@@ -26,29 +26,26 @@ export interface Member extends SealedCall {
 }
 
 export const ABORTED = { ...unanswered({ type: "aborted" }), type: "notSent" } as const;
-/** Thrown before anybody has the signed bytes, so the remaining calls can be signed again. */
-const SOME_LEFT = new Error("a call has left its ciphertext");
+/** Ends a transaction whose calls all have their own result already. */
+const ALL_LEFT = new Error("every call has left its ciphertext");
 
 export async function sendShared(
   transactions: Pick<Transactions, "sendEncoded">,
   all: readonly Member[],
   { gasMax }: { readonly gasMax: number | undefined },
 ): Promise<OperationResult> {
-  for (;;) {
-    // GW2: an operation that exceeds the allowance fails all later ones. Only those of modules can, so they stand last.
-    const members = all.filter(({ hasLeft }) => hasLeft !== true).sort((left, right) => +hasModules(left) - +hasModules(right));
-    if (members.length === 0) return ABORTED;
-    const aborting = abortWithAll(members);
-    try {
-      return await transactions.sendEncoded(arrange(members), { ...sharedOptionsOf(members), gasMax, signal: aborting.signal });
-    } catch (error) {
-      if (error !== SOME_LEFT) throw error;
-    } finally {
-      aborting.stop();
-    }
+  // GW2: an operation that exceeds the allowance fails all later ones. Those of modules could, so they stand last.
+  const members = all.filter(isPresent).sort((left, right) => +hasModules(left) - +hasModules(right));
+  if (members.length === 0) return ABORTED;
+  const aborting = abortWithAll(members);
+  try {
+    return await transactions.sendEncoded(arrange(members), { ...sharedOptionsOf(members), gasMax, signal: aborting.signal });
+  } finally {
+    aborting.stop();
   }
 }
 
+const isPresent = ({ hasLeft }: Member): boolean => hasLeft !== true;
 const hasModules = ({ encoded }: Member): boolean => encoded.parts.some(({ api }) => api !== undefined);
 
 /** Joins the operations, and notes each call's part. */
@@ -67,42 +64,57 @@ function arrange(members: readonly Member[]): EncodedOperations {
 function sharedOptionsOf(members: readonly Member[]): SendingOptions {
   const given = members.map(({ options }) => options);
   const spare = given.flatMap(({ spareSlots }) => spareSlots ?? []);
+  const withdrawn = new Set<number>();
   return {
     sealed: given.some(({ sealed }) => sealed === true) || undefined,
     prove: given.some(({ prove }) => prove !== false),
     spareSlots: spare.length === 0 ? undefined : spare.reduce((sum, count) => sum + count),
-    onSigned: given.some(({ join }) => join !== undefined) ? createSignedHandler(members) : undefined,
-    // A call that has stopped waiting knows only the version that it had then.
-    canSignAgain: () => members.every(({ hasLeft }) => hasLeft !== true),
+    onSigned: given.some(({ join }) => join !== undefined) ? createSignedHandler(members, withdrawn) : undefined,
+    withdrawn,
     onFollowed(whole) {
       for (const member of members) member.whole = whole;
     },
     onReported(result) {
-      for (const member of members) member.onReported(result);
+      for (const member of members.filter(isPresent)) member.onReported(result);
     },
   };
 }
 
-/** Once a caller has the bytes, they may run. So no call is taken out after that, or the others would run twice. */
-function createSignedHandler(members: readonly Member[]): (whole: PreparedTransaction) => Promise<void> {
+/** A call that has left adds its slots to `withdrawn`, and the transaction is then signed again before any node gets it. Nonce and parts
+ *  stay, so the others run at most once, whichever version a caller has stored. */
+function createSignedHandler(members: readonly Member[], withdrawn: Set<number>): (whole: PreparedTransaction) => Promise<void> {
   let isHandedOut = false;
+  let held = members;
+
+  /** Returns whether a call has left since the last version. */
+  function withdraw(): boolean {
+    const left = held.filter((member) => !isPresent(member));
+    held = held.filter(isPresent);
+    if (held.length === 0) throw ALL_LEFT;
+    for (const { first, count } of left.map(({ part }) => part as Part)) for (let at = first; at < first + count; at++) withdrawn.add(at);
+    return left.length > 0;
+  }
+
   return async (whole) => {
-    if (!isHandedOut) checkAll(members);
+    if (!isHandedOut) for (const member of held) void leaveOnError(member, () => member.options.join?.check?.());
+    if (withdraw()) return;
     isHandedOut = true;
-    for (const member of members) member.whole = whole;
-    await Promise.all(members.map(async ({ options, part }) => options.onSigned?.({ ...whole, part })));
+    for (const member of held) member.whole = whole;
+    const failed = await Promise.all(held.map((each) => leaveOnError(each, () => each.options.onSigned?.({ ...whole, part: each.part }))));
+    if (failed.includes(true)) withdraw();
   };
 }
 
-function checkAll(members: readonly Member[]): void {
-  for (const member of members)
-    try {
-      member.options.join?.check?.();
-    } catch (error) {
-      member.hasLeft = true;
-      member.early.reject(error);
-    }
-  if (members.some(({ hasLeft }) => hasLeft === true)) throw SOME_LEFT;
+/** Returns whether `callback` has failed. One that throws at once takes the call out at once. */
+async function leaveOnError(member: Member, callback: () => unknown): Promise<boolean> {
+  try {
+    await callback();
+    return false;
+  } catch (error) {
+    member.hasLeft = true;
+    member.early.reject(error);
+    return true;
+  }
 }
 
 /** The signal aborts once those of all calls have. */

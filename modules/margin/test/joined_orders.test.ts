@@ -124,10 +124,20 @@ async function joinByCall(t, venue, market: number): Promise<void> {
   const resume = (id: number, part = stored.get(id).part) => venue.clientOf(1).resume(stored.get(id).bytes, { part });
   t.match(await resume(30), { hash: placed.hash, proven: "result", results: ["ok"] });
   await t.rejects(resume(7), { reason: "orderExists" });
-  await t.rejects(resume(30, { first: 2, count: 1 }), { reason: "badInput" });
+  await t.rejects(resume(30, { first: 3, count: 1 }), { reason: "badInput" });
 
-  const unstored = await Promise.allSettled([send(34), send(35, { onSigned: refuse("disk full") })]);
-  t.match(unstored, [{ reason: { message: "disk full" } }, { reason: { message: "disk full" } }], "one onSigned fails all");
+  const versions = [];
+  const [unstored, beside] = await Promise.allSettled([
+    send(35, { onSigned: () => pause(1).then(refuse("disk full")) }),
+    send(34, { onSigned: (signed) => versions.push(signed) }),
+  ]);
+  t.match([unstored, beside], [{ reason: { message: "disk full" } }, { value: { results: ["ok"], hash: versions[1].hash } }]);
+  t.strictSame(versions[1].part, versions[0].part);
+  await t.rejects(venue.clientOf(1).resume(versions[0]), { mayHappenUntil: "never" }, "the version with both calls has the same nonce");
+  const none = await Promise.allSettled([37, 38].map((id) => send(id, { onSigned: refuse(`no ${id}`) })));
+  t.match(none, [{ reason: { message: "no 37" } }, { reason: { message: "no 38" } }]);
+  const ids = (await client.markets.orders()).map(({ id }) => id);
+  t.strictSame(ids.filter((id) => id > 30 && id < 40), [34], "a call whose onSigned throws is not sent, and its neighbour is");
 
   const late = new AbortController();
   const [aborted, neighbour] = await Promise.all([
