@@ -12,6 +12,7 @@ import { ownOpening } from "../../../client/modules/own_opening.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { moduleVersion } from "../../../client/modules/versions.ts";
 import type { Signer } from "../../../client/signer.ts";
+import { hedgeOf } from "../../../crypto/sealing/hedge.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../api.ts";
@@ -31,6 +32,8 @@ interface Connection {
   readonly client: Client;
   /** Those of the actions that are under way. */
   readonly signers: Set<Signer>;
+  /** C5: resolves when the client has its secret. */
+  readonly hedged: Promise<void>;
 }
 
 const MARGIN_WORDS = { freeTooLow: "Your equity does not cover the margin of this order. Move more to Perpetuals, or trade less." };
@@ -46,9 +49,10 @@ export const identify = (seed: string): AccountId | undefined => signerOf({ type
 export async function perform(task: SignedTask, nodes: Nodes): Promise<Sent> {
   const signer = signerOf(task.key);
   if (signer === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
-  const { client, signers } = connectionOf(nodes, signer);
+  const { client, signers, hedged } = connectionOf(nodes, signer);
   signers.add(signer);
   try {
+    await hedged;
     return await performWith(client, task);
   } finally {
     signers.delete(signer);
@@ -64,7 +68,8 @@ export function performWith(client: Client, { key, subaccount, act }: SignedTask
     : doneOf(tradeInTurn(sender, act.groups), subaccount === 0 ? {} : MARGIN_WORDS);
 }
 
-function connectionOf(nodes: Nodes, { id, signingKey }: Signer): Connection {
+function connectionOf(nodes: Nodes, first: Signer): Connection {
+  const { id, signingKey } = first;
   const byKey = connections.get(nodes) ?? new Map<string, Connection>();
   const known = byKey.get(`${id} ${signingKey}`);
   if (known !== undefined) return known;
@@ -74,8 +79,14 @@ function connectionOf(nodes: Nodes, { id, signingKey }: Signer): Connection {
     assert(signer !== undefined, "the client signs only during an action");
     return signer.sign(message);
   };
+  // C5: an agent's key cannot be read, so the secret is half of a signature that nobody else sees.
+  let secret: Uint8Array;
+  const hedged = Promise.resolve(first.sign(new TextEncoder().encode("sls/hedge-secret/1"))).then((signature) => {
+    secret = new Uint8Array(signature).subarray(32);
+  });
+  const hedge: Signer["hedge"] = (input) => hedgeOf(secret)(input);
   const { urls, chainId, checkpoint } = nodes;
-  const connection = { client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign } }), signers };
+  const connection = { client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign, hedge } }), signers, hedged };
   connections.set(nodes, byKey.set(`${id} ${signingKey}`, connection));
   return connection;
 }
