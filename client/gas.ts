@@ -8,6 +8,7 @@ import { GAS_KIND, type GasEstimate, gasForWork, gasSlot, SLOT_GAS_MAX } from ".
 import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { pretradeRoute } from "../types/markets/pretrade_route.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { SEALED_OPERATIONS_MAX } from "../types/sealing/envelope.ts";
 import { buildTransaction, OPERATION_FLAG_LINKED, type Operation } from "../types/transactions/transaction.ts";
@@ -27,6 +28,7 @@ export interface GasRequest {
 const { place, quote: quoteKind, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
 /** They move no money between the ledger's accounts. */
 const STILL_KINDS: readonly number[] = [place, quoteKind, cancel, cancelAll, cancelAfter, LONG_KINDS.continuation];
+const ORDER_WORK_MS = 10_000;
 
 /** Asks a node how much gas the operations need now. The node sees them, so do not ask about what you mean to seal. */
 export function estimateGas({ rpc, chainId, sender, operations, signal }: GasRequest): Promise<Answer<GasEstimate>> {
@@ -47,13 +49,32 @@ export function canTakeGasSlot(operations: readonly Operation[], { isSealed }: {
   return ((operations.at(-1)?.flags ?? 0) & OPERATION_FLAG_LINKED) === 0;
 }
 
+/** OL16: returns a function that gives the gas which a large margin account's orders need beyond their own in a busy block (X132). A node
+ *  that does not say, as one of release 0.5.0, gives 0. */
+export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (operations: readonly Operation[]) => Promise<number> {
+  const known = new Map<number, { readonly untilMs: number; readonly work: Promise<number> }>();
+  function workOf({ index: subaccount }: Operation): Promise<number> {
+    const nowMs = performance.now();
+    const kept = known.get(subaccount);
+    if (kept !== undefined && nowMs < kept.untilMs) return kept.work;
+    // Always the same market, for a short response.
+    const work = rpc.call(pretradeRoute, { account, subaccount, market: 1 }).then((answer) => (answer.ok && answer.value.orderWork) || 0);
+    known.set(subaccount, { untilMs: nowMs + ORDER_WORK_MS, work });
+    return work;
+  }
+  return async (operations) => {
+    const works = await Promise.all(operations.filter(({ kind }) => kind === place || kind === quoteKind).map(workOf));
+    return Math.max(0, gasForWork(works.reduce((sum, work) => sum + work, 0)) - works.length);
+  };
+}
+
 /** The operations, with a gas slot where too little gas is likely, or could not be mended by sending them again. */
 export async function withGas(
   request: GasRequest,
-  how: { readonly quote: FeeQuote | undefined; readonly isSealed: boolean; readonly isSentOnce: boolean },
+  how: { readonly quote: FeeQuote | undefined; readonly isSealed: boolean; readonly isSentOnce: boolean; readonly orderGas?: number },
 ): Promise<readonly Operation[]> {
   const { operations } = request;
-  const { quote, isSealed, isSentOnce } = how;
+  const { quote, isSealed, isSentOnce, orderGas = 0 } = how;
   if (quote?.work === undefined || !canTakeGasSlot(operations, how)) return operations;
   const gas = gasOf(operations, quote);
   const movers = operations.filter(({ kind }) => !STILL_KINDS.includes(kind)).length;
@@ -65,7 +86,7 @@ export async function withGas(
   );
   const canRepeat = isAllOrNone && !isSentOnce;
   let extra = 0;
-  if (isSealed) extra = Math.max(0, gasIfWatched - gas);
+  if (isSealed) extra = Math.max(0, gasIfWatched - gas) + orderGas;
   else if (gasIfWatched > gas || (!canRepeat && operations.some(({ kind }) => isLongKind(kind)))) {
     const estimate = await estimateGas(request);
     extra = estimate.ok ? extraGasOf(estimate.value) : Math.max(0, gasIfWatched - gas);

@@ -10,13 +10,7 @@ import { cancelAllOrders, cancelOrder, openSubaccount, placeOrder, setOrderLimit
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
-import type {
-  ModuleOperation,
-  OperationOptions,
-  ProvableReceipt,
-  TransactionOptions,
-  WaitOptions,
-} from "../modules/interface.ts";
+import type { ModuleOperation, OperationOptions, ProvableReceipt, TransactionOptions, WaitOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
 import { callOf, shareWithTurn } from "../modules/turns.ts";
 import type { PreparedTransaction } from "../open.ts";

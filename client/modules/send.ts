@@ -234,7 +234,10 @@ const defaultLifetime = (isSealed: boolean): number =>
   EXPIRES_AFTER + (isSealed ? 0 : (crypto.getRandomValues(new Uint8Array(1))[0] as number));
 
 /** A signer may wait for a person, so only the caller's signal limits it. */
-async function sign(draft: Draft, options: SendingOptions): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
+async function sign(
+  draft: Draft,
+  options: SendingOptions,
+): Promise<{ readonly ok: true; readonly transaction: PreparedTransaction } | Failure> {
   const { onSigned, join, signal, withdrawn } = options;
   const withdrawnBefore = withdrawn?.size;
   const aborted = Promise.withResolvers<undefined>();

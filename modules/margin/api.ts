@@ -354,6 +354,8 @@ export const margin = defineModule({
   queries: {
     contracts: { input: {}, output: contractsOutput },
     health: { input: id, output: healthOutput },
+    /** X132: the most work that a busy block charges for one of the account's orders, once it has 16 more positions. */
+    orderWork: { input: id, output: { work: t.u32 } },
     /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
     withdrawals: { input: id, output: withdrawalsOutput },
     /** X283: the most that a contract's fund can repay now. */

@@ -114,7 +114,7 @@ const withoutConstantChecks = {
 };
 
 /** Pages name markets by number, and take prices and balances from their subscriptions. So they need no read before an order (CL47).
- *  Nor do they quote, or read history through a client. */
+ *  Nor do they quote, join orders, or read history through a client. */
 const withoutPretrade = {
   name: "without-pretrade",
   enforce: "pre",
@@ -125,6 +125,7 @@ const withoutPretrade = {
         /^ {2}(async )?(version|operation|triggerPlacer|#operationOf)\([\s\S]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm,
         "",
       );
+    if (id.endsWith("/client/sender.ts")) return code.replace("createOrderGas(rpc, account.id)", "() => 0");
     if (!id.endsWith("/client/markets/context.ts")) return undefined;
     return code
       .replace(/^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm, "")

@@ -43,6 +43,7 @@ export const pretradeRoute = defineRoute({
       prices: t.list(prices, LIST_MAX).describe("without the empty markets of the hub"),
       serves: t.optional(t.object({ owner: t.account, number: count })).describe("if the account is an agent: whom it trades for"),
       subaccount: t.optional(subaccount).describe("the account's own, or the one that it serves; left out: it is not open"),
+      orderWork: t.optional(count).describe("of a margin account: the most work that a busy block charges for one of its orders"),
       funds: t.optional(t.list(funds, LIST_MAX)).describe("the account's own balances above 0, in the assets of the markets"),
     })
     .named("Pretrade"),

@@ -371,7 +371,9 @@ export const receiptProofRoute = defineRoute({
     waitMs: parameter(t.integer(0, 10_000).describe("how long to wait for a certified state that has it"), { isOptional: true }),
     account: parameter(t.account.describe("with `order`: its owner"), { isOptional: true, error: SUBACCOUNT }),
     subaccount: parameter(t.u16.describe("with `order`: its subaccount"), { default: 0, error: SUBACCOUNT }),
-    order: parameter(t.integer(0, ORDER_ID_MAX - 1).describe("an order that the transaction placed; adds its status"), { isOptional: true }),
+    order: parameter(t.integer(0, ORDER_ID_MAX - 1).describe("an order that the transaction placed; adds its status"), {
+      isOptional: true,
+    }),
     fast,
   },
   advice: "send the hash that submit returned",

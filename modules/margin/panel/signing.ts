@@ -86,7 +86,11 @@ function connectionOf(nodes: Nodes, first: Signer): Connection {
   });
   const hedge: Signer["hedge"] = (input) => hedgeOf(secret)(input);
   const { urls, chainId, checkpoint } = nodes;
-  const connection = { client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign, hedge } }), signers, hedged };
+  const connection = {
+    client: createClient({ url: urls, chainId, checkpoint, account: { id, signingKey, sign, hedge } }),
+    signers,
+    hedged,
+  };
   connections.set(nodes, byKey.set(`${id} ${signingKey}`, connection));
   return connection;
 }

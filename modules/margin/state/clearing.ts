@@ -3,6 +3,7 @@
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
+import { POSITIONS_MAX } from "../wire/contracts.ts";
 import { Fills } from "./fills.ts";
 import { type LiquidationQueues, selectForLiquidation, sendLiquidationOrder } from "./liquidation.ts";
 import { mayAddOrder } from "./order_count.ts";
@@ -79,13 +80,21 @@ function isNearCap(contract: Contract, lots: number): boolean {
   return longs > capLotsOf(contract) || initialPpmAt(contract, longs) > contract.listing.initialPpm;
 }
 
+const TAKER_VALUATIONS = 10;
+/** An order in another contract adds a position, and a client keeps the figure for some seconds. */
+const POSITIONS_AHEAD = 16;
+
+/** X132: the most that `chargeLargeAccount` will soon charge for one order. */
+export const orderWorkOf = (account: Account): number =>
+  TAKER_VALUATIONS * (valuationWorkOf(account, Math.min(POSITIONS_MAX, account.positions.length + POSITIONS_AHEAD)) - 1);
+
 /** X132: an order computes the account's margin when it is accepted, and a taker's trade computes that of both sides again. Its one gas covers that only for a
  *  small account. */
 function chargeLargeAccount({ context }: Store, account: Account, flags: number): void {
   const isMaker = (flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) !== 0;
   // X250: an auction may search for a tighter limit, which takes as long as a trade.
   const maySearch = (flags & ORDER_FLAGS.reduceOnly) !== 0 && context.changes.prepaidRemovals;
-  const work = (isMaker && !maySearch ? 2 : 10) * (valuationWorkOf(account) - 1);
+  const work = (isMaker && !maySearch ? 2 : TAKER_VALUATIONS) * (valuationWorkOf(account) - 1);
   if (work > 0 && context.changes.boundedTrading && !context.markets.takeFreeWork(work)) context.work.charge(work);
   else context.work.block.count(work);
   if (!isMaker) context.work.block.count(TAKER_WORK);

@@ -10,6 +10,7 @@ import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
+import { orderWorkOf } from "./clearing.ts";
 import { collateralValueOf, debtMaintenanceMargin } from "./collateral.ts";
 import { orderIdOf, shownSizeOf } from "./exits.ts";
 import { fundingSumOf } from "./funding.ts";
@@ -41,6 +42,10 @@ export function createQueries(store: Store): Queries {
       ...(store.lastDayMs !== undefined && { segregation: { lastDayMs: store.lastDayMs } }),
     })),
     health: synced((key) => healthOf(store, key)),
+    orderWork: synced(({ owner, subaccount }) => {
+      const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];
+      return account && { work: orderWorkOf(account) };
+    }),
     withdrawals: synced(({ owner, subaccount }) => {
       const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];
       if (account === undefined) return undefined;

@@ -190,7 +190,8 @@ export const isOpenToTakeover = ({ account, isOverdue }: Target): boolean =>
 export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boolean => (kind === "stop") === (side === "sell");
 
 /** GW4: the work of computing an account's margin once. A portfolio's takes twelve scenarios for each position. */
-export const valuationWorkOf = ({ positions, rules }: Account): number => 1 + (positions.length >> (rules === undefined ? 4 : 2));
+export const valuationWorkOf = ({ positions, rules }: Account, count = positions.length): number =>
+  1 + (count >> (rules === undefined ? 4 : 2));
 
 /** The holders of lots in a contract that `isIncluded` accepts, by slot. */
 export function holdersOf(contract: Contract, isIncluded: (position: Position) => boolean): Uint32Array {

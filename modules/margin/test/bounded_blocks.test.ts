@@ -2,6 +2,7 @@
  *  must reach the same roots. */
 
 import t from "tap";
+import { createOrderGas } from "../../../client/gas.ts";
 import { BLOCK_HOOK_WORK_MAX, gasSlot } from "../../../types/fees/work.ts";
 import { costsIn } from "../../../types/modules/costs.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
@@ -146,6 +147,19 @@ t.test("X132: the orders of a large account are free until the block's work for 
   ];
   t.same(fixture.run(plans).codes, ["ok", "workExceeded", "ok", "ok"]);
   t.equal(fixture.send("alice", ...bids(10)), "ok", "each block begins anew");
+});
+
+t.test("OL16: with the gas that the SDK adds, all joined orders of a large account run in a busy block", async (t) => {
+  const { fixture, series } = openPortfolios(1, { marketLimits: { freeOrderWorkMax: 0 } });
+  fixture.open("bob", 1_000);
+  const workOf = (name: string) => fixture.query("orderWork", { owner: idOf(name), subaccount: 0 }).work;
+  t.same([workOf("alice"), workOf("bob")], [160, 10]);
+  const bids = times(8, () => order("buy", 1_000, 100, { market: series[0] as number }));
+  const call = t.captureFn(async () => ({ ok: true, value: { orderWork: workOf("alice") } }));
+  const gas = await createOrderGas({ call }, idOf("alice"))(bids.flat());
+  t.equal(call.calls.length, 1);
+  t.equal(fixture.send("alice", ...bids), "workExceeded");
+  t.equal(fixture.send("alice", ...bids, [gasSlot(gas)]), "ok");
 });
 
 t.test("X132: a trade with a large account takes more of the room for trades", async (t) => {

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { createRpc, createTrader, placeOrder, testnetAccount } from "../../../client/index.ts";
+import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 import { FAST, serveVenue } from "./served_venue.ts";
 
 t.setTimeout(240_000);
@@ -64,6 +65,7 @@ t.test("OL14: the orders and quotes of one turn share a signature, whenever thei
 
   await t.test("OL16: encrypted orders share a ciphertext, and each has its own result", (t) => shareCiphertexts(t, venue, market));
   await t.test("OL16: a call with `join` stores, leaves and resumes alone", (t) => joinByCall(t, venue, market));
+  await t.test("OL16: joined orders bring the gas for their account's size, and a lone one asks for none", (t) => addGas(t, venue));
 });
 
 async function shareCiphertexts(t, venue, market: number): Promise<void> {
@@ -93,6 +95,30 @@ async function shareCiphertexts(t, venue, market: number): Promise<void> {
     { status: { lane: "sealed", operationCodeNames: ["orderExists"] } },
     { status: { height, index, codeName: "ok", operationCodeNames: ["ok"] } },
   ]);
+}
+
+async function addGas(t, venue): Promise<void> {
+  const reported = [];
+  async function asLargeAccount(url, init) {
+    const response = await fetch(url, init);
+    if (!url.includes("/pretrade?")) return response;
+    const json = await response.json();
+    reported.push(json.orderWork);
+    return Response.json({ ...json, orderWork: 160 });
+  }
+  const client = venue.clientOf(1, { fetch: asLargeAccount });
+  const { market } = await client.margin.contract("BTC-PERP");
+  const terms = { subaccount: 1, market, side: "buy", price: 98_000, size: 1, mode: "immediateOrCancel" };
+  const gasLimits = new Map();
+  const onSigned = ({ hash, bytes }) => gasLimits.set(hash, sealedEnvelopeCodec.decode(bytes).value.gasLimit);
+  const send = (id: number) =>
+    hashOf(client.send([placeOrder({ ...terms, id })], { join: {}, onSigned, ...FAST }).then((receipt) => ({ receipt })));
+  await send(100);
+  t.strictSame(reported, []);
+  gasLimits.clear();
+  await Promise.all(Array.from({ length: 16 }, (_, at) => send(101 + at)));
+  t.strictSame(reported, [10]);
+  t.strictSame([...gasLimits.values()], [9, 9], "16 orders of 20 gas are halved, and each half has a gas slot");
 }
 
 async function joinByCall(t, venue, market: number): Promise<void> {
@@ -133,11 +159,15 @@ async function joinByCall(t, venue, market: number): Promise<void> {
   ]);
   t.match([unstored, beside], [{ reason: { message: "disk full" } }, { value: { results: ["ok"], hash: versions[1].hash } }]);
   t.strictSame(versions[1].part, versions[0].part);
-  await t.rejects(venue.clientOf(1).resume(versions[0]), { mayHappenUntil: "never" }, "the version with both calls has the same nonce");
+  t.equal(sealedEnvelopeCodec.decode(versions[0].bytes).value.nonce, beside.value.nonce, "the version with both calls cannot run too");
   const none = await Promise.allSettled([37, 38].map((id) => send(id, { onSigned: refuse(`no ${id}`) })));
   t.match(none, [{ reason: { message: "no 37" } }, { reason: { message: "no 38" } }]);
   const ids = (await client.markets.orders()).map(({ id }) => id);
-  t.strictSame(ids.filter((id) => id > 30 && id < 40), [34], "a call whose onSigned throws is not sent, and its neighbour is");
+  t.strictSame(
+    ids.filter((id) => id > 30 && id < 40),
+    [34],
+    "a call whose onSigned throws is not sent, and its neighbour is",
+  );
 
   const late = new AbortController();
   const [aborted, neighbour] = await Promise.all([

@@ -1,6 +1,7 @@
 /** What `/v1/markets` says of a contract. The module that clears it tells that through its query `contracts`, if it has one. */
 
 import type { NodeCore } from "../../../node/rpc/core.ts";
+import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { options } from "../../options/api.ts";
 import type { CurrentMarkets } from "./service.ts";
@@ -21,6 +22,16 @@ export function contractTermsOf({ declared }: NodeCore, markets: readonly { read
       { feed, sizeDecimals, takerPpm, makerPpm: makerPpm - rebatePpm },
     ]),
   );
+}
+
+/** X132: what a clearing module may charge for one order of a subaccount. Undefined unless one has claimed it. */
+export function orderWorkOf({ declared }: NodeCore, { owner, number }: SubaccountId): number | undefined {
+  for (const module of declared?.active ?? []) {
+    const result = "orderWork" in module.api.queries ? module.query("orderWork", { owner, subaccount: number }) : undefined;
+    const work = result?.ok === true ? (result.output as { readonly work?: unknown } | undefined)?.work : undefined;
+    if (typeof work === "number") return work;
+  }
+  return undefined;
 }
 
 /** X105: undefined unless the market is a dated future or an option. It gets no `contract`, or older clients would show a perpetual. */

@@ -1,11 +1,11 @@
 /** CL47: serves the one read before an order. It builds no proof and asks no other thread, since every order waits for it. */
 
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import type { AccountId } from "../../../types/ids.ts";
+import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { pretradeRoute } from "../../../types/markets/pretrade_route.ts";
 import type { InputOf } from "../../../types/rpc/route.ts";
 import { HUB } from "../../../types/shards/limits.ts";
-import { auctionMarkOf } from "./contract_terms.ts";
+import { auctionMarkOf, orderWorkOf } from "./contract_terms.ts";
 import type { CurrentMarkets } from "./service.ts";
 
 export function createPretrade(view: { readonly core: NodeCore }) {
@@ -19,7 +19,7 @@ export function createPretrade(view: { readonly core: NodeCore }) {
       lastMarket: block.markets.at(-1) ?? 0,
       hasShards: reader.sharding !== undefined,
       prices: market === undefined ? (block.prices ?? []) : pricesOf([market], current, view.core),
-      ...(account === undefined ? undefined : moneyOf(current, account, subaccount)),
+      ...(account === undefined ? undefined : moneyOf(current, { owner: account, number: subaccount }, view.core)),
     };
   };
 }
@@ -35,13 +35,15 @@ function pricesOf(markets: readonly number[], current: CurrentMarkets, core: Nod
   });
 }
 
-function moneyOf({ reader, availableOf }: CurrentMarkets, account: AccountId, number: number) {
+function moneyOf({ reader, availableOf }: CurrentMarkets, own: SubaccountId, core: NodeCore) {
+  const { owner: account } = own;
   const serves = reader.agent(account)?.serves;
-  const id = serves ?? { owner: account, number };
+  const id = serves ?? own;
   const holdings = reader.subaccount(id)?.holdings;
   return {
     serves,
     subaccount: holdings && { holdings, shardHoldings: reader.sharding?.holdingsOf(id).filter(({ shard }) => shard !== HUB) },
+    orderWork: holdings && orderWorkOf(core, id),
     funds: reader
       .assets()
       .map(({ asset }) => ({ asset, available: availableOf({ account, asset }) }))

@@ -75,7 +75,9 @@ t.test("CL28: buy: has the same outcome from a node that sends no status with th
   for (const own of [undefined, earlier]) {
     await traderOf(bob).send(order("sell"), OPEN);
     const client = createClient({ url: node.rpcUrl, chainId, account: alice, fetch: own, deadlineMs: 60_000, requestDeadlineMs: 60_000 });
-    const { status, filled, remaining, averagePrice, fee } = await client.use(markets).markets.buy({ market: 1, size: "0.2", price: "100" });
+    const { status, filled, remaining, averagePrice, fee } = await client
+      .use(markets)
+      .markets.buy({ market: 1, size: "0.2", price: "100" });
     outcomes.push({ status, filled, remaining, averagePrice, fee });
   }
   t.match(outcomes[0], { status: "filled", filled: "0.200" });
