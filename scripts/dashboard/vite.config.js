@@ -84,6 +84,16 @@ const withoutDescriptions = {
   },
 };
 
+/** Building a schema has no side effect. A bundler that does not know this keeps the parts of every unused route. */
+const withoutUnusedSchemas = {
+  name: "without-unused-schemas",
+  enforce: "pre",
+  transform: (code, id) =>
+    /\/(types|modules\/\w+\/wire)\/.*\.ts$/.test(id) && /^import .*\bt\b.*\/schema\/index\.ts";$/m.test(code)
+      ? code.replace(/(?<![\w.]|function )(t\s*\.\w+|parameter|accountParameter|pageSize|extensible)\(/g, "/* @__PURE__ */ $&")
+      : undefined,
+};
+
 /** The page has its own words for margin's errors, and sends no operation of the other three modules. A
  *  declaration's hash does not cover the hints. */
 const withoutHints = {
@@ -188,6 +198,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutChartLogo,
     withoutChartMethods,
     withoutDescriptions,
+    withoutUnusedSchemas,
     withoutHints,
     withoutRevisionWarnings,
     withoutConstantChecks,
