@@ -57,8 +57,7 @@ export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (ope
     const nowMs = performance.now();
     const kept = known.get(subaccount);
     if (kept !== undefined && nowMs < kept.untilMs) return kept.work;
-    // Always the same market, for a short response.
-    const work = rpc.call(pretradeRoute, { account, subaccount, market: 1 }).then((answer) => (answer.ok && answer.value.orderWork) || 0);
+    const work = rpc.call(pretradeRoute, { account, subaccount }).then((answer) => (answer.ok && answer.value.orderWork) || 0);
     known.set(subaccount, { untilMs: nowMs + ORDER_WORK_MS, work });
     return work;
   }
