@@ -157,7 +157,10 @@ t.test("OL16: with the gas that the SDK adds, all joined orders of a large accou
   t.same([workOf("alice"), workOf("bob")], [160, 10]);
   const bids = times(8, () => order("buy", 1_000, 100, { market: series[0] as number }));
   const call = t.captureFn(async () => ({ ok: true, value: { orderWork: workOf("alice") } }));
-  const gas = await createOrderGas({ call }, idOf("alice"))(bids.map(() => placeOrder({ market: 1, side: "buy", price: 100, size: 1_000, id: 1 })));
+  const gas = await createOrderGas(
+    { call },
+    idOf("alice"),
+  )(bids.map(() => placeOrder({ market: 1, side: "buy", price: 100, size: 1_000, id: 1 })));
   t.equal(call.calls.length, 1);
   t.equal(fixture.send("alice", ...bids), "workExceeded");
   t.equal(fixture.send("alice", ...bids, [gasSlot(gas)]), "ok");
