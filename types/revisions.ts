@@ -205,6 +205,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A venue cannot segregate margin or isolate a contract, so one product can cost the insurance fund of another.",
   },
+  netBankruptcy: {
+    revision: 3,
+    modules: ["margin"],
+    without: "A bankrupt account with several positions can cost funds and winners far more than its deficit, and loses those that gain.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

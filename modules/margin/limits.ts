@@ -96,6 +96,11 @@ export const FREE_ORDERS = 2;
 /** X43, X44: the least liquidation order and the least share, and the least strength of a new offer. */
 export const SHARE_UNITS_MIN = 1_000;
 
+/** X401: the least notional of the share of a position that passes to a fund. */
+export const CLOSE_OUT_UNITS_MIN = 100;
+/** X131: so many positions that a bankrupt account keeps count as one that it closes. */
+export const KEPT_POSITIONS_PER_CLOSED = 8;
+
 /** X43: a liquidation order closes one of so many equal parts of a position. */
 export const LIQUIDATION_SLICES = 5;
 /** X153: how often a backstop's share is halved before it gives up. */

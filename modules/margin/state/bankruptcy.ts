@@ -1,36 +1,62 @@
-/** An account is bankrupt if the new marks would take its equity below 0. It is closed out at the old marks (X45). */
+/** An account is bankrupt if the new marks would take its equity below 0. The lots that cause its loss pass to the funds at the old marks
+ *  (X45, X400). */
 
-import { POSITION_WORK } from "../limits.ts";
+import { KEPT_POSITIONS_PER_CLOSED, POSITION_WORK } from "../limits.ts";
 import { addCash, changePosition } from "./bookings.ts";
+import { type CloseOut, planCloseOut } from "./close_out.ts";
 import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, sumOf } from "./numbers.ts";
 import { endOrders } from "./orders.ts";
 import { checkLossAt } from "./profits.ts";
-import type { Account } from "./records.ts";
+import type { Account, Position } from "./records.ts";
 import type { Store } from "./store.ts";
 import { ageFund } from "./takeovers.ts";
-import { equityOf, netLossesOf, positionsMaintenanceOf } from "./valuation.ts";
+import { equityOf, netLossesOf, positionsMaintenanceOf, watchedEquityOf } from "./valuation.ts";
 
-/** Each position passes to its contract's insurance fund, with a part of the equity in proportion to its net loss. The account keeps 0. */
-export function passToFunds(store: Store, account: Account): void {
-  const { pool, slot } = account;
-  const deficit = -store.watch.equityAt(slot);
+/** Returns by how much less than all its positions the account counts against the block's limit (X131). */
+export function closeOutBankrupt(store: Store, account: Account): number {
+  const { work, changes } = store.context;
+  const deficit = -store.watch.equityAt(account.slot);
   endOrders(store, account);
   const positions = account.positions.filter(({ size }) => size !== 0);
-  store.context.work.charge(POSITION_WORK * (positions.length + (account.collateral?.holdings.length ?? 0)));
-  const losses = netLossesOf(positions, store.context.changes);
-  const loss = sumOf(losses);
-  passToLenders(store, account, loss);
+  work.charge(POSITION_WORK * (account.collateral?.holdings.length ?? 0));
+  passToLenders(store, account, positions);
   checkLossAt(store, account, 0);
-  if (positions.length === 0) return;
-  // X154: the fund may have sold since its aged notional was last lowered.
-  for (const { contract } of positions) ageFund(store, store.fundOf(contract), { isSelected: false });
+  if (positions.length === 0) return 0;
   const equity = equityOf(account);
-  const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(equity, each, loss)));
+  // X112: if the lenders have made the account solvent again, its owner must not keep what they paid.
+  const isNet = changes.netBankruptcy && watchedEquityOf(account) < 0;
+  return passToFunds(store, account, { ...(isNet ? planCloseOut(positions, equity) : allOf(positions, equity)), deficit });
+}
+
+const allOf = (positions: readonly Position[], grains: number): CloseOut => ({
+  lots: new Map(positions.map((position) => [position, Math.abs(position.size)])),
+  grains,
+});
+
+/** The lots pass to their contracts' insurance funds, with the money in proportion to their net losses. */
+function passToFunds(store: Store, account: Account, closeOut: CloseOut & { readonly deficit: number }): number {
+  const { pool } = account;
+  const positions = account.positions.filter(({ size }) => size !== 0);
+  const netLosses = netLossesOf(positions, store.context.changes);
+  const legs = positions.flatMap((position, index) => {
+    const { contract, size } = position;
+    const lots = closeOut.lots.get(position) ?? 0;
+    const loss = mulDivFloor(netLosses[index] as number, lots, Math.abs(size));
+    return lots === 0 ? [] : { contract, size: Math.sign(size) * lots, loss };
+  });
+  const kept = positions.length - legs.length;
+  const spared = kept - Math.floor(kept / KEPT_POSITIONS_PER_CLOSED);
+  store.context.work.charge(POSITION_WORK * (positions.length - spared));
+  // X154: the fund may have sold since its aged notional was last lowered.
+  for (const { contract } of legs) ageFund(store, store.fundOf(contract), { isSelected: false });
+  const losses = legs.map((leg) => leg.loss);
+  const loss = sumOf(losses);
+  const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(closeOut.grains, each, loss)));
   const largest = losses.indexOf(Math.max(...losses));
-  parts[largest] = (parts[largest] as number) + equity - sumOf(parts);
-  for (const [index, { contract, size }] of positions.entries()) {
+  parts[largest] = (parts[largest] as number) + closeOut.grains - sumOf(parts);
+  for (const [index, { contract, size }] of legs.entries()) {
     const fund = store.fundOf(contract);
     const grains = parts[index] as number;
     const { mark } = contract.price;
@@ -42,13 +68,15 @@ export function passToFunds(store: Store, account: Account): void {
   }
   store.editPool(pool);
   pool.bankrupt++;
-  pool.fundPaid += deficit;
+  pool.fundPaid += closeOut.deficit;
+  return spared;
 }
 
 /** X112: the lenders get the collateral, and the equity beyond the positions' loss and maintenance margin. */
-function passToLenders({ context }: Store, account: Account, positionsLoss: number): void {
+function passToLenders({ context }: Store, account: Account, positions: readonly Position[]): void {
   const { collateral } = account;
   if (collateral === undefined) return;
+  const positionsLoss = sumOf(netLossesOf(positions, context.changes));
   const value = collateralValueOf(collateral, "lotValue");
   const loss = Math.max(0, value - collateralValueOf(collateral, "watched"));
   const proportional = loss === 0 ? 0 : mulDivFloor(equityOf(account), loss, loss + positionsLoss);

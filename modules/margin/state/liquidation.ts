@@ -4,7 +4,7 @@
  *    h < 1                          its orders are cancelled, and each second a fifth of its     marks.ts
  *                                   largest position is sold for a fee, then of the others too   this file, fills.ts
  *    h < 2/3                        backstops or anybody take its positions at the marks         backstops.ts, takeovers.ts
- *    equity < 0 at the new marks    the insurance funds take everything at the old marks         bankruptcy.ts
+ *    equity < 0 at the new marks    the insurance funds take the losing lots at the old marks    bankruptcy.ts
  *    a fund below its floor there   the fund's position is closed against the other side         deleveraging.ts
  *
  *  Top-ups and the last two stages come before new marks take effect (losses.ts), so no equity is ever negative. Accounts are selected

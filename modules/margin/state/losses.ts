@@ -1,7 +1,7 @@
 /** What happens before new marks hold, so that no equity falls below 0 with them: top-ups (X52), accounts that pass to the funds (X45),
  *  and deleveraging (X46). The new prices are the contracts' `watched` ones, and all trades here are at the old marks. */
 
-import { passToFunds } from "./bankruptcy.ts";
+import { closeOutBankrupt } from "./bankruptcy.ts";
 import { deleverageIfBelowFloor } from "./deleveraging.ts";
 import { smallest } from "./numbers.ts";
 import type { Account, Contract } from "./records.ts";
@@ -28,7 +28,7 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
       if (left <= 0) return false;
       left -= Math.max(1, account.positions.length + (account.collateral?.holdings.length ?? 0));
       if (topUpLate(store, account)) watch.refresh();
-      if (watch.equityAt(account.slot) < 0) passToFunds(store, account);
+      if (watch.equityAt(account.slot) < 0) left += closeOutBankrupt(store, account);
     }
     let isStable = true;
     for (const contract of contracts) if (deleverageIfBelowFloor(store, contract, cuts)) isStable = false;

@@ -132,8 +132,12 @@ export const BRANCHES_OF_DELISTING = ["X274 odd lots close", "X274 position move
 /** Those of chains with an isolated contract or covered series. */
 export const BRANCHES_OF_PRODUCTS = ["X421 order of another product"] as const;
 
+/** Those of a bankruptcy that leaves the account some of its lots. */
+export const BRANCHES_OF_CLOSE_OUTS = ["X400 a position stays", "X401 a share passes"] as const;
+
 export type Branch =
   | (typeof BRANCHES_OF_PRODUCTS)[number]
+  | (typeof BRANCHES_OF_CLOSE_OUTS)[number]
   | (typeof BRANCHES_OF_EXITS)[number]
   | (
       | typeof BRANCHES_OF_DELISTING

@@ -85,9 +85,9 @@ interface Closing {
   readonly grains?: bigint;
 }
 
-/** Passes a whole position to its fund at the mark. */
-export function passToFund(model: Model, account: Account, contract: Contract, closing: Omit<Closing, "lots">): void {
-  const lots = findPosition(account, contract)?.size ?? 0n;
+/** Passes `lots` of a position, or all of it, to its fund at the mark. */
+export function passToFund(model: Model, account: Account, contract: Contract, closing: Omit<Closing, "lots"> & { lots?: bigint }): void {
+  const lots = closing.lots ?? findPosition(account, contract)?.size ?? 0n;
   change(model, account, contract, { lots: -lots, price: contract.mark });
   change(model, contract.fund, contract, { lots, price: contract.mark });
   moveCash(model, { from: account, to: contract.fund }, closing.grains ?? 0n);

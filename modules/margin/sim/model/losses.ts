@@ -15,6 +15,7 @@ import {
   sum,
 } from "./amounts.ts";
 import { change, endOrders, endReducers, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
+import { closeOutOf } from "./close_out.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
 import { setField } from "./version_1.ts";
@@ -49,7 +50,8 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
       }
       passed += Math.max(1, account.positions.length);
       if (boundedTrading) topUp(model, account, next);
-      if (equityOf(account, next) < 0n) passToFunds(model, account, next);
+      const kept = equityOf(account, next) < 0n ? passToFunds(model, account, next) : 0;
+      passed -= Math.ceil((7 * kept) / 8);
     }
     if (round > 0) model.reach("X46 another round");
     const closed = [...moves.keys()].filter(({ fund, floor }) => atRiskOf(fund).length > 0 && equityOf(fund, next) < floor);
@@ -86,27 +88,36 @@ export function topUp(model: Model, account: Account, next: PricesOf): void {
   emit.toppedUp({ ...id, source: topUpSource, grains });
 }
 
-function passToFunds(model: Model, account: Account, next: PricesOf): void {
+/** Returns how many positions the account keeps whole. */
+function passToFunds(model: Model, account: Account, next: PricesOf): number {
   const { pool } = account;
   endOrders(model, account);
-  const equity = equityOf(account);
   noteLoss(model, account, 0n);
   model.store.set(pool, { bankrupt: pool.bankrupt + 1n, fundPaid: pool.fundPaid - equityOf(account, next) });
-  const losses = account.positions
-    .filter(({ size }) => size !== 0n)
-    .map((position) => ({ contract: position.contract, loss: netLossOf(model, account, position, next) }));
+  const held = account.positions.filter(({ size }) => size !== 0n);
+  const { closed, paid } = model.context.changes.netBankruptcy
+    ? closeOutOf(model, account, next)
+    : { closed: new Map(held.map((position) => [position, position.size])), paid: equityOf(account) };
+  const losses = held.flatMap((position) => {
+    const lots = closed.get(position) ?? 0n;
+    return lots === 0n
+      ? []
+      : { contract: position.contract, lots, loss: (netLossOf(model, account, position, next) * lots) / position.size };
+  });
   model.reach(losses.length > 1 ? "X45 several funds" : "X45 one fund");
   const total = sum(losses, ({ loss }) => loss);
-  const partOf = ({ loss }: { readonly loss: bigint }): bigint => (equity * loss) / total;
+  const partOf = ({ loss }: { readonly loss: bigint }): bigint => (paid * loss) / max(1n, total);
   const [greatest] = losses.toSorted((left, right) => descending(left.loss, right.loss));
   if (model.context.changes.growingDiscount)
     for (const { fund } of losses.map(({ contract }) => contract))
       setField(model, fund, "agedNotional", min(countedOf(model, fund.positions), fund.agedNotional));
   for (const each of losses) {
     if (each.contract.series !== undefined) model.reach("X99 series pass to the fund");
-    const grains = partOf(each) + (each === greatest ? equity - sum(losses, partOf) : 0n);
-    passToFund(model, account, each.contract, { why: "bankrupt", grains });
+    const grains = partOf(each) + (each === greatest ? paid - sum(losses, partOf) : 0n);
+    passToFund(model, account, each.contract, { why: "bankrupt", grains, lots: each.lots });
   }
+  if (losses.length < held.length) model.reach("X400 a position stays");
+  return held.length - losses.length;
 }
 
 const lossOf = (position: Position, next: PricesOf): bigint =>
