@@ -100,6 +100,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         repayable: unanswered,
         contracts: unanswered,
         health: unanswered,
+        orderWork: unanswered,
         withdrawals: unanswered,
         profitTerms: unanswered,
         segregation: unanswered,
