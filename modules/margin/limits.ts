@@ -44,6 +44,8 @@ export interface MarginLimits {
   readonly settlingSeconds: number;
   /** X241: the rows that one block moves from the encodings of version 1. */
   readonly migratedMax: number;
+  /** X426: the mixed accounts that have their turn in one second. */
+  readonly mixedMax: number;
   /** The accounts that one `atRisk` query looks at. */
   readonly riskPageAccounts: number;
 }
@@ -73,6 +75,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   impactSharedWork: 65_536,
   settlingSeconds: 86_400,
   migratedMax: 1_024,
+  mixedMax: 256,
   riskPageAccounts: 2 ** 17,
 };
 
@@ -141,6 +144,10 @@ export const GAP_MS = 30_000;
 export const GRACE_MS = 60_000;
 /** X65: the interval of the circuit breaker's auctions. */
 export const BREAKER_BATCH_MS = 5_000;
+
+/** X426: in each round, the positions of mixed accounts are offered to the book for so long, and then closed at the mark. */
+export const MIXED_OFFER_SECONDS = 300;
+export const MIXED_MATCH_SECONDS = 60;
 
 /** GW4: with events and the state root, the work of closing a position outside the book, of a top-up, a liquidation order and a call. */
 export const POSITION_WORK = 24;

@@ -6,6 +6,7 @@ import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
 import { POSITIONS_MAX } from "../wire/contracts.ts";
 import { Fills } from "./fills.ts";
 import { type LiquidationQueues, selectForLiquidation, sendLiquidationOrder } from "./liquidation.ts";
+import { closeMixedAccounts, type MixedQueues, offerPosition } from "./mixed_accounts.ts";
 import { mayAddOrder } from "./order_count.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
@@ -117,16 +118,20 @@ function isSound(store: Store, contracts: readonly Contract[]): boolean {
 function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
   let forced: LiquidationQueues = new Map();
   let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
+  let mixed: MixedQueues = new Map();
   return {
     beforeTrading(best) {
       fills.tiers = store.sideTables.feeTiers();
       forced = new Map();
       fired = new Map();
+      mixed = new Map();
       store.sync();
       store.updateActivity();
       const chosen = selectForLiquidation(store, best);
+      const offered = closeMixedAccounts(store);
       checkStep(store, "the takeovers of backstops");
       forced = chosen;
+      mixed = offered;
       fired = selectTriggers(store, best);
     },
     forcedOrders(market, send) {
@@ -139,6 +144,7 @@ function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTradin
     triggeredOrders(market, send) {
       store.sync();
       for (const trigger of fired.get(market) ?? []) fireTrigger(store, trigger, send);
+      for (const slot of mixed.get(market) ?? []) offerPosition(store, store.contract(market) as Contract, slot, send);
     },
   };
 }

@@ -81,7 +81,7 @@ type Cutting = { readonly held: number; readonly countMax: number };
 type Cut = { readonly holders: readonly Account[]; readonly shares: ArrayLike<number> & Iterable<number> };
 
 /** X163: closes whole positions, the highest return on equity first, and of equal ones the lower slot. */
-function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
+export function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
   const keys: number[] = [];
   for (const position of contract.holders)
     if (position.size * held < 0) keys.push((RETURN_MAX - deleveragingScoreOf(position)) * SLOTS + position.account.slot);

@@ -25,6 +25,12 @@ export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): 
   return VALUED_POSITION_WORK * tables.positions.count + SCANNED_WORK * units;
 }
 
+/** X426: the work of finding the mixed accounts among those with collateral or series. */
+export function scanningWorkOf({ watch }: Store): number {
+  watch.refresh();
+  return RANKED_WORK * watch.scanned.size;
+}
+
 export const holdersWorkOf = ({ holders }: Contract): number => HOLDER_WORK * holders.size;
 
 /** Returns false if the block has no work for choosing and cutting up to `cuts.max` positions. The cuts are charged when they are made. */
