@@ -180,7 +180,9 @@ export class World implements Cluster {
     const venue = await parseVenue(text, { modules: VENUE_MODULES, file: "venue.yaml", accountOf });
     const { plan, parameters, ...rest } = venueGenesisOf(venue, []);
     assert(plan !== undefined, "a venue has modules");
-    const entry = plannedModuleOf(MARGIN_VERSIONS.find(({ version }) => version === this.plan.marginVersion) ?? margin);
+    const api = MARGIN_VERSIONS.find(({ version }) => version === this.plan.marginVersion) ?? margin;
+    // A later version only appends parameters.
+    const entryWith = (latest: Uint8Array) => ({ ...plannedModuleOf(api), parameters: latest.slice(0, api.parameters.bytes) });
     const genesis: Genesis = {
       ...rest,
       name: "clients",
@@ -189,7 +191,7 @@ export class World implements Cluster {
       epoch: Epoch.of(0),
       validators: this.nodes.filter(({ isValidator }) => isValidator).map((node) => node.asValidator()),
       parameters: { ...parameters, deltaMsMin: 2 * PROPOSE_DELAY_MS },
-      plan: { ...plan, modules: plan.modules.map((each) => (each.id === entry.id ? { ...entry, parameters: each.parameters } : each)) },
+      plan: { ...plan, modules: plan.modules.map((each) => (each.id === api.id ? entryWith(each.parameters) : each)) },
     };
     return withRevision(genesis, LATEST_REVISION);
   }
