@@ -205,6 +205,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A venue cannot segregate margin or isolate a contract, so one product can cost the insurance fund of another.",
   },
+  boundedPools: {
+    revision: 3,
+    modules: ["lending"],
+    without: "Losses on positions can take debts beyond the lenders' pool, so that customers who hold only cash cannot withdraw it.",
+  },
   netBankruptcy: {
     revision: 3,
     modules: ["margin"],

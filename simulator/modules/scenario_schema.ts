@@ -64,6 +64,9 @@ export const modulesSchema: z.ZodType<ModulesPlan> = strict({
     })
     .exactOptional()
     .describe("With the module margin: the price in each second of trading. Only the ratios matter, and the last price stays."),
+  hedgers: integer(0, 16)
+    .exactOptional()
+    .describe("With the module lending: clients that hold two perpetuals, or a perpetual against collateral, in one account."),
   counterexample: counterexample
     .exactOptional()
     .describe("Operations of an application, as --shrink writes them. They run on a chain of their own, before the cluster starts."),

@@ -152,6 +152,8 @@ export interface ModulesPlan {
   readonly lacking: readonly (ModuleChoice & { readonly validator: number })[];
   /** For clients that report prices: one for each second of trading, of which only the ratios matter. The last one stays. */
   readonly prices?: readonly number[];
+  /** With lending: clients that hold two perpetuals, or a perpetual against collateral, in one account. */
+  readonly hedgers?: number;
   /** CM1: the modules' clients share the chain, scripts send their rare operations, and restored twins follow it. */
   readonly isCombined?: boolean;
   /** DB1: it runs before the cluster starts. */

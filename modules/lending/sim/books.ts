@@ -5,7 +5,8 @@ import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Market } from "../../../types/markets/markets.ts";
-import { type Holder, Holdings, type SeriesRow } from "../../margin/sim/invariants.ts";
+import { type Changes, changesOf } from "../../../types/revisions.ts";
+import { type ContractRows, type Holder, Holdings, type SeriesRow } from "../../margin/sim/invariants.ts";
 import { marginOf } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";
@@ -33,6 +34,9 @@ export class Books extends Holdings {
   /** In the order in which they are paid. */
   redemptions: readonly Row<"redemptions">[] = [];
   units: ReadonlyMap<number, number> = new Map();
+  changes: Changes = changesOf(0);
+  /** By slot, the maintenance margin of the positions of a holder with series. The model of options checks that. */
+  portfolioMargins: ReadonlyMap<number, bigint> = new Map();
 
   /** Undefined until a plan has activated the module. */
   static of(ledger: Ledger): Books | undefined {
@@ -48,14 +52,19 @@ export class Books extends Holdings {
     books.shares = read("shares");
     books.redemptions = read("redemptions").sort((left, right) => left.sequence - right.sequence);
     books.units = new Map(markets.assets().map(({ asset, unit }) => [asset, unit]));
+    books.changes = changesOf(ledger.modules.revision);
+    const holders = books.reserves.flatMap(({ asset }) => books.borrowersIn(asset));
+    const portfolios = holders.filter(({ positions }) => positions.some(({ market }) => !books.contracts.has(market)));
+    books.portfolioMargins = new Map(portfolios.map((holder) => [holder.slot, portfolioMarginOf(ledger, holder, books.debtOf(holder))]));
     return books;
   }
 
   /** These accounts at the marks of `prices`, and at these values of collateral. */
   copy(prices: Books = this, listings = prices.listings): Books {
     const { holdings, reserves, shares, redemptions, units, pools } = this;
-    const { contracts, series } = prices;
-    const books = Object.assign(new Books(), { holdings, reserves, shares, redemptions, units, pools, contracts, series, listings });
+    const { contracts, series, changes, portfolioMargins } = prices;
+    const rows = { holdings, reserves, shares, redemptions, units, pools };
+    const books = Object.assign(new Books(), rows, { contracts, series, changes, portfolioMargins, listings });
     for (const [name, holder] of this.holders) books.holders.set(name, holder);
     return books;
   }
@@ -102,6 +111,22 @@ export class Books extends Holdings {
     return max(0n, -super.equityOf(holder));
   }
 
+  /** X36: the maintenance margin of its positions. */
+  marginOf({ slot, asset, positions }: Holder): bigint {
+    const ofPerpetual = ({ market, size }: Holder["positions"][number]): bigint => {
+      const { mark, tickValue, initialPpm } = this.contracts.get(market) as ContractRows;
+      const value = max(size, -size) * BigInt(mark) * BigInt(tickValue);
+      return size === 0n ? 0n : max(5n * this.unit(asset), ceilDiv(value * BigInt(initialPpm >> 1), 1_000_000n));
+    };
+    return this.portfolioMargins.get(slot) ?? sum(positions.map(ofPerpetual));
+  }
+
+  /** X402: what the account's cash lacks to twice the maintenance margin of its positions, as far as its collateral goes. */
+  loanOf(holder: Holder): bigint {
+    if (!this.changes.boundedPools) return this.debtOf(holder);
+    return min(this.collateralOf(holder), max(0n, 2n * this.marginOf(holder) - super.equityOf(holder)));
+  }
+
   /** The accounts with collateral, by slot. */
   borrowersIn(asset: number): Holder[] {
     const slots = new Set(this.holdings.map(({ slot }) => slot));
@@ -111,6 +136,15 @@ export class Books extends Holdings {
 
   debtsIn(asset: number): bigint {
     return sum(this.borrowersIn(asset).map((holder) => this.debtOf(holder)));
+  }
+
+  loansIn(asset: number): bigint {
+    return sum(this.borrowersIn(asset).map((holder) => this.loanOf(holder)));
+  }
+
+  /** X403: the pool's cash less all debts. It is below 0 in a pool that is overdrawn. */
+  unlentIn(asset: number): bigint {
+    return this.poolIn(asset).cash - this.debtsIn(asset);
   }
 
   /** The account with the pool's money. */
@@ -129,4 +163,9 @@ export class Books extends Holdings {
     const holdings = [...this.holdings.filter((each) => !isIt(each)), ...(lots === 0 ? [] : [{ slot, market, lots, paidIn: 0 }])];
     this.holdings = holdings.sort((left, right) => left.slot - right.slot || left.market - right.market);
   }
+}
+
+function portfolioMarginOf(ledger: Ledger, { owner, subaccount }: Holder, debt: bigint): bigint {
+  const answer = (marginOf(ledger) as ActiveModule).query("health", { owner, subaccount });
+  return BigInt(answer.ok ? (answer.output?.maintenance as number) : 0) - ceilDiv(debt, 20n);
 }

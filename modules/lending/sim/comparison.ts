@@ -90,13 +90,15 @@ function check(difference: string | undefined): void {
   if (difference !== undefined) throw new Difference(difference);
 }
 
-/** X114, which chance hardly reaches: a loss beyond a small pool, while the venue has fees. */
+/** X114 and X403, which chance hardly reaches: a loss beyond a small pool, while the venue has fees. */
 function exhaustPool(fixture: FollowedFixture): void {
-  fixture.must(["erin", op("supply", { asset: USD, grains: 100 * DOLLAR })], ["alice", post(2_000)]);
+  const { boundedPools } = changesOf(fixture.ledger.modules.revision);
+  fixture.must(["erin", op("supply", { asset: USD, grains: (boundedPools ? 950 : 100) * DOLLAR })], ["alice", post(2_000)]);
   fixture.must(["carol", margin.op("deposit", { asset: USD, grains: 100_000 * DOLLAR })]);
   fixture.trade("bob", "alice", 8_000);
   fixture.trade("carol", "bob", 500_000);
   fixture.second({ [BTC]: 10_900 });
+  if (boundedPools) fixture.second({ [BTC]: 11_400 });
   fixture.seconds(9, { [ETH]: 2_000 });
 }
 
@@ -163,7 +165,8 @@ function borrow(fixture: FollowedFixture, stream: Stream): void {
   const books = fixture.books.copy();
   books.addCash(holder, -BigInt(grains));
   const borrowed = books.debtOf(books.at(holder.slot)) - before.debtOf(holder);
-  const isAllowed = isCovered(fixture, books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
+  const growth = books.loanOf(books.at(holder.slot)) - before.loanOf(holder);
+  const isAllowed = isCovered(fixture, books, books.at(holder.slot)) && growth <= model.creditOf(before, USD);
   const code = fixture.send(name, margin.op("withdraw", { subaccount, grains }));
   if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
     check(`X109: a withdrawal of ${grains} from ${nameOf(holder)} is ${code}`);
@@ -230,6 +233,7 @@ function trade(fixture: FollowedFixture, stream: Stream): void {
   );
   if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0)
     return;
-  const isLent = after.debtOf(now) === 0n || max(0n, after.debtOf(now) - before.debtOf(holder)) < model.creditOf(before, USD);
-  if (!isLent || !isCovered(fixture, after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
+  const growth = after.loanOf(now) - before.loanOf(holder);
+  const isLent = after.loanOf(now) === 0n || (after.changes.boundedPools ? growth : max(0n, growth)) < model.creditOf(before, USD);
+  if (!isLent || !isCovered(fixture, after, now)) check(`X109: a fill leaves ${nameOf(holder)} a loan of ${after.loanOf(now)}`);
 }

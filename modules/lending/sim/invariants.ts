@@ -7,7 +7,7 @@ import { activeOf } from "../../../simulator/modules/reading.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";
-import { type Books, sum } from "./books.ts";
+import { type Books, min, sum } from "./books.ts";
 import { creditOf, rateOf } from "./model.ts";
 
 export function findViolation(ledger: Ledger, books: Books): string | undefined {
@@ -17,6 +17,16 @@ export function findViolation(ledger: Ledger, books: Books): string | undefined 
     return "X38: the table of holders differs from the holdings";
   if (module.tables.queue?.count !== books.redemptions.length) return "X113: the queue differs from the redemptions";
   return books.findError(ledger) ?? findCustodyError(ledger, books, module) ?? findPoolError(books, module);
+}
+
+/** X403, X404: debts stay within the pool's cash, and an overdraft from an earlier revision never grows. With MC1 and MC5, the module
+ *  then holds the money of every account that has only cash. */
+export function findOverdraft(before: Books, after: Books): string | undefined {
+  for (const { asset } of after.changes.boundedPools ? before.reserves : []) {
+    if (after.unlentIn(asset) < min(0n, before.unlentIn(asset)))
+      return `X403: debts of ${after.debtsIn(asset)} exceed the pool's cash of ${after.poolIn(asset).cash}`;
+  }
+  return undefined;
 }
 
 function findCustodyError(ledger: Ledger, books: Books, { account }: ActiveModule): string | undefined {

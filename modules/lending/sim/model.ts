@@ -3,7 +3,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import type { Changes } from "../../../types/revisions.ts";
-import type { ContractRows, Holder } from "../../margin/sim/invariants.ts";
+import type { Holder } from "../../margin/sim/invariants.ts";
 import type { LendingLimits } from "../limits.ts";
 import { type Books, ceilDiv, type Listing, max, min, sum } from "./books.ts";
 
@@ -51,7 +51,8 @@ function staleAfter(listing: Listing, { staleSecondsMax, writeOffSeconds }: Lend
 }
 
 /** X112: `moved` has the same accounts as `old`, at the new prices. X131: with `boundedTrading` the lowest h goes first. */
-export function seizures(old: Books, moved: Books, { boundedTrading, positionsKeepMargin }: Changes): Expected[] {
+export function seizures(old: Books, moved: Books, { boundedTrading, positionsKeepMargin, boundedPools }: Changes): Expected[] {
+  const unlent = new Map(old.reserves.map(({ asset }) => [asset, max(0n, old.unlentIn(asset))]));
   const rankOf = (holder: Holder): bigint =>
     boundedTrading ? max(-(2n ** 20n), (1_024n * moved.equityOf(holder)) / max(1n, maintenanceOf(moved, holder))) : 0n;
   const bankrupt = old.reserves.flatMap(({ asset }) => old.borrowersIn(asset)).filter((holder) => moved.equityOf(holder) < 0n);
@@ -62,17 +63,33 @@ export function seizures(old: Books, moved: Books, { boundedTrading, positionsKe
       const positionsLoss = sum(alone.map((each) => max(0n, old.equityOf(each) - moved.equityOf(each))));
       const loss = max(0n, old.collateralOf(holder) - moved.collateralOf(holder));
       const proportional = loss === 0n ? 0n : (old.equityOf(holder) * loss) / (loss + positionsLoss);
-      const forFunds = positionsLoss + maintenanceOf(old, holder) - ceilDiv(old.debtOf(holder), 20n);
-      const paid = old.collateralOf(holder) - (positionsKeepMargin ? max(0n, old.equityOf(holder) - forFunds) : proportional);
+      const forFunds = positionsLoss + old.marginOf(holder);
+      const due = old.collateralOf(holder) - (positionsKeepMargin ? max(0n, old.equityOf(holder) - forFunds) : proportional);
+      const available = old.debtOf(holder) + (unlent.get(holder.asset) as bigint);
+      const paid = boundedPools ? min(due, available) : due;
+      unlent.set(holder.asset, available - paid);
       return { name: "collateralSeized", owner: holder.owner, subaccount: holder.subaccount, grains: max(0n, paid) };
     });
 }
 
+/** X403: the debtors that are closed out if nobody is seized, in that order, with the most that each can pay. */
+export function overdrafts(old: Books, moved: Books): { readonly holder: Holder; readonly payable: bigint }[] {
+  const growthOf = (holder: Holder): bigint => max(0n, moved.debtOf(holder) - old.debtOf(holder));
+  return (moved.changes.boundedPools ? old.reserves : []).flatMap(({ asset }) => {
+    const debtors = old.borrowersIn(asset).sort((left, right) => Number(growthOf(left) - growthOf(right)));
+    return debtors.flatMap((holder, index) => {
+      const left = max(0n, old.unlentIn(asset) - sum(debtors.slice(0, index).map(growthOf)));
+      const cash = max(0n, old.equityOf(holder) - old.collateralOf(holder));
+      return growthOf(holder) > left ? { holder, payable: cash + left } : [];
+    });
+  });
+}
+
 /** The yearly interest rate at the pool's utilisation, in millionths (X39). */
 export function rateOf(books: Books, asset: number): bigint {
-  const debts = books.debtsIn(asset);
+  const loans = books.loansIn(asset);
   const { cash } = books.poolIn(asset);
-  const utilisation = debts === 0n ? 0n : debts >= cash ? MILLION : (debts * MILLION) / cash;
+  const utilisation = loans === 0n ? 0n : loans >= cash ? MILLION : (loans * MILLION) / cash;
   return utilisation <= 800_000n ? ceilDiv(utilisation, 10n) : 80_000n + 3n * (utilisation - 800_000n);
 }
 
@@ -84,7 +101,7 @@ export function creditOf(books: Books, asset: number): bigint {
   const { shares, leaving } = books.reserve(asset);
   const pool = books.poolIn(asset);
   const waiting = leaving === 0n ? 0n : (leaving * max(0n, books.equityOf(pool))) / shares;
-  return max(0n, (max(0n, pool.cash - waiting) * 9n) / 10n - books.debtsIn(asset));
+  return max(0n, (max(0n, pool.cash - waiting) * 9n) / 10n - books.loansIn(asset));
 }
 
 /** X39, X114, X113: the end of a period. It changes `books`. */
@@ -99,7 +116,7 @@ export function endPeriod(
   const ms = unpaidMsOf(books, asset, timeMs);
   const charges = books
     .borrowersIn(asset)
-    .map((holder) => [holder, min(interestOf(books.debtOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
+    .map((holder) => [holder, min(interestOf(books.loanOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
   const grains = sum(charges.map(([, charge]) => charge));
   for (const [holder, charge] of charges) books.addCash(holder, -charge);
   books.addCash(books.poolIn(asset), grains);
@@ -123,7 +140,7 @@ function payments(books: Books, asset: number, { timeMs, count }: { timeMs: numb
   if (isAnyStale && 100n * unknown > books.equityOf(pool)) return [];
   const events: Expected[] = [];
   const held = BigInt(books.pools.find((each) => each.asset === asset)?.held ?? 0);
-  let free = min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held);
+  let free = min(pool.cash - ceilDiv(10n * books.loansIn(asset), 9n), held);
   let value = books.equityOf(pool);
   let total = books.reserve(asset).shares;
   for (const { owner, shares: asked, dueMs } of books.redemptions.filter((each) => each.asset === asset).slice(0, count)) {
@@ -151,7 +168,7 @@ export function supplied(books: Books, { asset, offered, timeMs }: { asset: numb
   const stale = books.listings.flatMap(({ isLive, spot, lots, lotValue }) => (isLive || spot.quote !== asset ? [] : [lots * lotValue]));
   if (100n * min(sum(stale), books.debtsIn(asset)) > books.equityOf(pool)) return "indexNotValid";
   if (total === 0n) return { name: "supplied", grains: offered, shares: offered - unit };
-  const accrued = interestOf(books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs));
+  const accrued = interestOf(books.loansIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs));
   const value = pool.cash + accrued + sum(seized.map(({ lots, indexValue }) => BigInt(lots) * BigInt(indexValue)));
   const shares = (offered * total) / value;
   return shares === 0n || total + shares >= 2n ** 127n ? "badAmount" : { name: "supplied", grains: ceilDiv(shares * value, total), shares };
@@ -170,15 +187,8 @@ export function queued(books: Books, given: { owner: AccountId; asset: number; a
   return { name: "redemptionQueued", shares: isSmall(held - asked) ? held : asked, dueMs: timeMs - (timeMs % periodMs) + 2 * periodMs };
 }
 
-/** X36, X109: of an account without series. */
-export function maintenanceOf(books: Books, holder: Holder): bigint {
-  const margins = holder.positions.map(({ market, size }) => {
-    const { mark, tickValue, initialPpm } = books.contracts.get(market) as ContractRows;
-    const value = max(size, -size) * BigInt(mark) * BigInt(tickValue);
-    return size === 0n ? 0n : max(5n * books.unit(holder.asset), ceilDiv(value * BigInt(initialPpm >> 1), MILLION));
-  });
-  return sum(margins) + ceilDiv(books.debtOf(holder), 20n);
-}
+/** X36, X109: that of its positions and of its debt. */
+const maintenanceOf = (books: Books, holder: Holder): bigint => books.marginOf(holder) + ceilDiv(books.debtOf(holder), 20n);
 
 /** X111: the least price of a sale, in ticks. */
 export function limitOf({ indexValue, lotValue, haircutPpm, spot }: Listing, feePpm: number): bigint {
@@ -208,16 +218,16 @@ export function offers(books: Books, due: readonly Listing[], { feePpm, limits }
     const lots = min(stepOf(holder, holding), ceilDiv(wanted, priceOf(holding.market)));
     chosen.push({ holder, market: holding.market, lots, covers: min(wanted, lots * priceOf(holding.market)) });
   };
-  const debtors = pools.flatMap(({ asset }) => books.borrowersIn(asset)).filter((holder) => books.debtOf(holder) > 0n);
+  const debtors = pools.flatMap(({ asset }) => books.borrowersIn(asset)).filter((holder) => books.loanOf(holder) > 0n);
   const by = (measure: (holder: Holder) => bigint) =>
     debtors.toSorted((left, right) => Number(measure(left) - measure(right)) || left.slot - right.slot);
   for (const holder of by((each) => (1_024n * books.equityOf(each)) / maintenanceOf(books, each)))
-    if (books.equityOf(holder) < maintenanceOf(books, holder)) offer(holder, books.debtOf(holder));
+    if (books.debtOf(holder) > 0n && books.equityOf(holder) < maintenanceOf(books, holder)) offer(holder, books.debtOf(holder));
   for (const { asset, cash } of pools) {
-    for (const holder of by((each) => -books.debtOf(each)).filter((each) => each.asset === asset)) {
+    for (const holder of by((each) => -books.loanOf(each)).filter((each) => each.asset === asset)) {
       const excess =
-        books.debtsIn(asset) - max(0n, cash) - sum(chosen.flatMap((each) => (each.holder.asset === asset ? [each.covers] : [])));
-      if (excess > 0n) offer(holder, min(excess, books.debtOf(holder)));
+        books.loansIn(asset) - max(0n, cash) - sum(chosen.flatMap((each) => (each.holder.asset === asset ? [each.covers] : [])));
+      if (excess > 0n) offer(holder, min(excess, books.loanOf(holder)));
     }
   }
   const holders = pools.flatMap(({ asset }) => books.borrowersIn(asset)).sort((left, right) => left.slot - right.slot);

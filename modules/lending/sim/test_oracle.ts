@@ -15,7 +15,7 @@ import { venue } from "../../venue/api.ts";
 import { lending } from "../api.ts";
 import type { LendingLimits } from "../limits.ts";
 import { Books, eventsOf, type LendingEvent, type Listing, sum } from "./books.ts";
-import { findViolation } from "./invariants.ts";
+import { findOverdraft, findViolation } from "./invariants.ts";
 import * as model from "./model.ts";
 
 interface Step {
@@ -62,7 +62,8 @@ export class LendingTestOracle {
       : (findFailure(ledger, result) ?? findViolation(ledger, after));
     if (error !== undefined || before === undefined || before.listings.length !== after.listings.length) return error;
     const step = { before, after, timeMs, result, events: eventsOf(result) };
-    return findLotsError(step) ?? (isPlain && isNewSecond ? this.#compareSecond(step) : undefined) ?? this.#compareSales(step);
+    const violation = findOverdraft(before, after) ?? findLotsError(step);
+    return violation ?? (isPlain && isNewSecond ? this.#compareSecond(step) : undefined) ?? this.#compareSales(step);
   }
 
   /** Each expected event must be there, in this order, with the fields that the model knows. */
@@ -103,11 +104,30 @@ export class LendingTestOracle {
     const seized = model.seizures(before, moved, changes);
     const named = (names: readonly string[]) => events.filter(({ name }) => names.includes(name));
     if (seized.length > 0) return this.compare(named(["collateralSeized"]), seized);
+    const overdrafts = model.overdrafts(before, moved);
+    const error = this.#compareCloseOuts(before, result, overdrafts);
+    if (error !== undefined || overdrafts.length > 0) return error;
     const periodOf = (ms: number): number => Math.floor(ms / (1_000 * periodSeconds));
     const due = before.reserves.filter(({ chargedMs }) => periodOf(chargedMs) < periodOf(timeMs));
     const version = activeOf(ledger, lending)?.api.version as number;
     const wanted = due.flatMap(({ asset }) => model.endPeriod(moved, asset, { timeMs, limits, changes, version }));
     return this.compare(named(["collateralSeized", ...PERIOD_EVENTS]), wanted);
+  }
+
+  /** X403: exactly these debtors pass lots to the funds, and each pays no more than it can. Margin's model checks which lots pass. */
+  #compareCloseOuts(before: Books, result: ExecutionResult, wanted: ReturnType<typeof model.overdrafts>): string | undefined {
+    const paid = new Map<string, bigint>();
+    for (const event of marginEventsOf(result)) {
+      const holder = event.name === "positionClosed" && event.why === "bankrupt" ? before.holders.get(nameOf(event)) : undefined;
+      if (holder !== undefined && "grains" in event && before.holdingsOf(holder).length > 0)
+        paid.set(nameOf(holder), (paid.get(nameOf(holder)) ?? 0n) + BigInt(event.grains));
+    }
+    const isSame = [...paid].every(
+      ([name, grains], at) => wanted[at] && name === nameOf(wanted[at].holder) && grains <= wanted[at].payable,
+    );
+    if (!isSame || paid.size !== wanted.length) return `X403: the module closes out ${show([...paid])}; the model has ${show(wanted)}`;
+    if (paid.size > 0) this.compared.set("overdraft", (this.compared.get("overdraft") ?? 0) + paid.size);
+    return undefined;
   }
 
   /** Takes the block's sales back, which gives the state in which they were chosen unless contracts have traded since. */

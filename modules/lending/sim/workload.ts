@@ -14,6 +14,7 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { lending } from "../api.ts";
 import { formatCollateralList } from "../wire/terms.ts";
+import { hedgersOf, startHedgers } from "./hedgers.ts";
 
 const UNIT = 100;
 const asset = SECOND_ASSET;
@@ -29,7 +30,7 @@ export function lendingGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   if (!namesModule(keys.scenario, lending.name)) return undefined;
   const assets = [FEE_ASSET, asset].map((each) => ({ asset: each, grainDigits: 0, unit: UNIT }));
   return {
-    spenders: actorsOf(keys),
+    spenders: [...actorsOf(keys), ...hedgersOf(keys)],
     sections: { listings: { assets, markets: [{ base: FEE_ASSET, quote: asset, lot: 100, tickValue: 1 }] } },
   };
 }
@@ -46,6 +47,7 @@ export function startLendingWorkload(context: WorkloadContext): ModuleWorkload |
     };
     clients.after(0, PAUSE_US, (atUs) => act(0, atUs));
   }
+  startHedgers(context, market);
   return {};
 }
 

@@ -127,6 +127,7 @@ function register(parts: Parts): void {
     endSecond: () => endSecond(parts),
     seize: (slot, grains) => seize(parts, accountAt(slot), grains),
     revalue: (slot) => revalue(parts, accountAt(slot)),
+    poolSlotOf: (asset) => poolOf(parts, asset)?.account.slot ?? 0,
     creditOf: (asset) => creditOf(parts, poolOf(parts, asset) as LendingPool),
     shortfallOf(asset) {
       const pool = poolOf(parts, asset);

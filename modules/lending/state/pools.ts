@@ -1,6 +1,6 @@
 /** The pool of a quote asset: what it is worth, what it still lends, and the interest that it earns (X39, X112, X114). */
 
-import { type Account, addCash, debtOf, equityOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
+import { type Account, addCash, equityOf, loanOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
 import { reportsEmptyCover } from "../earlier/empty_cover.ts";
 import { CHARGED_MS_MAX, INTEREST_WORK, YEAR_MS } from "../limits.ts";
 import { COLLATERALS_MAX, ratePpmAt } from "../wire/terms.ts";
@@ -38,50 +38,57 @@ export function addToTotal(parts: Parts, asset: number, total: "interest" | "sol
 
 export function debtsOf({ store }: Parts, asset: number): number {
   store.watch.refresh();
-  return store.watch.debts.sumOf(asset);
+  return store.watch.debts.sumOf(asset, "debt");
 }
 
-export const utilisationPpmOf = ({ account: { cash } }: LendingPool, debts: number): number =>
-  debts === 0 ? 0 : debts >= cash ? PPM : mulDivFloor(debts, PPM, cash);
+/** X402: the debts, and the margin that the pool has reserved. */
+export function loansOf({ store, context }: Parts, asset: number): number {
+  store.watch.refresh();
+  return store.watch.debts.sumOf(asset, context.changes.boundedPools ? "loan" : "debt");
+}
+
+export const utilisationPpmOf = ({ account: { cash } }: LendingPool, loans: number): number =>
+  loans === 0 ? 0 : loans >= cash ? PPM : mulDivFloor(loans, PPM, cash);
 
 /** X113: the value of shares is ⌊shares · max(0, equity) / all shares⌋. */
 export const shareValueOf = ({ account, record }: LendingPool, shares: bigint): number =>
   shares === 0n ? 0 : Number((shares * BigInt(Math.max(0, equityOf(account)))) / record.shares);
 
-/** X39: what the pool can still lend is 0.9 · (cash − queued redemptions) − debts. If it lent the cash of queued redemptions again, new
+/** X39: what the pool can still lend is 0.9 · (cash − queued redemptions) − loans. If it lent the cash of queued redemptions again, new
  *  debtors could keep them waiting for ever. */
 export function creditOf(parts: Parts, pool: LendingPool): number {
   const lendableCash = Math.max(0, pool.account.cash - shareValueOf(pool, pool.record.leaving));
-  return Math.max(0, mulDivFloor(lendableCash, 9, 10) - debtsOf(parts, pool.asset));
+  return Math.max(0, mulDivFloor(lendableCash, 9, 10) - loansOf(parts, pool.asset));
 }
 
-/** The interest on a debt at a yearly rate for a time, rounded up. */
-export const interestOn = (debt: number, { ratePpm, ms }: { readonly ratePpm: number; readonly ms: number }): number =>
-  Number((BigInt(debt) * BigInt(ratePpm * ms) + PPM_YEAR - 1n) / PPM_YEAR);
+/** The interest on a loan at a yearly rate for a time, rounded up. */
+export const interestOn = (loan: number, { ratePpm, ms }: { readonly ratePpm: number; readonly ms: number }): number =>
+  Number((BigInt(loan) * BigInt(ratePpm * ms) + PPM_YEAR - 1n) / PPM_YEAR);
 
-/** The pool's debts and their rate, and the time for which they have not paid. */
-export function accrualOf(parts: Parts, pool: LendingPool): { readonly debts: number; readonly ratePpm: number; readonly ms: number } {
-  const debts = debtsOf(parts, pool.asset);
+/** The pool's loans and their rate, and the time for which they have not paid. */
+export function accrualOf(parts: Parts, pool: LendingPool): { readonly loans: number; readonly ratePpm: number; readonly ms: number } {
+  const loans = loansOf(parts, pool.asset);
   const ms = Math.min(parts.context.block.timeMs - pool.record.chargedMs, CHARGED_MS_MAX);
-  return { debts, ratePpm: ratePpmAt(utilisationPpmOf(pool, debts)), ms };
+  return { loans, ratePpm: ratePpmAt(utilisationPpmOf(pool, loans)), ms };
 }
 
 export function chargeInterest(parts: Parts, pool: LendingPool): void {
   const { context, store } = parts;
   const { asset } = pool;
   const accrual = accrualOf(parts, pool);
+  const debts = debtsOf(parts, asset);
   let grains = 0;
-  for (const account of accrual.debts === 0 ? [] : holdersOf(parts)) {
+  for (const account of accrual.loans === 0 ? [] : holdersOf(parts)) {
     context.work.charge(INTEREST_WORK);
-    const debt = account.pool.asset === asset ? debtOf(account) : 0;
-    const interest = debt === 0 ? 0 : Math.min(interestOn(debt, accrual), equityOf(account));
+    const loan = account.pool.asset === asset ? loanOf(account, context.changes) : 0;
+    const interest = loan === 0 ? 0 : Math.min(interestOn(loan, accrual), equityOf(account));
     addCash(store, account, -interest);
     grains += interest;
   }
   addCash(store, pool.account, grains);
   addToTotal(parts, asset, "interest", grains);
   changePoolRecord(parts, asset, () => ({ chargedMs: context.block.timeMs }));
-  if (grains > 0) context.emit.interestCharged({ asset, debts: accrual.debts, ratePpm: accrual.ratePpm, grains });
+  if (grains > 0) context.emit.interestCharged({ asset, debts, ratePpm: accrual.ratePpm, grains });
 }
 
 /** X39: money that is taken out pays for one period at once, or a debtor who repays just before each charge would never pay. */

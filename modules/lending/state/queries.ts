@@ -6,7 +6,7 @@ import type { lending } from "../api.ts";
 import type { Parts } from "./context.ts";
 import { holdingsOf } from "./holdings.ts";
 import { listingsOf } from "./listings.ts";
-import { accrualOf, creditOf, poolOf, poolsOf, shareValueOf, utilisationPpmOf } from "./pools.ts";
+import { accrualOf, creditOf, debtsOf, poolOf, poolsOf, shareValueOf, utilisationPpmOf } from "./pools.ts";
 import { redemptionsOf, sharesOf } from "./shares.ts";
 
 export function createQueries(parts: Parts): Handlers<typeof lending>["queries"] {
@@ -23,10 +23,10 @@ export function createQueries(parts: Parts): Handlers<typeof lending>["queries"]
       pools: poolsOf(parts).map((pool) => {
         const { asset, account, record } = pool;
         const { shares, leaving, interest, sold, seized } = record;
-        const { debts, ratePpm } = accrualOf(parts, pool);
-        const lent = { debts, credit: creditOf(parts, pool), utilisationPpm: utilisationPpmOf(pool, debts), ratePpm };
+        const { loans, ratePpm } = accrualOf(parts, pool);
+        const lent = { credit: creditOf(parts, pool), utilisationPpm: utilisationPpmOf(pool, loans), ratePpm };
         const owned = { cash: account.cash, value: equityOf(account), holdings: holdingViewsOf(account) };
-        return { asset, ...owned, ...lent, shares, leaving, interest, sold, seized };
+        return { asset, ...owned, debts: debtsOf(parts, asset), ...lent, shares, leaving, interest, sold, seized };
       }),
     })),
     collateral: synced(() => ({

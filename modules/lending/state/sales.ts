@@ -8,7 +8,7 @@ import { COLLATERAL_UNITS_MIN } from "../wire/terms.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 import { changeListing, listingsOf } from "./listings.ts";
-import { addToTotal, debtsOf, type LendingPool, poolOf, poolsOf } from "./pools.ts";
+import { addToTotal, type LendingPool, loansOf, poolOf, poolsOf } from "./pools.ts";
 
 /** The lots that one order sells for each account, in the order in which they get its fills. */
 export type Sale = { readonly slot: number; readonly lots: number }[];
@@ -126,13 +126,12 @@ function chooseSales(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listi
   }
   for (const account of liquidatableDebtorsOf(parts)) sell(account, margin.debtOf(account));
   for (const pool of pools) {
-    const debts = debtsOf(parts, pool.asset);
-    let excess = debts - Math.max(0, pool.account.cash);
+    let excess = loansOf(parts, pool.asset) - Math.max(0, pool.account.cash);
     for (const [account, grains] of chosen) if (account.pool.asset === pool.asset) excess -= grains;
-    for (const { account, debt } of excess > 0 ? debtorsOf(parts, pool) : []) {
+    for (const { account, loan } of excess > 0 ? debtorsOf(parts, pool) : []) {
       if (excess <= 0) break;
       if (chosen.has(account)) continue;
-      sell(account, Math.min(debt, excess));
+      sell(account, Math.min(loan, excess));
       excess -= chosen.get(account) ?? 0;
     }
   }
@@ -164,9 +163,9 @@ function liquidatableDebtorsOf({ store }: Parts): margin.Account[] {
     .map(({ account }) => account);
 }
 
-/** The pool's debtors, the largest debt first. */
-const debtorsOf = (parts: Parts, { asset }: LendingPool): { readonly account: margin.Account; readonly debt: number }[] =>
+/** The accounts with a loan of this pool, the largest first. */
+const debtorsOf = (parts: Parts, { asset }: LendingPool): { readonly account: margin.Account; readonly loan: number }[] =>
   holdersOf(parts)
-    .map((account) => ({ account, debt: account.pool.asset === asset ? margin.debtOf(account) : 0 }))
-    .filter(({ debt }) => debt > 0)
-    .sort((left, right) => right.debt - left.debt);
+    .map((account) => ({ account, loan: account.pool.asset === asset ? margin.loanOf(account, parts.context.changes) : 0 }))
+    .filter(({ loan }) => loan > 0)
+    .sort((left, right) => right.loan - left.loan);

@@ -6,7 +6,7 @@ import { REDEMPTION_WORK, SHARES_MAX } from "../limits.ts";
 import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../wire/terms.ts";
 import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
-import { accrualOf, changePoolRecord, debtsOf, interestOn, type LendingPool, poolOf, shareValueOf } from "./pools.ts";
+import { accrualOf, changePoolRecord, debtsOf, interestOn, type LendingPool, loansOf, poolOf, shareValueOf } from "./pools.ts";
 import { hasKnownValue } from "./prices.ts";
 
 type Lender = { readonly owner: AccountId; readonly asset: number };
@@ -78,7 +78,7 @@ export function payRedemptions(parts: Parts, asset: number): void {
   const { tables, block } = parts.context;
   const { entries } = tables.queue.list({ from: { asset, sequence: 0 }, limit: 1 });
   if (entries[0]?.key.asset !== asset || hasUnpricedLoss(parts, poolOf(parts, asset) as LendingPool)) return;
-  const cashMin = Number((10n * BigInt(debtsOf(parts, asset)) + 8n) / 9n);
+  const cashMin = Number((10n * BigInt(loansOf(parts, asset)) + 8n) / 9n);
   for (let left = parts.limits.paidMax; left > 0; left--) {
     const [next] = tables.queue.list({ from: { asset, sequence: 0 }, limit: 1 }).entries;
     if (next?.key.asset !== asset) return;
@@ -142,7 +142,7 @@ function mayHaveUnpricedSeizure(parts: Parts, { asset, account }: LendingPool): 
 /** The pool's value for a new lender: cash, accrued interest, and seized collateral at its index. */
 function entryValueOf(parts: Parts, pool: LendingPool): bigint {
   const accrual = accrualOf(parts, pool);
-  let value = BigInt(pool.account.cash + interestOn(accrual.debts, accrual));
+  let value = BigInt(pool.account.cash + interestOn(accrual.loans, accrual));
   for (const { price, lots } of holdingsOf(pool.account)) value += BigInt(lots) * BigInt(price.record.indexValue);
   return value;
 }

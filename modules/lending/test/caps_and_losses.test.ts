@@ -5,7 +5,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
-import { REVISIONS } from "../../../types/revisions.ts";
+import { changesOf, REVISIONS } from "../../../types/revisions.ts";
 import { BTC, COIN, DOLLAR, ETH, USD } from "../../margin/sim/fixture.ts";
 import { GRACE_MS } from "../../margin/state/service.ts";
 import { FAR_JUMP } from "../../oracles/wire/feeds.ts";
@@ -13,6 +13,8 @@ import { lending } from "../api.ts";
 import { type eventsOf, LendingFixture, op, post, supply, withdraw } from "../sim/fixture.ts";
 
 const PARAMETERS = { collateral: "ETH/USD:1:20%:100000", periodSeconds: 5 };
+/** From X403 on, no pool falls below zero. bounded_pools.test.ts raises a chain that has such a pool. */
+const UNBOUNDED = REVISIONS.filter((revision) => !changesOf(revision).boundedPools);
 const named = (events: ReturnType<typeof eventsOf>, name: string) => events.filter((event) => event.name === name);
 /** X281: for how many seconds a fall of 90% waits before it lowers the collateral, with the grace period of X42. */
 const waitSecondsOf = (revision: number): number => (revision < 2 ? 0 : FAR_JUMP.waitSeconds + GRACE_MS / 1_000);
@@ -42,7 +44,7 @@ t.test("X164: a stranger who posts up to the cap freezes no value, and the rise 
 });
 
 t.test("X165: a pool below zero has an event in every period, also without fees", async (t) => {
-  for (const revision of REVISIONS) {
+  for (const revision of UNBOUNDED) {
     const fixture = new LendingFixture({ revision, parameters: PARAMETERS }).open("carol", 100_000);
     fixture.must(["erin", supply(100)]);
     fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
@@ -58,7 +60,7 @@ t.test("X165: a pool below zero has an event in every period, also without fees"
 });
 
 t.test("X165: from version 2 a pool below zero reports its deficit, and the raise leaves the pool as it is", async (t) => {
-  for (const revision of REVISIONS) {
+  for (const revision of UNBOUNDED) {
     const fixture = new LendingFixture({ revision, isActive: false }).open("carol", 100_000);
     fixture.upgrade(plannedModuleOf(atVersion(lending, 1), PARAMETERS));
     fixture.second();

@@ -7,6 +7,7 @@ import { offersOf, offersWorkOf, strengthOf, strengthUnitsOf } from "./backstops
 import { addCash, addPaidIn, amountOf, changeHeld, payIn } from "./bookings.ts";
 import { collateralValueOf, ineligibleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
+import { debtMaxOf } from "./credit.ts";
 import { checkExposure } from "./exposure.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
@@ -151,20 +152,20 @@ export function takeOut(store: Store, account: Account, grains: number): void {
   if (borrowed > 0) account.collateral?.rules.noteBorrowed(account.slot, borrowed);
 }
 
-function spareMarginOf(account: Account): number {
-  const { collateral, pool } = account;
+function spareMarginOf({ context }: Store, account: Account): number {
+  const { collateral } = account;
   const equity = equityOf(account);
   if (collateral === undefined) return Math.max(0, equity - withdrawalReserveOf(account));
   const value = collateralValueOf(collateral, "lotValue");
   const spare = value - ineligibleValueOf(collateral) - withdrawalReserveOf(account);
   // X109: a debt and its initial margin are eleven tenths of it.
-  const debtMax = spare <= 0 ? spare : Math.min(mulDivFloor(spare, 10, 11), debtOf(account) + collateral.rules.creditOf(pool.asset));
+  const debtMax = Math.min(spare <= 0 ? spare : mulDivFloor(spare, 10, 11), debtMaxOf(account, collateral, context.changes));
   return Math.max(0, equity - value + debtMax);
 }
 
 /** Open orders keep their equity in the account, or one deposit could serve any number of subaccounts (X255). */
 const releasableOf = (store: Store, account: Account): number =>
-  Math.max(0, Math.min(spareMarginOf(account), equityBesideOrders(store, account)));
+  Math.max(0, Math.min(spareMarginOf(store, account), equityBesideOrders(store, account)));
 
 /** X35: the equity that a withdrawal must leave for positions, orders and triggers. */
 export function withdrawalReserveOf(account: Account): number {

@@ -1,20 +1,21 @@
 /** An account is bankrupt if the new marks would take its equity below 0. The lots that cause its loss pass to the funds at the old marks
- *  (X45, X400). */
+ *  (X45, X400). So do those of a debtor whose loss the pool cannot lend (X403). */
 
 import { KEPT_POSITIONS_PER_CLOSED, POSITION_WORK } from "../limits.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type CloseOut, planCloseOut } from "./close_out.ts";
 import { collateralValueOf } from "./collateral.ts";
+import { type Overdraft, unlentOf } from "./credit.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, sumOf } from "./numbers.ts";
 import { endOrders } from "./orders.ts";
-import { checkLossAt } from "./profits.ts";
+import { checkLoss, checkLossAt } from "./profits.ts";
 import type { Account, Position } from "./records.ts";
 import type { Store } from "./store.ts";
 import { ageFund } from "./takeovers.ts";
-import { equityOf, netLossesOf, positionsMaintenanceOf, watchedEquityOf } from "./valuation.ts";
+import { debtOf, equityOf, netLossesOf, positionsMaintenanceOf, watchedEquityOf } from "./valuation.ts";
 
-/** Returns by how much less than all its positions the account counts against the block's limit (X131). */
+/** This and the next return by how much less than all its positions the account counts against the block's limit (X131). */
 export function closeOutBankrupt(store: Store, account: Account): number {
   const { work, changes } = store.context;
   const deficit = -store.watch.equityAt(account.slot);
@@ -28,6 +29,15 @@ export function closeOutBankrupt(store: Store, account: Account): number {
   // X112: if the lenders have made the account solvent again, its owner must not keep what they paid.
   const isNet = changes.netBankruptcy && watchedEquityOf(account) < 0;
   return passToFunds(store, account, { ...(isNet ? planCloseOut(positions, equity) : allOf(positions, equity)), deficit });
+}
+
+/** The account keeps its collateral. */
+export function closeOutOverdraft(store: Store, { account, payable, deficit }: Overdraft): number {
+  endOrders(store, account);
+  const positions = account.positions.filter(({ size }) => size !== 0);
+  const spared = passToFunds(store, account, { ...planCloseOut(positions, payable), deficit });
+  checkLoss(store, account);
+  return spared;
 }
 
 const allOf = (positions: readonly Position[], grains: number): CloseOut => ({
@@ -72,8 +82,9 @@ function passToFunds(store: Store, account: Account, closeOut: CloseOut & { read
   return spared;
 }
 
-/** X112: the lenders get the collateral, and the equity beyond the positions' loss and maintenance margin. */
-function passToLenders({ context }: Store, account: Account, positions: readonly Position[]): void {
+/** X112: the lenders get the collateral, and the equity beyond the positions' loss and maintenance margin. They pay no more than they have. */
+function passToLenders(store: Store, account: Account, positions: readonly Position[]): void {
+  const { context } = store;
   const { collateral } = account;
   if (collateral === undefined) return;
   const positionsLoss = sumOf(netLossesOf(positions, context.changes));
@@ -82,5 +93,5 @@ function passToLenders({ context }: Store, account: Account, positions: readonly
   const proportional = loss === 0 ? 0 : mulDivFloor(equityOf(account), loss, loss + positionsLoss);
   const spare = Math.max(0, equityOf(account) - positionsLoss - positionsMaintenanceOf(account));
   const part = context.changes.positionsKeepMargin ? spare : proportional;
-  collateral.rules.seize(account.slot, value - part);
+  collateral.rules.seize(account.slot, Math.min(value - part, debtOf(account) + unlentOf(store, account.pool.asset)));
 }

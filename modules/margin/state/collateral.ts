@@ -39,7 +39,9 @@ export interface CollateralRules {
   /** X108: sets `paidIn` of an account's holdings to their values. Returns by how much that raised it, and has then edited the account. */
   revalue(slot: number): number;
 
-  /** X39: by how much the debts in an asset may still grow. */
+  /** The slot of the account that has the money of the pool in an asset; 0 if there is none. */
+  poolSlotOf(asset: number): number;
+  /** X39: by how much the loans in an asset may still grow. */
   creditOf(asset: number): number;
   /** X114: what the lenders' pool in an asset still needs of the venue's fees. */
   shortfallOf(asset: number): number;
@@ -79,28 +81,57 @@ export function suspendedValueOf({ holdings }: Collateral): number {
 export const debtInitialMargin = (debt: number): number => Math.ceil(debt / 10);
 export const debtMaintenanceMargin = (debt: number): number => Math.ceil(debt / 20);
 
-/** The sum of the debts in each asset. The watch list keeps it, so it holds after `refresh`. */
+/** X402: the margin that a pool reserves for positions. Unlike the initial margin, it does not change with other accounts' trades. */
+export const reservedMarginAt = (maintenance: number): number => 2 * maintenance;
+
+/** X402: the loan of an account whose collateral has this value, and whose positions have this maintenance margin. */
+export const loanAt = ({ value, equity, maintenance }: Readonly<Record<"value" | "equity" | "maintenance", number>>): number =>
+  Math.min(value, Math.max(0, value + reservedMarginAt(maintenance) - equity));
+
+/** `debt` is at the present marks, and `growth` is what the `watched` ones add to it. `loan` is at the `watched` ones. */
+type Owed = Record<"debt" | "growth" | "loan", number>;
+
+const NOTHING_OWED: Readonly<Owed> = { debt: 0, growth: 0, loan: 0 };
+
+/** What the accounts with collateral owe in each asset. The watch list keeps it, so it holds after `refresh`. */
 export class Debts {
-  readonly #bySlot = new Map<number, { readonly asset: number; grains: number }>();
-  readonly #sums = new Map<number, number>();
+  readonly #bySlot = new Map<number, Readonly<Owed> & { readonly asset: number }>();
+  readonly #sums = new Map<number, Owed>();
 
-  sumOf(asset: number): number {
-    return this.#sums.get(asset) ?? 0;
+  sumOf(asset: number, amount: keyof Owed): number {
+    return (this.#sums.get(asset) ?? NOTHING_OWED)[amount];
   }
 
-  set(slot: number, asset: number, grains: number): void {
-    const known = this.#bySlot.get(slot);
-    if (grains === (known?.grains ?? 0)) return;
-    this.#sums.set(asset, this.sumOf(asset) + (grains - (known?.grains ?? 0)));
-    if (known === undefined) this.#bySlot.set(slot, { asset, grains });
-    else known.grains = grains;
+  /** The assets in which a debt grows, in ascending order. */
+  growingAssets(): number[] {
+    return [...this.#sums].flatMap(([asset, { growth }]) => (growth > 0 ? asset : [])).sort((left, right) => left - right);
   }
 
-  /** Call before `set` if the slot may have another account by now. */
+  /** The debts that grow in an asset, the least growth first, and equal ones by slot. */
+  growingIn(asset: number): { readonly slot: number; readonly growth: number }[] {
+    return [...this.#bySlot]
+      .flatMap(([slot, owed]) => (owed.asset === asset && owed.growth > 0 ? { slot, growth: owed.growth } : []))
+      .sort((left, right) => left.growth - right.growth || left.slot - right.slot);
+  }
+
+  set(slot: number, owed: Readonly<Owed> & { readonly asset: number }): void {
+    this.#add(this.#bySlot.get(slot), -1);
+    this.#add(owed, 1);
+    this.#bySlot.set(slot, owed);
+  }
+
+  /** Call when the slot's account may have no collateral, or be another, by now. */
   forget(slot: number): void {
-    const known = this.#bySlot.get(slot);
-    if (known === undefined) return;
-    this.#sums.set(known.asset, this.sumOf(known.asset) - known.grains);
+    this.#add(this.#bySlot.get(slot), -1);
     this.#bySlot.delete(slot);
+  }
+
+  #add(owed: (Readonly<Owed> & { readonly asset: number }) | undefined, sign: number): void {
+    if (owed === undefined) return;
+    if (!this.#sums.has(owed.asset)) this.#sums.set(owed.asset, { ...NOTHING_OWED });
+    const sums = this.#sums.get(owed.asset) as Owed;
+    sums.debt += sign * owed.debt;
+    sums.growth += sign * owed.growth;
+    sums.loan += sign * owed.loan;
   }
 }

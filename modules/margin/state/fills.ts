@@ -7,6 +7,7 @@ import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/sta
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueOf } from "./collateral.ts";
+import { exceedsPool, lacksCredit } from "./credit.ts";
 import { doubtfulLossOf, isFarJumpWaiting } from "./doubtful_loss.ts";
 import { bookEntryFill, bookTriggerFill } from "./exits.ts";
 import { checkExposure } from "./exposure.ts";
@@ -145,8 +146,9 @@ export class Fills {
     const rules = account === seller.account ? (contract.rules ?? account.rules) : undefined;
     if (rules !== undefined && buyer.equity - buyer.fee - seller.fee < rules.initialOf(account, NO_LEGS, "withoutOrders"))
       return CANCEL.both;
-    if (!passesMarginTest(first, contract, size, price, longs)) return first.cancel;
-    return passesMarginTest(second, contract, size, price, longs) ? size : second.cancel;
+    if (!passesMarginTest(first, contract, size, price, longs) || this.#overdraws(first, contract, size, price)) return first.cancel;
+    const passes = passesMarginTest(second, contract, size, price, longs) && !this.#overdraws(second, contract, size, price, first);
+    return passes ? size : second.cancel;
   }
 
   fill(trade: Trade): void {
@@ -189,7 +191,14 @@ export class Fills {
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
     side.isAuction = true;
-    return passesMarginTest(side, contract, size, price, contract.longs) ? size : 0;
+    return passesMarginTest(side, contract, size, price, contract.longs) && !this.#overdraws(side, contract, size, price) ? size : 0;
+  }
+
+  /** X403: whether the pool lacks the cash for this side's loss and fee, beside those of the `other` side. */
+  #overdraws(side: Side, contract: Contract, size: number, price: number, other?: Side): boolean {
+    if (side.account.collateral === undefined) return false;
+    const paymentOf = (each: Side) => ({ account: each.account, grains: each.equity - each.equityAfter(contract, size, price) + each.fee });
+    return exceedsPool(this.#store, (other === undefined ? [side] : [side, other]).map(paymentOf));
   }
 
   #load(trade: Trade): Contract {
@@ -310,7 +319,8 @@ function passesMarginTest(side: Side, contract: Contract, size: number, price: n
     !side.isForced &&
     (!closesNearMark(side, contract, size, price) || removesHedge(side, contract, size))
   ) {
-    equity = equityBesideDebt(side, account.collateral, equity);
+    if (lacksCredit(account, side.changes, { legs: [{ contract, lots: side.isSell ? -size : size }], equity })) return false;
+    equity = equityBesideDebt(account.collateral, equity);
     if (equity < 0) return false;
   }
   if (size > side.reducible) equity -= side.doubtfulLoss;
@@ -342,11 +352,8 @@ const closesNearMark = (side: Side, contract: Contract, size: number, price: num
 const removesHedge = ({ account, changes, isSell }: Side, contract: Contract, size: number): boolean =>
   changes.fillsKeepInitial && account.rules?.removesHedge(account, { contract, lots: isSell ? -size : size }) === true;
 
-/** X109, X110: what is left of `equity`, that after a fill, for the margin of positions. -1 if the pool does not lend what the fill needs. */
-function equityBesideDebt(side: Side, collateral: Collateral, equity: number): number {
-  const value = collateralValueOf(collateral, "lotValue");
-  const debt = Math.max(0, value - equity);
-  const borrowed = Math.max(0, debt - Math.max(0, value - side.equity));
-  if (debt > 0 && borrowed >= collateral.rules.creditOf(side.account.pool.asset)) return -1;
+/** X109, X110: what is left of `equity`, that after a fill, for the margin of positions. */
+function equityBesideDebt(collateral: Collateral, equity: number): number {
+  const debt = Math.max(0, collateralValueOf(collateral, "lotValue") - equity);
   return equity - debtInitialMargin(debt) - ineligibleValueOf(collateral);
 }

@@ -2,6 +2,7 @@
 
 import type { InsuranceFunds } from "../../../ledger/modules/issuing.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";
+import { unlentOf } from "./credit.ts";
 import { mulDivFloor } from "./numbers.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
@@ -14,7 +15,9 @@ export const insuranceFundsOf = (store: Store): InsuranceFunds => ({
     if (fund?.isFund !== true || fund.pool.asset !== asset) return 0n;
     const { pool } = fund;
     const equity = equityOf(fund);
-    const grains = Math.min(Number(amount / amountOf(pool, 1).amount), equity, pool.held);
+    // X403: what a lenders' pool has lent is no longer there.
+    const present = store.collateral?.poolSlotOf(asset) === fund.slot ? unlentOf(store, asset) : pool.held;
+    const grains = Math.min(Number(amount / amountOf(pool, 1).amount), equity, present, pool.held);
     if (grains <= 0) return 0n;
     bank.pay({ to, ...amountOf(pool, grains) });
     // A floor above the fund's equity would turn the next loss into ADL.

@@ -1,7 +1,9 @@
 /** What happens before new marks hold, so that no equity falls below 0 with them: top-ups (X52), accounts that pass to the funds (X45),
- *  and deleveraging (X46). The new prices are the contracts' `watched` ones, and all trades here are at the old marks. */
+ *  debts that the pool cannot lend (X403), and deleveraging (X46).
+ *  The new prices are the contracts' `watched` ones, and all trades here are at the old marks. */
 
-import { closeOutBankrupt } from "./bankruptcy.ts";
+import { closeOutBankrupt, closeOutOverdraft } from "./bankruptcy.ts";
+import { overdraftsOf } from "./credit.ts";
 import { deleverageIfBelowFloor } from "./deleveraging.ts";
 import { smallest } from "./numbers.ts";
 import type { Account, Contract } from "./records.ts";
@@ -29,6 +31,11 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
       left -= Math.max(1, account.positions.length + (account.collateral?.holdings.length ?? 0));
       if (topUpLate(store, account)) watch.refresh();
       if (watch.equityAt(account.slot) < 0) left += closeOutBankrupt(store, account);
+    }
+    for (const overdraft of overdraftsOf(store)) {
+      if (left <= 0) return false;
+      left -= overdraft.account.positions.length;
+      left += closeOutOverdraft(store, overdraft);
     }
     let isStable = true;
     for (const contract of contracts) if (deleverageIfBelowFloor(store, contract, cuts)) isStable = false;

@@ -27,6 +27,7 @@ export { closableOf } from "./begin_block.ts";
 export { addCash, addPaidIn, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";
+export { loanOf, payablePartOf } from "./credit.ts";
 export { emitClosed } from "./events.ts";
 export { checkExposure } from "./exposure.ts";
 export { isDepositValid, openFund } from "./listing.ts";

@@ -6,6 +6,7 @@ import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { debtInitialMargin } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
+import { lacksCredit, payablePartOf } from "./credit.ts";
 import { doubtfulLossOf } from "./doubtful_loss.ts";
 import { emitClosed } from "./events.ts";
 import { checkExposure } from "./exposure.ts";
@@ -78,7 +79,8 @@ export function planTakeover(
     if (relief <= 0) return "notOpenToTakeover";
   }
   // X157: from h = 2/3 on, the owner keeps the rest.
-  const equity = Math.min(mulDivFloor(equityOf(account), relief, maintenanceOf(account)), mulDivFloor(relief, 2, 3));
+  const reward = Math.min(mulDivFloor(equityOf(account), relief, maintenanceOf(account)), mulDivFloor(relief, 2, 3));
+  const equity = payablePartOf(store, account, reward);
   return findTakerError(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
 }
 
@@ -176,6 +178,8 @@ export const isPaused = ({ context }: Store, { slot }: Account): boolean => cont
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (isPaused(store, taker)) return "noRight";
   if (!legs.every(({ contract }) => mayHold(store, taker, contract))) return "otherProduct";
+  const { changes } = store.context;
+  if (changes.boundedPools && lacksCredit(taker, changes, { legs, equity: equityOf(taker) + gain })) return "marginTooLow";
   const equity = eligibleEquityOf(taker) - doubtfulLossOf(store, taker);
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {

@@ -8,6 +8,7 @@ import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX, RETRIES_PER_UNIT } from "
 import { amendedPendingOf, hasOptions } from "../wire/trigger_options.ts";
 import { addCash, endTrigger, shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
+import { payablePartOf } from "./credit.ts";
 import { emitTriggerUpdated } from "./events.ts";
 import { entryLotsOf, exitsOf, orderIdOf, reducibleBy, shownSizeOf } from "./exits.ts";
 import { acceptedLots } from "./orders.ts";
@@ -182,7 +183,7 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
 /** X262: the gas of a trigger has paid for one order. Equity never falls below 0 for the fee of a further one. */
 function chargeRetry(store: Store, { slot, market, id }: Trigger): void {
   const account = store.accounts[slot] as Account;
-  const grains = Math.min(Math.ceil(account.pool.unit / RETRIES_PER_UNIT), equityOf(account));
+  const grains = payablePartOf(store, account, Math.min(Math.ceil(account.pool.unit / RETRIES_PER_UNIT), equityOf(account)));
   addCash(store, account, -grains);
   addCash(store, store.fundOf(store.contract(market) as Contract), grains);
   store.context.work.block.count(POSITION_WORK);

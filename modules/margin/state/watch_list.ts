@@ -10,12 +10,12 @@
 
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
-import { collateralValueOf, Debts, debtMaintenanceMargin } from "./collateral.ts";
+import { type Collateral, collateralValueOf, Debts, debtMaintenanceMargin, loanAt } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price, STATUS } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
-import { fundingOwedFor, hasActiveLots, maintenanceMargin, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
+import { debtOf, fundingOwedFor, hasActiveLots, maintenanceMargin, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
 
 /** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation.
  *  `reserve` is what its triggers need (X70). */
@@ -209,15 +209,23 @@ export class WatchList implements Undoable {
     const account = this.#store.accounts[slot] as Account;
     const at = ACCOUNT.length * slot;
     const equity = watchedEquityOf(account);
-    const debt = account.collateral === undefined ? 0 : Math.max(0, collateralValueOf(account.collateral, "watched") - equity);
-    this.debts.set(slot, account.pool.asset, debt);
     const reserve = this.#accounts[at + ACCOUNT.reserve] as number;
-    // From h = 1.5 on, an account that covers its triggers is in the same sets whatever its margin.
-    const bound = (account.rules?.maintenanceBoundOf(account) ?? Number.POSITIVE_INFINITY) + debtMaintenanceMargin(debt);
-    const maintenance = equity >= reserve && 2 * equity >= 3 * bound ? bound : watchedMaintenanceOf(account) + debtMaintenanceMargin(debt);
+    const maintenance =
+      account.collateral === undefined ? portfolioMaintenanceOf(account, { equity, reserve }) : this.#noteDebt(account, equity);
     this.#accounts[at + ACCOUNT.equity] = equity;
     this.#accounts[at + ACCOUNT.maintenance] = maintenance;
     this.#setZones(slot, equity, maintenance, reserve === 0 ? 0 : Math.max(equity, 2 * maintenance) - reserve);
+  }
+
+  /** Returns the maintenance margin of an account with collateral. */
+  #noteDebt(account: Account, equity: number): number {
+    const value = collateralValueOf(account.collateral as Collateral, "watched");
+    const maintenance = watchedMaintenanceOf(account);
+    const debt = debtOf(account);
+    const newDebt = Math.max(0, value - equity);
+    const loan = loanAt({ value, equity, maintenance });
+    this.debts.set(account.slot, { asset: account.pool.asset, debt, growth: Math.max(0, newDebt - debt), loan });
+    return maintenance + debtMaintenanceMargin(newDebt);
   }
 
   #value(slot: number): void {
@@ -294,6 +302,12 @@ export class WatchList implements Undoable {
     this.#bounds = grown(this.#bounds, new Float64Array(2 * this.#boundsEnd));
     this.#lots = grown(this.#lots, new Float64Array(2 * LOTS.length * (entry + 1)));
   }
+}
+
+/** From h = 1.5 on, an account that covers its triggers is in the same sets whatever its margin, so a bound on that is enough. */
+function portfolioMaintenanceOf(account: Account, { equity, reserve }: Readonly<Record<"equity" | "reserve", number>>): number {
+  const bound = account.rules?.maintenanceBoundOf(account) ?? Number.POSITIVE_INFINITY;
+  return equity >= reserve && 2 * equity >= 3 * bound ? bound : watchedMaintenanceOf(account);
 }
 
 /** The distance of equity from the nearest level of h that matters to an account with h ≥ 1. */

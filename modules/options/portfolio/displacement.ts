@@ -12,6 +12,7 @@ import {
   equityOf,
   POSITION_WORK,
   PPM,
+  payablePartOf,
 } from "../../margin/state/service.ts";
 import type { Parts } from "../state/context.ts";
 import { Series } from "../state/series.ts";
@@ -64,7 +65,8 @@ function displace(parts: Parts, account: Account): void {
   for (const { contract, size } of positions) {
     const { market, price, listing } = contract;
     const fund = store.fundOf(contract);
-    const grains = Math.min(equityOf(account), Math.abs(size) * displacementDiscountOf(parts, contract, size) * listing.tickValue);
+    const due = Math.min(equityOf(account), Math.abs(size) * displacementDiscountOf(parts, contract, size) * listing.tickValue);
+    const grains = payablePartOf(store, account, due);
     changePosition(store, account, contract, -size, price.mark);
     changePosition(store, fund, contract, size, price.mark);
     addCash(store, account, -grains);

@@ -1,4 +1,4 @@
-# Collateral crashes while a validator is killed: it is sold or seized, every scaled base unit is conserved, and only lenders lose.
+# Collateral crashes while a validator is killed: it is sold or seized, hedges go bankrupt, and debts stay within the pool.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: lending_crash
@@ -9,7 +9,8 @@ markets: { perSecond: 0 }
 modules:
   perSecond: 0
   genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: lending }]
-  prices: [100, 100, 100, 100, 100, 97, 94.5, 94, 94, 78, 78, 78, 78, 80]
+  hedgers: 2
+  prices: [100, 100, 100, 100, 100, 97, 94.5, 94, 94, 75, 75, 75, 75, 80]
 workload: { clients: 1, perSecond: 1 }
 faults:
   - { type: kill, validator: 1, at: 6s, for: 5s }
