@@ -6,6 +6,8 @@ import { margin } from "./api.ts";
 import { BACKSTOPS_MAX, CONTRACTS_MAX, POSITIONS_MAX, TRIGGERS_MAX } from "./wire/contracts.ts";
 import { FEE_TIERS_MAX } from "./wire/fee_tiers.ts";
 
+export { POSITION_UNITS_MIN } from "./wire/contracts.ts";
+
 export interface MarginLimits {
   readonly contractsMax: number;
   /** On the chain. Funds and their positions count too, but are never refused. */
@@ -91,8 +93,6 @@ export const COST_MAX = 2 ** 52;
 export const PRICE_MAX = 2 ** 30;
 export const FUNDS_MAX = 2 ** 16 - 1;
 
-/** X36: the least initial margin of a position, and what a trigger keeps in its account. */
-export const POSITION_UNITS_MIN = 10;
 /** X255: the equity that an account needs for each open order, once it has more than the free ones. */
 export const ORDER_EQUITY_UNITS = 5;
 export const FREE_ORDERS = 2;

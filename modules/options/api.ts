@@ -23,6 +23,13 @@ const volatilities = t.bytes(4 * bounds.SURFACE_POINTS.length);
 const id = { owner: t.account, subaccount: t.u16 };
 const expiry = { perpetual: t.u32, expiryMs: t.u64 };
 const indexedExpiry = { perpetual: t.indexed(t.u32), expiryMs: t.u64 };
+const listing = {
+  ...expiry,
+  batchMs: t.u32,
+  hasFuture: t.bool,
+  kinds: t.enum("both", "calls", "puts"),
+  strikes: t.bytes(bounds.STRIKE_BYTES * bounds.LISTED_STRIKES_MAX),
+};
 const vault = t.indexed(t.u32);
 const shareChange = { vault, owner: t.indexed(t.account), subaccount: t.u16, grains: t.u64, shares: t.u64 };
 
@@ -52,10 +59,20 @@ const expiryView = {
   /** The seconds that the mean index has so far. */
   sampled: t.u32,
   seriesCount: t.u32,
+  /** The highest settlement price. Absent under portfolio margin. */
+  ceiling: t.optional(t.u32),
 };
 
-/** `strike` and `volatilityPpm` are 0 unless it is an option. `mark` is 0 before the first one. */
-const markView = { market: t.u32, strike: t.u32, mark: t.u32, volatilityPpm: t.u32 };
+/** `strike` and `volatilityPpm` are 0 unless it is an option. `mark` is 0 before the first one. `ceilingVolatilityPpm` is the volatility
+ *  of a call at the expiry's `ceiling`, and both are absent under portfolio margin. */
+const markView = {
+  market: t.u32,
+  strike: t.u32,
+  mark: t.u32,
+  volatilityPpm: t.u32,
+  ceiling: t.optional(t.u32),
+  ceilingVolatilityPpm: t.optional(t.u32),
+};
 
 const vaultView = {
   vault: t.u32,
@@ -78,11 +95,11 @@ const vaultView = {
 export const options = defineModule({
   id: 8,
   name: "options",
-  version: 2,
-  added: { 2: { events: ["accountDisplaced"] } },
+  version: 3,
+  added: { 2: { events: ["accountDisplaced"] }, 3: { tables: ["ceilings"], operations: ["listWithCeiling"], errors: ["badCeiling"] } },
   maturity: "experimental",
   hookWork: 24_576,
-  gas: { list: 1_024, report: 128, settleExpiry: 256, openVault: 64, joinVault: 48, leaveVault: 48 },
+  gas: { list: 1_024, report: 128, settleExpiry: 256, openVault: 64, joinVault: 48, leaveVault: 48, listWithCeiling: 1_024 },
   needs: [markets, venue, oracles, margin],
   parameters: { windowSeconds: t.u32, restSeconds: t.u32 },
   tables: {
@@ -129,6 +146,8 @@ export const options = defineModule({
     },
     vaultSlots: { key: { slot: t.u32 }, value: { vault: t.u32 }, depth: 21 },
     shares: { key: { owner: t.account, vault: t.u32 }, value: { shares: t.u64 }, depth: 24, ordered: true },
+    /** X443: the highest settlement price of an expiry whose series are covered. One under portfolio margin has no row. */
+    ceilings: { key: expiry, value: { ceiling: t.u32 }, depth: 9 },
   },
   rows: {
     surfaces: "operator",
@@ -138,24 +157,22 @@ export const options = defineModule({
     vaultTerms: { stake: 1 },
     vaultSlots: { follows: "vaultTerms" },
     shares: { stake: 10 },
+    ceilings: "operator",
   },
   operations: {
-    /** Lists the future if `hasFuture`, and a call, a put or both at each strike. `batchMs` above 0: they trade in auctions. */
-    list: {
-      ...expiry,
-      batchMs: t.u32,
-      hasFuture: t.bool,
-      kinds: t.enum("both", "calls", "puts"),
-      strikes: t.bytes(bounds.STRIKE_BYTES * bounds.LISTED_STRIKES_MAX),
-    },
+    /** Lists the future if `hasFuture`, and a call, a put or both at each strike. `batchMs` above 0: they trade in auctions. Under
+     *  segregated margin, a new expiry gets twice the index as its ceiling. */
+    list: listing,
     report: { timeMs: t.u64, surfaces: t.bytes(bounds.SURFACE_BYTES * bounds.REPORT_SURFACES_MAX) },
-    /** Closes all series of an expiry at their last marks. */
+    /** Closes all series of an expiry: covered ones at their intrinsic values, and others at their last marks. */
     settleExpiry: expiry,
     /** `subaccount` becomes the vault, with a first deposit from the sender's margin account `from`. */
     openVault: { subaccount: t.u16, from: t.u16, perpetual: t.u32, tenorDays: t.u16, grains: t.u64 },
     /** The money comes from, and goes to, the sender's margin account `subaccount`. */
     joinVault: { subaccount: t.u16, vault: t.u32, grains: t.u64 },
     leaveVault: { subaccount: t.u16, vault: t.u32, shares: t.u64 },
+    /** As `list`, with the expiry's ceiling. Portfolio margin has none, and takes only 0. */
+    listWithCeiling: { ...listing, ceiling: t.u32 },
   },
   events: {
     seriesListed: { market: t.indexed(t.u32), ...indexedExpiry, kind, strike: t.u32 },
@@ -195,9 +212,12 @@ export const options = defineModule({
         equity: signed,
         initial: t.u64,
         maintenance: t.u64,
+        /** X440: its cash if each expiry settles at its worst price. Absent unless it holds covered series. */
+        cover: t.optional(t.u64),
         /** Its number if the account is a vault, or 0. */
         vault: t.u32,
-        /** `losses` has X40's loss in each scenario, and is empty without options on this underlying. */
+        /** `losses` has X40's loss in each scenario, and is empty without options on this underlying. Under segregated margin it is
+         *  empty and `movePpm` is 0, unless the account still holds series without a ceiling. */
         underlyings: t.list(t.object({ ...underlyingView, movePpm: t.u32, losses: t.list(signed, 12) }), POSITIONS_MAX),
         positions: t.list(
           t.object({
@@ -227,8 +247,8 @@ export const options = defineModule({
   errors: {
     notVenueKey: "Only one of the venue's keys lists series.",
     perpetualNotFound: "Series belong to a perpetual that is not settling. Name its market, or have the venue open one on this feed.",
-    badExpiry: `Give a whole second that is further ahead than the settlement window, and at most ${bounds.TENOR_DAYS_MAX} days.`,
-    badStrikes: `Give a future or at least one strike. Strikes ascend from 1 tick to ${bounds.STRIKE_MARKS_MAX} times the index, below 2^29 ticks and 2^40 grains a lot.`,
+    badExpiry: `Give a whole second that is further ahead than the settlement window, and at most ${bounds.TENOR_DAYS_MAX} days. Under segregated margin, an expiry without a ceiling gets no more series, and listing needs version 3.`,
+    badStrikes: `Give a future or at least one strike. Strikes ascend from 1 tick to ${bounds.STRIKE_MARKS_MAX} times the index, below the expiry's ceiling, 2^29 ticks and 2^40 grains a lot.`,
     seriesExists: "All of these series are listed already.",
     noRoom: `A chain has at most ${bounds.SERIES_MAX} series in ${bounds.EXPIRIES_MAX} expiries, lists as many in a day, and bounds markets and accounts. Try again later.`,
     badSurfaces: `Give 1 to ${bounds.REPORT_SURFACES_MAX} surfaces by ascending feed and expiry, with a forward above 0 and volatilities from 1% to 1,000%.`,
@@ -244,5 +264,6 @@ export const options = defineModule({
     vaultBusy: "The vault has sold puts. Shares change after their expiry, when it rests.",
     badAmount: `Pay in at least ${bounds.VAULT_UNITS_MIN} units, and keep as much or give back all shares. A vault that has lost nearly everything takes no more.`,
     marginTooLow: "The margin account cannot spare this much now. Ask for less, or deposit more.",
+    badCeiling: `A new expiry's ceiling is above the index, at most ${bounds.STRIKE_MARKS_MAX} times that, and bounded like a strike. A listed expiry keeps its own. Under portfolio margin there is none.`,
   },
 });

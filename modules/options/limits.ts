@@ -58,5 +58,6 @@ export const DAY_MS = 86_400_000;
 const { tables } = options;
 assert(SERIES_MAX < 2 ** tables.series.depth, "series fit their table");
 assert(EXPIRIES_MAX < 2 ** tables.surfaces.depth, "expiries fit their table");
+assert(EXPIRIES_MAX < 2 ** tables.ceilings.depth, "ceilings fit their table");
 assert(OPTIONS_LIMITS.vaultsMax < 2 ** tables.vaultTerms.depth, "vaults fit their table");
 assert(OPTIONS_LIMITS.shareholdingsMax < 2 ** tables.shares.depth, "shareholdings fit their table");

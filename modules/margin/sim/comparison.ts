@@ -40,6 +40,8 @@ export interface LaterRun {
   readonly state: ModuleState;
   readonly parameters: Values;
   readonly model: LaterModel;
+  /** In place of what the seed gives. */
+  readonly setting?: Pick<ChainSetting, "margin" | "version">;
   /** A transaction in place of a random one of margin's, or undefined. */
   draw(view: View): ReturnType<typeof randomSending> | undefined;
   /** What its reporters send beside these prices, dated `timeMs`. */
@@ -160,10 +162,11 @@ class ComparedRun {
 
   constructor(seed: number, later: LaterRun | undefined) {
     const setting = settingOf(seed);
-    this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
+    this.#chain = new Chain({ ...setting, ...later?.setting, later: later === undefined ? [] : [later] });
     this.#later = later;
     this.#hasDelistings = hasDelistings(seed);
-    this.#raisingBlocks = VERSIONS[seed % 5] === "raised" ? [50 + (seed % 23), 75 + (seed % 31)] : [];
+    this.#raisingBlocks =
+      VERSIONS[seed % 5] === "raised" && later?.setting?.version === undefined ? [50 + (seed % 23), 75 + (seed % 31)] : [];
     this.#amendments = hasAmendments(seed) ? createStream(seed, "margin amendments") : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     const { reached } = this.#testOracle;

@@ -1,5 +1,6 @@
 /** The invariants of margin, computed in BigInt from the module's tables and not from the model.
  *  MC1 Cash, fees, dust and unsettled funding add up to what the module holds, and its ledger account covers that.
+ *  X440 An account with covered series can pay at every settlement price. That takes the place of MC5 for it.
  *  MC4 The sizes of each contract add up to 0. MC5 No equity is below 0. X45 No fund is below its floor. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
@@ -7,7 +8,7 @@ import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { marketsOf } from "../../markets/state/index.ts";
-import { SUM_SCALE } from "./model/amounts.ts";
+import { min, SUM_SCALE, sum } from "./model/amounts.ts";
 import { type Row, readRow, readTable } from "./tables.ts";
 
 export interface Id {
@@ -24,7 +25,10 @@ export interface Holder extends Id {
 
 export type ContractRows = Row<"listings"> & Row<"marks">;
 
-export type SeriesRow = Readonly<Record<"market" | "perpetual" | "mark" | "longs", number>>;
+export type SeriesRow = Readonly<Record<"market" | "perpetual" | "mark" | "longs", number>> & {
+  /** Only for a covered series: its expiry, the prices at which that can settle worst, and what a lot pays at one of them. */
+  readonly covered?: { readonly expiry: string; readonly prices: readonly number[]; payoffAt(price: number): number } | undefined;
+};
 
 export const nameOf = ({ owner, subaccount }: Id): string => `${owner}/${subaccount}`;
 
@@ -87,7 +91,9 @@ export class Holdings {
       (money.get(holder.asset) as { cash: bigint }).cash += holder.cash;
       const equity = tally(holder, sums);
       if (equity === undefined) return `MC4: ${nameOf(holder)} has a position in a closed market`;
-      const cover = this.coverOf(holder);
+      const worst = this.#worstCashOf(holder);
+      if (worst !== undefined && worst < 0n) return `X440: ${nameOf(holder)} lacks ${-worst} if its series settle at their worst prices`;
+      const cover = worst === undefined ? this.coverOf(holder) : undefined;
       if (cover !== undefined && equity + cover < 0n) return `MC5: ${nameOf(holder)} has an equity of ${equity + cover}`;
     }
     for (const contract of this.#cleared()) {
@@ -102,6 +108,22 @@ export class Holdings {
       if (cash * SUM_SCALE !== funding) return `MC1: accounts have ${cash * SUM_SCALE - funding} · 2^-32 grains of asset ${asset} too many`;
     }
     return this.#findVaultError(ledger);
+  }
+
+  /** Undefined unless the holder has covered series and is no fund. */
+  #worstCashOf({ owner, cash, positions }: Holder): bigint | undefined {
+    const payoffs = new Map<string, bigint[]>();
+    for (const { market, size } of owner === this.#account ? [] : positions) {
+      const { covered, perpetual = 0 } = this.series.find((row) => row.market === market) ?? {};
+      if (covered === undefined) continue;
+      const grains = size * BigInt((this.contracts.get(perpetual) as ContractRows).tickValue);
+      const before = payoffs.get(covered.expiry);
+      payoffs.set(
+        covered.expiry,
+        covered.prices.map((price, at) => (before?.[at] ?? 0n) + grains * BigInt(covered.payoffAt(price))),
+      );
+    }
+    return payoffs.size === 0 ? undefined : cash + sum([...payoffs.values()], (each) => min(...each));
   }
 
   /** A series has the terms of its perpetual, and no funding. */

@@ -137,8 +137,9 @@ export function findWithdrawalError(store: Store, account: Account, grains: numb
   return grains > releasableOf(store, account) ? "marginTooLow" : undefined;
 }
 
-export const hasUnknownMark = ({ positions }: Account): boolean =>
-  positions.some(({ size, contract }) => size !== 0 && awaitsMark(contract));
+/** The cover of an account reads no mark (X440). */
+export const hasUnknownMark = ({ positions, isCovered }: Account): boolean =>
+  !isCovered && positions.some(({ size, contract }) => size !== 0 && awaitsMark(contract));
 
 /** A settling contract does so before its final mark, and if its positions go on in a successor (X274, X275). */
 const awaitsMark = ({ status, state }: Contract): boolean =>
@@ -170,6 +171,7 @@ const releasableOf = (store: Store, account: Account): number =>
 /** X35: the equity that a withdrawal must leave for positions, orders and triggers. */
 export function withdrawalReserveOf(account: Account): number {
   const forTriggers = account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
+  if (account.isCovered) return positionsInitialOf(account) + forTriggers;
   const forSeries = account.rules?.reserveOf(account) ?? 0;
   return Math.max(positionsInitialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers, forSeries);
 }

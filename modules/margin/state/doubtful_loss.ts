@@ -8,8 +8,8 @@ export const isFarJumpWaiting = ({ context: { oracles } }: Store, { perpetual: {
   status !== STATUS.live && oracles.latestPrice(listing.feed) !== oracles.price(listing.feed);
 
 /** Gains do not count, since either price may be the wrong one. An option moves by at most as much as its underlying. */
-export function doubtfulLossOf({ context: { changes, oracles } }: Store, { positions }: Account): number {
-  if (!changes.farJumpsWait) return 0;
+export function doubtfulLossOf({ context: { changes, oracles } }: Store, { positions, isCovered }: Account): number {
+  if (!changes.farJumpsWait || isCovered) return 0;
   let loss = 0;
   for (const { contract, size } of positions) {
     const { status, listing, price } = contract.perpetual;

@@ -349,6 +349,8 @@ export interface SeriesRules {
   /** At least its maintenance margin at the `watched` prices, and quicker to compute. */
   maintenanceBoundOf(account: Account): number;
   initialOf(account: Account, legs: readonly Leg[], orders: "withOrders" | "withoutOrders"): number;
+  /** X440: the cash of an account with covered series if each expiry settles at its worst price. */
+  coverOf(account: Account): number;
   /** The equity that a withdrawal must leave, beside the margin. */
   reserveOf(account: Account): number;
   /** Why an account without series cannot begin to hold one. */

@@ -33,6 +33,7 @@ export { checkExposure } from "./exposure.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil, sumOf } from "./numbers.ts";
 export { endOrders } from "./orders.ts";
+export { holdersWorkOf } from "./passes.ts";
 export type { Pool } from "./pool.ts";
 export { mayPost } from "./products.ts";
 export { checkLoss } from "./profits.ts";

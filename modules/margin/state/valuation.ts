@@ -25,10 +25,12 @@ export const positionValueOf = (position: Position, price: Price): number =>
   position.size * price.lotValue - fundingOwedOf(position, price);
 
 /** Equity is cash plus collateral and positions at the marks, less unpaid funding (X30). */
-export function equityOf({ cash, positions, collateral }: Account): number {
+export function equityOf(account: Account): number {
+  const { cash, positions, collateral } = account;
   let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "lotValue");
   for (const position of positions) equity += positionValueOf(position, position.contract.price);
-  return equity;
+  // X440: the marks of a smile can contradict each other, but the account is sure to end with its cover.
+  return account.isCovered && !account.isFund ? Math.max(equity, account.rules?.coverOf(account) ?? 0) : equity;
 }
 
 /** Equity at the `watched` prices, which are the new marks while those are tested. */
@@ -171,9 +173,9 @@ export function maintenanceAfterTrade(account: Account, leg: Leg, equity: number
 /** X155: valuing a large account takes several times the work of an ordinary account. */
 export const isLarge = (account: Account): boolean => account.rules !== undefined || valuationWorkOf(account) > 1;
 
-/** X54: the price band is the initial rate, which for an option is a share of its forward. */
-export function bandPpmOf({ price, listing, isOption, forward }: Contract): number {
-  return isOption && price.mark !== 0 ? Math.floor((forward * listing.initialPpm) / price.mark) : listing.initialPpm;
+/** X54: the price band is the initial rate, which for an option or a covered future is a share of its forward. */
+export function bandPpmOf({ price, listing, isOption, isCovered, forward }: Contract): number {
+  return (isOption || isCovered) && price.mark !== 0 ? Math.floor((forward * listing.initialPpm) / price.mark) : listing.initialPpm;
 }
 
 /** Health, which is equity / maintenance margin, in steps of 1/1,024 (X43). */

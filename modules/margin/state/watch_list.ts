@@ -175,10 +175,11 @@ export class WatchList implements Undoable {
     }
   }
 
-  /** A fund, or a slot without an account, is copied as an account without money and lots, which is in no set. */
+  /** A fund, or a slot without an account, is copied as an account without money and lots, which is in no set. So is one with
+   *  covered series (X440), except that a call from before still ends. */
   #copy(slot: number): void {
     const found = this.#store.accounts[slot];
-    const account = found?.mode === MODE.fund ? undefined : found;
+    const account = found?.mode === MODE.fund || found?.isCovered ? undefined : found;
     const scanned = account?.isScanned ? FLAG.isScanned : 0;
     const wasScanned = (this.#flags[slot] as number) & FLAG.isScanned;
     if (wasScanned !== 0) this.debts.forget(slot);
@@ -201,7 +202,7 @@ export class WatchList implements Undoable {
     this.#accounts[at + ACCOUNT.first] = first;
     this.#accounts[at + ACCOUNT.selectedSecond] = account?.selectedSecond ?? 0;
     this.#accounts[at + ACCOUNT.reserve] = account === undefined ? 0 : account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
-    const terms = (account?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
+    const terms = (found?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
     this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms | scanned;
   }
 

@@ -18,6 +18,8 @@ export const FEE_PPM_MAX = 10_000;
 export const CAP_UNITS_DEFAULT = 10_000_000;
 /** X44: the share that takes everything. */
 export const WHOLE_SHARE_PPM = 1_000_000;
+/** X36: the least initial margin of a position, and what a trigger keeps in its account. */
+export const POSITION_UNITS_MIN = 10;
 /** The upper ends of the bands in which `atRisk` counts accounts, as the move against them that starts their liquidation. */
 export const DISTANCE_BANDS_PPM = [0, 10_000, 20_000, 50_000, 100_000, 200_000] as const;
 /** X425: how far ahead the last day of a switch to segregated margin may be. No series runs longer. */

@@ -1,4 +1,4 @@
-/** Who may become a portfolio (X96), what it must keep (X97), and the cap on the open interest of its series (X152). */
+/** Who may become a portfolio and what it must keep (X447), and the cap on the open interest of its series (X152). */
 
 import { type Account, type Contract, equityOf, openInterestValueOf } from "../../margin/state/service.ts";
 import { separateCapLeftOf } from "../earlier/separate_cap.ts";
@@ -11,7 +11,7 @@ export function findPortfolioError({ store, limits }: Parts, account: Account): 
   return equityOf(account) < PORTFOLIO_UNITS_MIN * account.pool.unit ? "marginTooLow" : undefined;
 }
 
-/** X97: a withdrawal must leave the net value of the options, which only a model has priced, and at least the minimum equity. */
+/** X447: a withdrawal must leave the net value of the options, which only a model has priced, and at least the minimum equity. */
 export function reserveOf({ positions, pool }: Account): number {
   let value = 0;
   for (const { contract, size } of positions) if (contract.isOption) value += size * contract.price.lotValue;

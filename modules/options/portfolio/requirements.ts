@@ -1,4 +1,4 @@
-/** X40: the margin of an account with series, and the orders and fills that it allows (X97). Nothing here changes anything. */
+/** X40: the margin of an account with series, and the orders and fills that it allows (X447). Nothing here changes anything. */
 
 import type { Changes } from "../../../types/revisions.ts";
 import type { Account, Contract, Fill, Leg, Order, Price } from "../../margin/state/service.ts";
@@ -81,7 +81,7 @@ export function coveredLots(account: Account, contract: Contract, { isSell, size
   return Math.max(0, Math.min(size, margin.reducibleOf(held, isSell) + adding - (isSell ? sells : buys)));
 }
 
-/** X97: a fill must leave initial margin. Otherwise it must reduce a position, and neither lower health nor raise maintenance margin. */
+/** X447: a fill must leave initial margin. Otherwise it must reduce a position, and neither lower health nor raise maintenance margin. */
 export function passesMarginTest(fill: Fill, changes: Changes): boolean {
   const { account, contract, lots, equity, equityAfter, isForced } = fill;
   if (equityAfter < 0) return false;

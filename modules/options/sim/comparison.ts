@@ -2,7 +2,8 @@
 
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { GUARDIAN, REPORTERS, type Sending } from "../../margin/sim/chain.ts";
+import { margin } from "../../margin/api.ts";
+import { GUARDIAN, REPORTERS, type Sending, VENUE } from "../../margin/sim/chain.ts";
 import { type Comparison, compareMargin } from "../../margin/sim/comparison.ts";
 import { SERIES_BRANCHES } from "../../margin/sim/model/branches.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
@@ -27,18 +28,31 @@ const NARROW_LIMITS: OptionsLimits = {
   shareholdingsMax: 4,
 };
 
-/** As `compareMargin`. `reached` has only the branches and results that need series. Every fourth seed has narrow limits. */
+/** A venue that switches first builds up portfolios, and has its last day so much later. */
+const DRAWS_BEFORE_SWITCH = 1_000;
+const SWITCH_MS = 30_000;
+
+/** As `compareMargin`. `reached` has only the branches and results that need series. Every fourth seed has narrow limits.
+ *  Of the seeds 50 to 59, 130 to 139 and so on, the even ones are founded with segregated margin, and the odd ones switch to it. */
 export function compareOptions(given: Omit<Parameters<typeof compareMargin>[0], "later">): Comparison {
   const limits = given.seed % 4 === 0 ? NARROW_LIMITS : LIMITS;
   const testOracle = new OptionsTestOracle(limits);
   const surfaces = new RandomSurfaces(createStream(given.seed, "surfaces"));
+  const isSegregating = Math.floor(given.seed / 10) % 8 === 5;
+  const kind = given.seed % 2 === 0 ? "segregated" : "portfolio";
+  let draws = 0;
   const { blocks, operations, difference, reached } = compareMargin({
     ...given,
     later: {
       state: optionsWithLimits(limits),
       parameters: { windowSeconds: 9, restSeconds: 40 },
       model: testOracle,
-      draw({ stream, timeMs }) {
+      ...(isSegregating && { setting: { margin: kind, version: margin.version } }),
+      draw({ stream, store, timeMs }) {
+        if (isSegregating && store.segregation === undefined && ++draws > DRAWS_BEFORE_SWITCH) {
+          const operations = slotsOf(margin, "segregateMargin", { lastDayMs: timeMs + SWITCH_MS });
+          return { sender: VENUE, operations, count: 1 };
+        }
         const sending = stream.chance(0.5) ? randomSending({ stream, timeMs, model: testOracle.model as Model }) : undefined;
         return sending && { ...sending, count: 1 };
       },

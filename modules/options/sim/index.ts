@@ -7,7 +7,7 @@ import { MARGIN_LIMITS } from "../../margin/limits.ts";
 import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "../../margin/sim/test_oracle.ts";
 import { OPTIONS_LIMITS } from "../limits.ts";
 import { compareOptions } from "./comparison.ts";
-import { settleEarly } from "./scripts.ts";
+import { listWithCeiling, settleEarly } from "./scripts.ts";
 import { OptionsTestOracle } from "./test_oracle.ts";
 import { optionsGenesis, PARAMETERS, startOptionsWorkload } from "./workload.ts";
 
@@ -25,7 +25,7 @@ export const sim: ModuleSim = {
     return { follow: (block, result) => testOracle.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,
-  scripts: (context) => [settleEarly(context)],
+  scripts: (context) => [settleEarly(context), listWithCeiling(context)],
   mutationCase,
 };
 

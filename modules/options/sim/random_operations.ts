@@ -13,7 +13,7 @@ import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
 import { options } from "../api.ts";
 import { encodeStrikes, encodeWords } from "../wire/series.ts";
-import { type Model, termsOf, type Vault } from "./model/store.ts";
+import { hasCeiling, type Input, type Model, termsOf, type Vault } from "./model/store.ts";
 import { meetsMinimumPrice } from "./model/vaults.ts";
 
 export interface Sampler {
@@ -24,6 +24,8 @@ export interface Sampler {
 
 const DAY_MS = 86_400_000;
 const VAULT = 4;
+/** Margin's own random operations never use it, so it stays free for covered series. */
+const COVERED = 5;
 
 const rarely = <Value>({ stream }: Sampler, usual: Value, odd: Value): Value => (stream.chance(0.05) ? odd : usual);
 const pick = <Item>({ stream }: Sampler, items: readonly Item[]): Item | undefined => (items.length === 0 ? undefined : stream.pick(items));
@@ -32,6 +34,7 @@ const sent = (sender: AccountId, ...operations: readonly (readonly Operation[])[
 /** Undefined where the state has nothing to do it with. */
 export function randomSending(draw: Sampler): Sending | undefined {
   const roll = draw.stream.real();
+  if (draw.model.margin.store.segregation !== undefined && draw.stream.chance(0.15)) return moveCover(draw);
   if (roll < 0.04) return list(draw);
   if (roll < 0.045) return settleExpiry(draw);
   if (roll < 0.07) return openVault(draw);
@@ -64,7 +67,7 @@ function list(draw: Sampler): Sending {
     kinds: stream.pick(["both", "calls", "puts", "puts"] as const),
     strikes: known === undefined ? rarely(draw, strikes, encodeWords([7, 7])) : stream.pick([strikes, new Uint8Array()]),
   };
-  const slots = slotsOf(options, "list", input);
+  const slots = slotsOfListing(draw, input, perpetual);
   // MK5: the second listing fails, and takes the first one back.
   if (stream.chance(0.15))
     return sent(
@@ -73,6 +76,38 @@ function list(draw: Sampler): Sending {
       slots,
     );
   return sent(rarely(draw, VENUE, GUARDIAN), slots);
+}
+
+/** Most ceilings lie so near the index that prices pass them. */
+function slotsOfListing(draw: Sampler, input: Input<"list">, { mark }: Contract): readonly Operation[] {
+  const isSegregated = draw.model.margin.store.segregation !== undefined;
+  // Only a segregated venue draws from the stream here, so that the seeds of the others stay as they are.
+  if (isSegregated ? draw.stream.chance(0.3) : input.batchMs !== 4_000) return slotsOf(options, "list", input);
+  const ceiling = isSegregated ? Math.floor(Number(mark) * draw.stream.pick([1, 1.002, 1.02, 1.15, 1.5, 10, 11])) : 0;
+  return slotsOf(options, "listWithCeiling", { ...input, ceiling });
+}
+
+/** Pays into a subaccount for covered series, or takes out all that its cover leaves, or one base unit more. */
+function moveCover(draw: Sampler): Sending | undefined {
+  const { stream, model } = draw;
+  const { traders, contracts } = model.margin.store;
+  const account = pick(draw, traders.filter(amounts.isCovered));
+  if (account !== undefined && stream.chance(0.5)) {
+    const grains = Number(amounts.max(0n, amounts.spareOf(account)) + BigInt(stream.below(2)));
+    return sent(account.id.owner, slotsOf(margin, "move", { subaccount: account.id.subaccount, to: 0, grains }));
+  }
+  const { pool } = contracts[0] as Contract;
+  const owner = pick(draw, traders)?.id.owner;
+  const grains = Number(pool.unit) * stream.pick([15, 2_000, 2_000, 20_000, 60_000]);
+  const opening = encodeMarketOperation({ type: "subaccountOpen", subaccount: COVERED });
+  return owner && sent(owner, [opening], slotsOf(margin, "deposit", { subaccount: COVERED, asset: pool.asset, grains }));
+}
+
+/** The accounts in the contract's asset. For a covered series, most often only those that may hold it. */
+function tradersIn({ stream, model }: Sampler, contract: Contract): readonly Account[] {
+  const all = model.margin.store.traders.filter(({ pool }) => pool === contract.pool);
+  if (!hasCeiling(contract) || stream.chance(0.05)) return all;
+  return all.filter((each) => amounts.isCovered(each) || each.id.subaccount === COVERED);
 }
 
 function settleExpiry(draw: Sampler): Sending | undefined {
@@ -164,10 +199,10 @@ function helpFund(draw: Sampler): Sending | undefined {
   return sent(owner, slotsOf(margin, "takeFromFund", { subaccount, market, size: stream.between(1, 200) }));
 }
 
-const richIn = (draw: Sampler, { pool }: Contract): Account | undefined =>
+const richIn = (draw: Sampler, contract: Contract): Account | undefined =>
   pick(
     draw,
-    draw.model.margin.store.traders.filter((each) => each.pool === pool && amounts.equityOf(each) > 30_000n * pool.unit),
+    tradersIn(draw, contract).filter((each) => amounts.equityOf(each) > 30_000n * each.pool.unit),
   );
 
 const marked = ({ model }: Sampler): readonly Contract[] => model.margin.store.series.filter(({ mark }) => mark > 0n);
@@ -188,11 +223,9 @@ function offer(draw: Sampler): Sending | undefined {
 
 /** A small account takes all that its margin covers, often in the perpetual beside its options. */
 function take(draw: Sampler): Sending | undefined {
-  const { stream, model } = draw;
+  const { stream } = draw;
   const series = pick(draw, marked(draw));
-  const small = model.margin.store.traders.filter(
-    (each) => each.pool === series?.pool && amounts.equityOf(each) < 30_000n * each.pool.unit,
-  );
+  const small = (series ? tradersIn(draw, series) : []).filter((each) => amounts.equityOf(each) < 30_000n * each.pool.unit);
   const account = pick(draw, small);
   if (series === undefined || account === undefined) return undefined;
   const contract = stream.chance(0.2) ? termsOf(series).perpetual : series;
@@ -226,7 +259,8 @@ function close(draw: Sampler): Sending | undefined {
 function largestCovered(account: Account, contract: Contract, direction: bigint): bigint {
   const rules = contract.series?.rules ?? amounts.rulesOf(account);
   const position = amounts.positionOf(account, contract);
-  if (contract.mark === 0n || (account.isVault && contract.series === undefined)) return 1n;
+  const isMismatch = account.positions.some((each) => hasCeiling(each.contract) !== hasCeiling(contract));
+  if (contract.mark === 0n || (account.isVault && contract.series === undefined) || isMismatch) return 1n;
   const most = (100_000n * contract.pool.unit) / amounts.lotNotionalOf(contract);
   return largestUpTo(most, (lots) => rules?.covers(account, position, { direction, lots }) ?? false);
 }

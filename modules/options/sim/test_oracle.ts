@@ -1,4 +1,4 @@
-/** What margin's test oracle compares beyond margin: every row of the options module's tables, and the losses of the query `portfolio`. */
+/** What margin's test oracle compares beyond margin: every row of the options module's tables, and the losses and the cover of the query `portfolio`. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader } from "../../../ledger/modules/interface.ts";
@@ -6,11 +6,13 @@ import { activeOf, rowsIn, rowsOf } from "../../../simulator/modules/reading.ts"
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { SeriesRow } from "../../margin/sim/invariants.ts";
+import { isCovered } from "../../margin/sim/model/amounts.ts";
 import { narrowed } from "../../margin/sim/model/rows.ts";
 import { show } from "../../margin/sim/tables.ts";
 import { type LaterModel, tableDifference } from "../../margin/sim/test_oracle.ts";
 import { options } from "../api.ts";
 import { decodeWords } from "../wire/series.ts";
+import { coverOf } from "./model/cover.ts";
 import { OptionsModel } from "./model/index.ts";
 import { lossesOf, portfoliosOf } from "./model/portfolio.ts";
 import { type Model, termsOf } from "./model/store.ts";
@@ -19,7 +21,18 @@ type Rows = Readonly<Record<keyof typeof options.tables, readonly Values[]>>;
 
 export class OptionsTestOracle extends OptionsModel implements LaterModel {
   seriesOf(ledger: Ledger): readonly SeriesRow[] {
-    return rowsOf(ledger, options, "series");
+    const all = rowsOf(ledger, options, "series");
+    const [ceilings, surfaces] = [rowsOf(ledger, options, "ceilings"), rowsOf(ledger, options, "surfaces")];
+    return all.map((row) => {
+      const isOwn = (other: Pick<typeof row, "perpetual" | "expiryMs">): boolean =>
+        other.perpetual === row.perpetual && other.expiryMs === row.expiryMs;
+      const ceiling = ceilings.find(isOwn)?.ceiling;
+      if (ceiling === undefined) return row;
+      const isFinal = surfaces.find(isOwn)?.status === "settling";
+      const prices = [0, ceiling, ...all.filter(isOwn).map(({ strike }) => strike)];
+      const payoffAt = (price: number): number => (isFinal ? row.mark : Math.max(0, (row.kind === "put" ? -1 : 1) * (price - row.strike)));
+      return { ...row, covered: { expiry: `${row.perpetual} ${row.expiryMs}`, prices, payoffAt } };
+    });
   }
 
   findDifference(ledger: Ledger, { height }: ExecutableBlock): string | undefined {
@@ -45,6 +58,9 @@ function modelRowsOf({ margin, own }: Model): Rows {
       const { market, mark, longs } = each;
       return narrowed({ ...termsOf(each), perpetual: termsOf(each).perpetual.market, market, mark, longs, shorts: longs });
     }),
+    ceilings: expiries.flatMap(({ perpetual, expiryMs, ceiling }) =>
+      ceiling === undefined ? [] : narrowed({ perpetual: perpetual.market, expiryMs, ceiling }),
+    ),
     reports: reports.map((each) => ({ ...each, volatilities: each.volatilities.join() })),
     listed: days.slice(0, 1).map((day) => ({ day, count: days.length })),
     allowances: Array.from(own.allowances, ([lister, fullMs]) => ({ lister, fullMs })),
@@ -63,6 +79,8 @@ function lossDifference(module: ActiveModule, { margin }: Model, height: number)
   if (!result.ok) return `portfolio failed: ${result.message}`;
   const underlyings = (result.output?.underlyings ?? []) as readonly { readonly losses: readonly number[] }[];
   const got = underlyings.flatMap(({ losses }) => (losses.length === 0 ? [] : [losses.join()])).sort();
-  const wanted = portfoliosOf(account).map((positions) => lossesOf(positions, (each) => each).join());
+  const cover = isCovered(account) ? coverOf(account) : undefined;
+  if (`${result.output?.cover}` !== `${cover}`) return `an account has a cover of ${result.output?.cover}; the model has ${cover}`;
+  const wanted = (isCovered(account) ? [] : portfoliosOf(account)).map((positions) => lossesOf(positions, (each) => each).join());
   return show(got) === show(wanted.sort()) ? undefined : `a portfolio loses ${show(got)}; the model has ${show(wanted)}`;
 }

@@ -1,6 +1,6 @@
 /** Series on a simulated chain, also on real processes, beside margin's workload. A key of the venue lists a far expiry, and again and
  *  again a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault
- *  sells near puts. All wait until the module is active, and predict no result. */
+ *  sells near puts. Under segregated margin the traders sell near series instead, as many as their cash covers. All wait until the module is active, and predict no result. */
 
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
@@ -146,6 +146,11 @@ class OptionsWorkload implements ModuleWorkload {
     return (ledger && rowsOf(ledger, margin, "marks").find(({ market }) => market === this.#perpetual)?.mark) || FIRST_MARK;
   }
 
+  get #isSegregated(): boolean {
+    const ledger = newestLedgerOf(this.#context);
+    return ledger !== undefined && rowsOf(ledger, options, "ceilings").length > 0;
+  }
+
   #volatilityAt(atUs: number): number {
     return VOLATILITIES[Math.floor(Math.max(0, atUs - this.#begunUs) / SECOND_US) % VOLATILITIES.length] as number;
   }
@@ -174,6 +179,10 @@ class OptionsWorkload implements ModuleWorkload {
       price: Math.max(0, NEAR_STRIKE - option.forward) + 500,
       size: 20,
     });
+    if (this.#isSegregated) {
+      const future = orderOf({ subaccount: 0, market: near.future, side: "buy", price: option.forward + 100, size: 20 });
+      return [...quotes, bid, future];
+    }
     if (this.#opened.length === 0 || stream.chance(0.5)) return [...quotes, bid];
     const takeover = slotsOf(margin, "takeOver", { subaccount: 0, ...stream.pick(this.#opened.slice(-8)), sharePpm: 1_000_000 });
     return [
@@ -184,12 +193,22 @@ class OptionsWorkload implements ModuleWorkload {
     ];
   }
 
+  /** Opens another small account, which sells the near future or put at about the limit of its cover. An earlier one withdraws. */
+  #tradeCovered(subaccount: number): readonly Operation[] {
+    const at = this.#stream.pick([0, 2]);
+    const order = { subaccount, market: (this.#listed.at(-1) as Listed).future + at, size: this.#stream.between(3, 10) };
+    const earlier = { subaccount: Math.max(0, subaccount - 3), grains: this.#stream.between(100, 900) * UNIT };
+    const sale = orderOf({ ...order, side: "sell", price: at === 0 ? this.#forward - 300 : 1 });
+    return [...opening(subaccount, 1_000), sale, ...slotsOf(margin, "withdraw", earlier)];
+  }
+
   /** Opens another small account, which sells options, or trades the future, so that a jump of the index can bankrupt it. */
   #trade({ account: owner }: Actor): readonly Operation[] {
     const subaccount = this.#opened.filter((each) => each.owner === owner).length;
     const at = this.#stream.pick([0, 0, 1, 2]);
     const { future } = this.#listed[0] as Listed;
     this.#opened.push({ owner, target: subaccount });
+    if (this.#isSegregated) return this.#tradeCovered(subaccount);
     const isBuy = at === 0 && this.#forward > 0.9 * FIRST_MARK;
     const terms = isBuy ? ({ side: "buy", price: FIRST_MARK + 100 } as const) : ({ side: "sell", price: 300 } as const);
     const size = this.#stream.between(30, 48) + (at === 0 ? 35 : 0);

@@ -32,6 +32,7 @@ export function optionsWithLimits(limits: OptionsLimits): ModuleState {
     return {
       operations: {
         list: handle("list", list),
+        listWithCeiling: handle("listWithCeiling", list),
         report: handle("report", report),
         settleExpiry: handle("settleExpiry", settleExpiry),
         openVault: handle("openVault", openVault),

@@ -4,6 +4,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
 import { DAY_MS } from "../limits.ts";
 import {
+  CEILING_MARKS,
   decodeWords,
   KEY_SERIES_DAILY,
   KEY_SERIES_MAX,
@@ -13,7 +14,7 @@ import {
   TENOR_DAYS_MAX,
 } from "../wire/series.ts";
 import type { ExpiryKey, ExpiryRecord, Input, Outcome, Parts } from "./context.ts";
-import { putExpiry } from "./marks.ts";
+import { settleEarly } from "./marks.ts";
 import { allSeries, type Series } from "./series.ts";
 
 const UNMARKED: ExpiryRecord = {
@@ -32,7 +33,7 @@ const SERIES_MS = DAY_MS / KEY_SERIES_DAILY;
 
 type RequestedSeries = Pick<Series, "kind" | "strike">;
 
-export function list(parts: Parts, input: Input<"list">): Outcome {
+export function list(parts: Parts, input: Input<"list"> & { readonly ceiling?: number }): Outcome {
   const { context, store, limits } = parts;
   const { tables, venue, block, parameters } = context;
   const { perpetual, expiryMs, batchMs } = input;
@@ -44,8 +45,10 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
   if (expiryMs % 1_000 !== 0 || aheadMs <= 1_000 * parameters.windowSeconds || aheadMs > TENOR_DAYS_MAX * DAY_MS) return "badExpiry";
   const record = tables.surfaces.get(key);
   if (record?.status === "settling") return "badExpiry";
+  const ceiling = ceilingOf(parts, contract, { key, named: input.ceiling });
+  if (typeof ceiling === "string") return ceiling;
   const requested = requestedSeriesOf(contract, input);
-  if (requested === undefined) return "badStrikes";
+  if (requested === undefined || (ceiling !== 0 && requested.some(({ strike }) => strike >= ceiling))) return "badStrikes";
   const listed = seriesOf(parts, key);
   const added = requested.filter(({ kind, strike }) => !listed.some((series) => series.kind === kind && series.strike === strike));
   if (added.length === 0) return "seriesExists";
@@ -57,6 +60,7 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
   if (!venue.isApproved() && !useAllowance(parts, added.length + (record === undefined ? SERIES_OF_EXPIRY : 0))) return "notApproved";
   tables.listed.put({}, { day, count });
   if (record === undefined) tables.surfaces.put(key, UNMARKED);
+  if (record === undefined && ceiling !== 0) tables.ceilings.put(key, { ceiling });
   return added.every((each) => addSeries(parts, contract, { ...key, ...each, batchMs })) ? "ok" : "noRoom";
 }
 
@@ -70,9 +74,28 @@ export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): 
   const series = seriesOf(parts, key);
   if (!venue.isApproved() && series.some(({ longs }) => longs > 0)) return "notApproved";
   for (const { market } of series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
-  putExpiry(parts, { key, record, series }, { ...record, status: "settling" });
+  settleEarly(parts, { key, record, series });
   return "ok";
 }
+
+/** X443: the ceiling of the expiry that is being listed, which is 0 under portfolio margin. `named` is the one that the operation gives. */
+function ceilingOf(
+  parts: Parts,
+  { listing, price }: Contract,
+  { key, named }: { readonly key: ExpiryKey; readonly named: number | undefined },
+): number | "badCeiling" | "badExpiry" {
+  const { tables, api } = parts.context;
+  if (!parts.store.isSegregated) return named ? "badCeiling" : 0;
+  const listed = tables.ceilings.get(key)?.ceiling;
+  if (listed !== undefined) return (named ?? listed) === listed ? listed : "badCeiling";
+  // X446: an expiry from before the switch only runs off, and earlier versions cannot store a ceiling.
+  if (tables.surfaces.has(key) || api.version < 3) return "badExpiry";
+  const ceiling = named ?? CEILING_MARKS * price.mark;
+  return ceiling > price.mark && ceiling <= STRIKE_MARKS_MAX * price.mark && isInRange(ceiling, listing) ? ceiling : "badCeiling";
+}
+
+/** X90: whether a strike or a ceiling could be a mark. */
+const isInRange = (ticks: number, { tickValue }: Contract["listing"]): boolean => ticks < MARK_MAX && ticks * tickValue < LOT_VALUE_MAX;
 
 /** Deducts series from the listing allowance of the sender's key. Returns false if too few are left. */
 function useAllowance({ context: { tables, sender, block } }: Parts, series: number): boolean {
@@ -95,7 +118,7 @@ function requestedSeriesOf(
   const strikes = decodeWords(bytes);
   const strikeMax = price.mark === 0 ? MARK_MAX : STRIKE_MARKS_MAX * price.mark;
   const isValid = (strike: number, at: number): boolean =>
-    strike > (strikes[at - 1] ?? 0) && strike <= strikeMax && strike < MARK_MAX && strike * listing.tickValue < LOT_VALUE_MAX;
+    strike > (strikes[at - 1] ?? 0) && strike <= strikeMax && isInRange(strike, listing);
   if (bytes.length % STRIKE_BYTES !== 0 || !strikes.every(isValid) || (!hasFuture && strikes.length === 0)) return undefined;
   const listedOptions = strikes.flatMap((strike) => KINDS[kinds].map((kind) => ({ kind, strike })));
   return hasFuture ? [{ kind: "future", strike: 0 }, ...listedOptions] : listedOptions;

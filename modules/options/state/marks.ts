@@ -60,8 +60,21 @@ export function endSecond(parts: Parts): void {
   }
 }
 
+/** Makes the last marks final. X445: cover holds for one settlement price and not for a model's marks, so covered series get their
+ *  intrinsic values at the last forward. */
+export function settleEarly(parts: Parts, expiry: Expiry): void {
+  const { key, record, series } = expiry;
+  const marking = markingOf(parts, key, record);
+  for (const each of record.forward === 0 ? [] : series.filter(({ isCovered }) => isCovered)) {
+    parts.store.editContract(each);
+    each.price = each.newPrice(marking, { isFinal: true });
+    each.watched = each.price;
+  }
+  putExpiry(parts, expiry, { ...record, status: "settling" });
+}
+
 /** Stores an expiry's record. It edits every series, so that a rollback has them read the record again. */
-export function putExpiry({ context, store }: Parts, { key, record: before, series }: Expiry, record: ExpiryRecord): void {
+function putExpiry({ context, store }: Parts, { key, record: before, series }: Expiry, record: ExpiryRecord): void {
   context.tables.surfaces.put(key, record);
   for (const each of series) {
     store.editContract(each);

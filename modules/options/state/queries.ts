@@ -9,8 +9,9 @@ import { scenarioLossesOf } from "../portfolio/requirements.ts";
 import { movePpmOf } from "../portfolio/scenarios.ts";
 import { decodeWords, LISTED_VAULTS_MAX } from "../wire/series.ts";
 import type { ExpiryKey, Parts } from "./context.ts";
+import { coverOf } from "./cover.ts";
 import { type Expiry, expiriesOf, expiryKeyOf, Series } from "./series.ts";
-import { coverOf, findVault, type Vault, vaultAt } from "./vaults.ts";
+import { findVault, strikesOf, type Vault, vaultAt } from "./vaults.ts";
 
 type Queries = Handlers<typeof options>["queries"];
 type Output<K extends keyof Queries> = NonNullable<ReturnType<Queries[K]>>;
@@ -70,36 +71,40 @@ function portfolioOf(
   const account = parts.store.accounts[parts.context.markets.subaccountOf(owner, subaccount)];
   if (account === undefined) return undefined;
   const perpetuals = [...new Set(account.positions.map(({ contract }) => contract.perpetual))];
+  const hasScenarios = account.isPortfolio || !parts.store.isSegregated;
   return {
     asset: account.pool.asset,
     cash: account.cash,
     equity: equityOf(account),
     initial: Math.min(initialOf(account), Number.MAX_SAFE_INTEGER),
     maintenance: maintenanceOf(account),
+    ...(account.isCovered && !account.isFund && { cover: coverOf(account) }),
     vault: vaultAt(parts, account.slot),
     underlyings: perpetuals.map((perpetual) => ({
       ...underlyingView(parts, perpetual),
-      movePpm: movePpmOf(perpetual),
-      losses: scenarioLossesOf(account, perpetual),
+      movePpm: hasScenarios ? movePpmOf(perpetual) : 0,
+      losses: hasScenarios ? scenarioLossesOf(account, perpetual) : [],
     })),
     positions: account.positions.map((position) => positionView(parts, position)),
   };
 }
 
 function positionView({ context }: Parts, { contract, size, cost, buys, sells }: Position): Output<"portfolio">["positions"][number] {
-  const { market, price, forward, validMs } = contract;
+  const { market, price, validMs } = contract;
   // Adding 0 turns -0 into 0.
-  const held = { forward, size, cost, profit: size * price.lotValue - Math.sign(size) * cost + 0, buys, sells };
+  const held = { size, cost, profit: size * price.lotValue - Math.sign(size) * cost + 0, buys, sells };
   if (contract instanceof Series) {
-    return { ...seriesView(contract), markedMs: context.tables.surfaces.get(expiryKeyOf(contract))?.markedMs ?? 0, ...held };
+    const markedMs = context.tables.surfaces.get(expiryKeyOf(contract))?.markedMs ?? 0;
+    return { ...seriesView(contract), forward: contract.price.forward, markedMs, ...held };
   }
   const terms = { market, perpetual: market, expiryMs: 0, kind: "perpetual", strike: 0 } as const;
-  return { ...terms, mark: price.mark, volatilityPpm: 0, markedMs: validMs, ...held };
+  return { ...terms, mark: price.mark, forward: price.mark, volatilityPpm: 0, markedMs: validMs, ...held };
 }
 
 function seriesView(series: Series): Omit<Output<"chain">["series"][number], "openInterest" | "bid" | "ask" | "batchMs" | "isHalted"> {
-  const { market, kind, strike, price } = series;
-  return { market, ...expiryKeyOf(series), kind, strike, mark: price.mark, volatilityPpm: price.volatilityPpm };
+  const { market, kind, strike, price, isCovered, ceiling } = series;
+  const ofCeiling = isCovered && { ceiling, ceilingVolatilityPpm: series.ceilingVolatilityPpmOf(price) };
+  return { market, ...expiryKeyOf(series), kind, strike, mark: price.mark, volatilityPpm: price.volatilityPpm, ...ofCeiling };
 }
 
 function underlyingView({ context }: Parts, { market, listing, price }: Contract): Underlying {
@@ -112,11 +117,30 @@ function expiryView(parts: Parts, { key, record, series }: Expiry): Output<"expi
   const { status, forward, markedMs, sampled } = record;
   const underlying = underlyingView(parts, parts.store.contract(key.perpetual) as Contract);
   const volatilities = decodeWords(record.volatilities);
-  return { ...underlying, expiryMs: key.expiryMs, status, forward, volatilities, markedMs, sampled, seriesCount: series.length };
+  const { isCovered, ceiling } = series[0] as Series;
+  return {
+    ...underlying,
+    expiryMs: key.expiryMs,
+    status,
+    forward,
+    volatilities,
+    markedMs,
+    sampled,
+    seriesCount: series.length,
+    ...(isCovered && { ceiling }),
+  };
 }
 
 function vaultView({ vault, terms: { slot: _, ...terms }, account }: Vault): Output<"vaults">["vaults"][number] {
   const sold = account.positions.find(({ size }) => size !== 0)?.contract as Series | undefined;
   const { pool, cash } = account;
-  return { vault, ...terms, asset: pool.asset, cash, equity: equityOf(account), covered: coverOf(account), expiryMs: sold?.expiryMs ?? 0 };
+  return {
+    vault,
+    ...terms,
+    asset: pool.asset,
+    cash,
+    equity: equityOf(account),
+    covered: strikesOf(account),
+    expiryMs: sold?.expiryMs ?? 0,
+  };
 }

@@ -10,6 +10,7 @@ import { displaceSmallAccounts } from "../portfolio/displacement.ts";
 import { deleverageFund, maintenanceAfterLiquidation } from "../portfolio/liquidation.ts";
 import * as portfolio from "../portfolio/requirements.ts";
 import type { Parts } from "./context.ts";
+import * as cover from "./cover.ts";
 import { endSecond, planMoves } from "./marks.ts";
 import { readSeries, type Series, saveSeries } from "./series.ts";
 import { vaultAllowsFill, vaultAt, vaultCoveredLots, vaultRefusalOf } from "./vaults.ts";
@@ -27,16 +28,25 @@ export function createRules(parts: Parts): SeriesRules {
       endSecond(parts);
       if (parts.store.series.holders.size > 0) displaceSmallAccounts(parts);
     },
-    // X67: a vault's cash covers all that it can lose.
-    maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
+    // X67, X440: the cash of a vault or of a covered account pays for all that it can lose.
+    maintenanceOf: (account, legs, prices) => (account.isVault || account.isCovered ? 0 : portfolio.maintenanceOf(account, legs, prices)),
     maintenanceBoundOf: portfolio.maintenanceBoundOf,
-    initialOf: (account, legs, orders) => (account.isVault ? 0 : portfolio.initialOf(account, legs, orders)),
+    initialOf(account, legs, orders) {
+      if (account.isVault) return 0;
+      return account.isCovered ? cover.lockedOf(account, orders) : portfolio.initialOf(account, legs, orders);
+    },
+    coverOf: cover.coverOf,
     reserveOf,
     findPortfolioError: (account) => findPortfolioError(parts, account),
     refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
-    coveredLots: (account, contract, order) =>
-      account.isVault ? vaultCoveredLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
-    passesMarginTest: (fill) => (fill.account.isVault ? vaultAllowsFill(fill) : portfolio.passesMarginTest(fill, parts.context.changes)),
+    coveredLots(account, contract, order) {
+      if (account.isVault) return vaultCoveredLots(account, contract as Series, order);
+      return contract.isCovered ? cover.coveredLots(account, contract, order) : portfolio.coveredLots(account, contract, order);
+    },
+    passesMarginTest(fill) {
+      if (fill.account.isVault) return vaultAllowsFill(fill);
+      return fill.contract.isCovered ? cover.isFillCovered(fill) : portfolio.passesMarginTest(fill, parts.context.changes);
+    },
     capLotsOf: (series) => capLotsOf(parts, series),
     removesHedge: portfolio.removesHedge,
     maintenanceAfterLiquidation,
@@ -48,7 +58,7 @@ export function createRules(parts: Parts): SeriesRules {
 function refusalOf(parts: Parts, account: Account, series: Series, order: { readonly flags: number; readonly price: number }): number {
   if (series.price.mark === 0 || series.status === STATUS.settling) return MARKET_CODES.marketClosed;
   if (account.pool !== series.pool) return MARKET_CODES.freeTooLow;
-  const reason = findPortfolioError(parts, account);
+  const reason = series.isCovered ? undefined : findPortfolioError(parts, account);
   // X70: an account without series has nothing to reduce, so room would not help it.
   const needsRoom = (order.flags & ORDER_FLAGS.reduceOnly) === 0 || !parts.context.changes.roomToClose;
   if (reason !== undefined) return reason === "noRoom" && needsRoom ? MARKET_CODES.noRoom : MARKET_CODES.freeTooLow;
@@ -56,10 +66,14 @@ function refusalOf(parts: Parts, account: Account, series: Series, order: { read
 }
 
 function capLotsOf(parts: Parts, series: Contract): number {
-  const { pool, longs, notional } = series;
+  const { pool, longs, notional, isCovered } = series;
+  // X446: the positions of an expiry from before the switch change hands, and do not grow.
+  if (!isCovered && parts.store.isSegregated) return longs;
+  // Covered series cost no fund anything, so only the range of exact sums bounds them.
+  const ownLots = isCovered ? LOTS_MAX : lotsBelowCapOf(parts, series);
   let assetCapacity = NOTIONAL_MAX;
   for (const other of parts.store.series.all) if (other.longs !== 0 && other.pool === pool) assetCapacity -= other.longs * other.notional;
-  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(lotsBelowCapOf(parts, series), assetCapacity / notional))));
+  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetCapacity / notional))));
 }
 
 /** The keys of an ordered table whose key is one word. */

@@ -6,13 +6,14 @@ import { Contract, PPM, type Price, type SeriesRules, STATUS, wordsOf } from "..
 import { options } from "../api.ts";
 import { OPTION_WEIGHT_DIVISOR } from "../limits.ts";
 import { price as blackPrice } from "../wire/black.ts";
+import { lotPayoffOf } from "../wire/cover.ts";
 import { decodeWords, EXPIRIES_MAX } from "../wire/series.ts";
 import { volatilityPpmAt, yearsUntil } from "../wire/surface.ts";
 import type { ExpiryKey, ExpiryRecord, Parts } from "./context.ts";
 
 const WORD = wordsOf(options.tables.series.value);
 
-type Terms = Pick<ValuesOf<typeof options.tables.series.value>, "expiryMs" | "kind" | "strike">;
+type Terms = Pick<ValuesOf<typeof options.tables.series.value>, "expiryMs" | "kind" | "strike"> & { readonly ceiling?: number };
 
 /** What one lot of an option loses with this move: in each scenario, and on the curve of X150 once that is needed. */
 export interface Scenarios {
@@ -57,6 +58,8 @@ export class Series extends Contract {
   readonly expiryMs: number;
   readonly kind: Terms["kind"];
   readonly strike: number;
+  /** X443: the highest settlement price. Infinity under portfolio margin. */
+  readonly ceiling: number;
   readonly changes: Changes;
 
   constructor(market: number, { perpetual, rules, changes }: Pick<Series, "perpetual" | "rules" | "changes">, terms: Terms) {
@@ -64,15 +67,18 @@ export class Series extends Contract {
     this.perpetual = perpetual;
     this.rules = rules;
     this.changes = changes;
-    this.isShared = changes.oneOpenInterest;
+    this.ceiling = terms.ceiling ?? Number.POSITIVE_INFINITY;
+    this.isCovered = terms.ceiling !== undefined;
+    this.isShared = changes.oneOpenInterest && !this.isCovered;
     this.isOption = terms.kind !== "future";
     this.expiryMs = terms.expiryMs;
     this.kind = terms.kind;
     this.strike = terms.strike;
   }
 
+  /** X444: fees, bands and the settlement follow the forward only up to the ceiling. */
   override get forward(): number {
-    return this.price.forward;
+    return Math.min(this.price.forward, this.ceiling);
   }
 
   override get notional(): number {
@@ -94,23 +100,31 @@ export class Series extends Contract {
     return this.status === STATUS.stale && this.isOption && timeMs < this.expiryMs;
   }
 
-  /** X96: no mark exceeds the greater of forward and strike. */
+  /** X96: no mark exceeds the ceiling, or without one the greater of forward and strike. */
   notionalAt(forward: number): number {
-    return Math.max(forward, this.strike) * this.listing.tickValue;
+    return (this.isCovered ? this.ceiling : Math.max(forward, this.strike)) * this.listing.tickValue;
   }
 
   intrinsicAt(forward: number): number {
-    return Math.max(0, this.kind === "put" ? this.strike - forward : forward - this.strike);
+    return lotPayoffOf(this, Math.min(forward, this.ceiling));
   }
 
   /** Until it is final an option is worth a tick at least, since a market without a reference has no band. */
   newPrice(marking: Marking, { isFinal }: { readonly isFinal: boolean }): SeriesPrice {
-    const { kind, strike } = this;
+    const { kind, strike, ceiling } = this;
     const { forward, years } = marking;
     const volatilityPpm = this.#volatilityPpmOf(marking);
-    if (isFinal || kind === "future") return this.#priceOf(this.intrinsicAt(forward), marking, volatilityPpm);
-    const mark = Math.floor(blackPrice({ kind, forward, strike, volatility: volatilityPpm / PPM, years }) + 0.5);
-    return this.#priceOf(Math.max(1, mark), marking, volatilityPpm);
+    if (isFinal) return this.#priceOf(this.intrinsicAt(forward), marking, volatilityPpm);
+    const whole = kind === "future" ? forward : blackPrice({ kind, forward, strike, volatility: volatilityPpm / PPM, years });
+    const mark = Math.floor(whole - this.#valueAboveCeilingOf(marking) + 0.5);
+    // Two volatilities can contradict each other, and price a series above all that it can pay.
+    const markMax = kind === "put" ? strike : ceiling - strike;
+    return this.#priceOf(Math.max(1, Math.min(mark, markMax)), marking, volatilityPpm);
+  }
+
+  /** 0 without a ceiling or a forward. */
+  ceilingVolatilityPpmOf({ forward, volatilities, years }: Marking): number {
+    return this.isCovered && forward !== 0 ? volatilityPpmAt(volatilities, { forward, strike: this.ceiling, years }) : 0;
   }
 
   storedPrice(mark: number, marking: Marking): SeriesPrice {
@@ -120,6 +134,13 @@ export class Series extends Contract {
   /** A series that was listed after its expiry was last marked has no mark yet. */
   followStatus(status: ExpiryRecord["status"]): void {
     this.status = this.price.mark === 0 && status !== "settling" ? STATUS.stale : STATUS[status];
+  }
+
+  /** X444: a call or a future pays nothing above the ceiling, so it is worth a call at the ceiling less. */
+  #valueAboveCeilingOf(marking: Marking): number {
+    if (!this.isCovered || this.kind === "put") return 0;
+    const { forward, years } = marking;
+    return blackPrice({ kind: "call", forward, strike: this.ceiling, volatility: this.ceilingVolatilityPpmOf(marking) / PPM, years });
   }
 
   #volatilityPpmOf({ forward, volatilities, years }: Marking): number {
@@ -170,8 +191,9 @@ export function readSeries(parts: Parts, rules: SeriesRules, market: number, kno
   const { tables, changes } = parts.context;
   const stored = tables.series.get({ market });
   if (stored === undefined) return undefined;
-  const series = known ?? new Series(market, { perpetual: store.contract(stored.perpetual) as Contract, rules, changes }, stored);
-  const key = expiryKeyOf(series);
+  const key = { perpetual: stored.perpetual, expiryMs: stored.expiryMs };
+  const perpetual = store.contract(stored.perpetual) as Contract;
+  const series = known ?? new Series(market, { perpetual, rules, changes }, { ...stored, ...tables.ceilings.get(key) });
   const record = tables.surfaces.get(key) as ExpiryRecord;
   series.entry = tables.series.find(Uint32Array.of(market), 0);
   series.isPending = false;

@@ -7,18 +7,21 @@ import {
   closableOf,
   emitClosed,
   holdersOf,
+  holdersWorkOf,
   POSITION_WORK,
   type Position,
   STATUS,
 } from "../../margin/state/service.ts";
 import type { Parts } from "./context.ts";
+import { settleEarly } from "./marks.ts";
 import { deleteReports } from "./reports.ts";
-import { allSeries, expiryKeyOf, type Series } from "./series.ts";
+import { allSeries, expiriesOf, expiryKeyOf, type Series } from "./series.ts";
 import { endRound, hasLots } from "./vaults.ts";
 
 export function settleDue(parts: Parts): void {
   const { store, context, limits } = parts;
   store.sync();
+  endPortfolioMargin(parts);
   const due = allSeries(parts).filter(({ status }) => status === STATUS.settling);
   for (const { market } of due) store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
   let budget = closableOf(context.work.left, limits.settledMax);
@@ -33,6 +36,14 @@ export function settleDue(parts: Parts): void {
   }
 }
 
+/** X446: on the last day of a switch to segregated margin, the expiries without a ceiling settle at their last marks. */
+function endPortfolioMargin(parts: Parts): void {
+  const isLeft = ({ isCovered, status }: Series): boolean => !isCovered && status !== STATUS.settling;
+  if (!parts.store.isPastLastDay || !allSeries(parts).some(isLeft)) return;
+  for (const expiry of expiriesOf(parts)) if (expiry.series.some(isLeft)) settleEarly(parts, expiry);
+  parts.store.flush();
+}
+
 /** Closes positions against the fund, whose own position is 0 once all others are. Returns how much of the budget it used. */
 function settle(parts: Parts, series: Series, budget: number): number {
   if (budget === 0) return 0;
@@ -40,6 +51,8 @@ function settle(parts: Parts, series: Series, budget: number): number {
   const { market } = series;
   const { mark } = series.price;
   const fund = store.fundOf(series);
+  // Unlike portfolios, the holders of a covered series have no limit of their own.
+  if (series.isCovered) parts.context.work.block.count(holdersWorkOf(series));
   const holders = store.accountsAt(holdersOf(series, ({ account }) => account !== fund).subarray(0, budget));
   for (const account of holders) {
     const { size } = account.positionIn(series) as Position;
@@ -68,5 +81,6 @@ function remove(parts: Parts, series: Series): void {
   context.emit.seriesSettled({ market, ...key, kind, strike, mark: price.mark });
   if (allSeries(parts).some((other) => other.perpetual === perpetual && other.expiryMs === expiryMs)) return;
   context.tables.surfaces.delete(key);
+  if (series.isCovered) context.tables.ceilings.delete(key);
   deleteReports(parts, { feed: perpetual.listing.feed, expiryMs });
 }

@@ -38,7 +38,7 @@ export const vaultAt = ({ context }: Parts, slot: number): number => context.tab
 export const hasLots = ({ positions }: Account): boolean => positions.some(({ size }) => size !== 0);
 
 /** What a vault's sold puts can cost at most. */
-export const coverOf = ({ positions }: Account): number =>
+export const strikesOf = ({ positions }: Account): number =>
   positions.reduce((sum, { contract, size }) => sum - size * lotCoverOf(contract as Series), 0);
 
 export function openVault(parts: Parts, { subaccount, from, perpetual, tenorDays, grains }: Input<"openVault">): Outcome {
@@ -132,7 +132,7 @@ export function vaultRefusalOf(
 
 /** The lots of a sale that the vault's cash covers beside its puts and its other orders. */
 export function vaultCoveredLots(account: Account, series: Series, { size, sells }: Order): number {
-  let spare = account.cash - coverOf(account);
+  let spare = account.cash - strikesOf(account);
   for (const { contract, sells: open } of account.positions) if (contract !== series) spare -= open * lotCoverOf(contract as Series);
   return Math.max(0, Math.min(size, Math.floor(spare / lotCoverOf(series)) - sells));
 }
@@ -140,7 +140,7 @@ export function vaultCoveredLots(account: Account, series: Series, { size, sells
 /** Checks price and cover again at the fill, since the mark may have risen and shareholders may have left. */
 export function vaultAllowsFill({ account, contract, lots, price, isAuction }: Fill): boolean {
   const series = contract as Series;
-  return isAuction && meetsMinimumPrice(series, price) && coverOf(account) - lots * lotCoverOf(series) <= account.cash;
+  return isAuction && meetsMinimumPrice(series, price) && strikesOf(account) - lots * lotCoverOf(series) <= account.cash;
 }
 
 const lotCoverOf = ({ strike, listing }: Series): number => strike * listing.tickValue;

@@ -6,8 +6,8 @@ import { options } from "../api.ts";
 import { compareOptions } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/store.ts";
 
-/** The first two have wide and narrow limits. The others run only while something is not reached. */
-const SEEDS = [17, 16, 22, 28, 23, 11, 7, 1, 2, 4, 9, 20];
+/** The first two have wide and narrow limits, and the third switches to segregated margin. The others run only while something is not reached. */
+const SEEDS = [17, 16, 51, 52, 22, 28, 23, 11, 7, 1, 2, 4, 9, 20];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -18,16 +18,19 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
   ];
 }
 
-t.test("X33, X40, X67, X93 to X103, MC1, MC4, MC5: compareOptions: modules and models are equal in every branch", async (t) => {
-  const reached = new Set<string>();
-  for (const [turn, seed] of SEEDS.entries()) {
-    if (turn >= 2 && missedBy(reached).length === 0) break;
-    const run = compareOptions({ seed, operations: 6_000 });
-    t.equal(run.difference, undefined, `seed ${seed}`);
-    for (const name of run.reached.keys()) reached.add(name);
-  }
-  t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
-});
+t.test(
+  "X33, X40, X67, X93 to X103, X440 to X447, MC1, MC4, MC5: compareOptions: modules and models are equal in every branch",
+  async (t) => {
+    const reached = new Set<string>();
+    for (const [turn, seed] of SEEDS.entries()) {
+      if (turn >= 3 && missedBy(reached).length === 0) break;
+      const run = compareOptions({ seed, operations: 6_000 });
+      t.equal(run.difference, undefined, `seed ${seed}`);
+      for (const name of run.reached.keys()) reached.add(name);
+    }
+    t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
+  },
+);
 
 t.test("X131, X132: compareOptions at the latest revision, with narrow limits of options, margin and the markets", async (t) => {
   t.equal(compareOptions({ seed: 12, operations: 4_000 }).difference, undefined);

@@ -10,8 +10,10 @@ export const EXPIRIES_MAX = 128;
 export const LISTED_STRIKES_MAX = 64;
 export const REPORT_SURFACES_MAX = 16;
 export const LISTED_VAULTS_MAX = 100;
-/** X93: the highest strike, as a multiple of the perpetual's mark when it is listed. */
+/** X93: the highest strike or ceiling, as a multiple of the perpetual's mark when it is listed. */
 export const STRIKE_MARKS_MAX = 10;
+/** X443: the ceiling of a new expiry, as a multiple of the perpetual's mark, unless its listing names one. */
+export const CEILING_MARKS = 2;
 /** X93: the series that one key lists without an announcement: at once, and in each day after that. A new expiry counts as some more. */
 export const KEY_SERIES_MAX = 256;
 export const KEY_SERIES_DAILY = 32;

@@ -65,8 +65,8 @@ export function deposit(model: Model, { subaccount, asset, grains }: Input<"depo
 
 export const holdsUnpriced = ({ positions }: Account): boolean =>
   positions.some(
-    ({ size, contract: { status, state } }) =>
-      size !== 0n && (status === "stale" || status === "grace" || state?.finalMark || state?.successor),
+    ({ size, contract: { status, state, series } }) =>
+      size !== 0n && series?.ceiling === undefined && (status === "stale" || status === "grace" || state?.finalMark || state?.successor),
   );
 
 export function findOutflowError(model: Model, account: Account, grains: bigint): Refusal | undefined {

@@ -27,7 +27,8 @@ export const maintenanceRateOf = ({ terms }: Contract): bigint => BigInt(terms.i
 export const isOption = ({ series }: Contract): boolean => series !== undefined && series.kind !== "future";
 export const forwardOf = ({ mark, marking }: Prices): bigint => marking?.forward ?? mark;
 /** X96: what one lot counts for in caps, shares and offers. */
-export const lotNotionalOf = (contract: Contract): bigint => max(forwardOf(contract), contract.series?.strike ?? 0n) * contract.tickValue;
+export const lotNotionalOf = (contract: Contract): bigint =>
+  (contract.series?.ceiling ?? max(forwardOf(contract), contract.series?.strike ?? 0n)) * contract.tickValue;
 /** Defined while the account has lots or orders in a series. */
 export const rulesOf = ({ positions }: Account): SeriesRules | undefined =>
   positions.find(({ contract }) => contract.series !== undefined)?.contract.series?.rules;
@@ -48,7 +49,8 @@ type LongsOf = (contract: Contract) => bigint;
 const OPEN: LongsOf = ({ longs }) => longs;
 
 /** The contracts that have one open interest with this one (X152). */
-export const sharersOf = (contract: Contract): readonly Contract[] | undefined => (contract.series?.perpetual ?? contract).sharers?.();
+export const sharersOf = (contract: Contract): readonly Contract[] | undefined =>
+  contract.series?.ceiling === undefined ? (contract.series?.perpetual ?? contract).sharers?.() : undefined;
 export const weightOf = (contract: Contract): bigint =>
   isOption(contract)
     ? max(divideUp(lotNotionalOf(contract), 8n), min(contract.mark, forwardOf(contract)) * contract.tickValue)
@@ -84,8 +86,9 @@ export function positionValueOf(position: Position, prices: Prices = position.co
   return position.size * prices.mark * position.contract.tickValue - owedOf(position, prices);
 }
 
-export function equityOf({ cash, positions }: Account, pricesOf = PRESENT): bigint {
-  return cash + sum(positions, (position) => positionValueOf(position, pricesOf(position.contract)));
+export function equityOf(account: Account, pricesOf = PRESENT): bigint {
+  const marked = account.cash + sum(account.positions, (position) => positionValueOf(position, pricesOf(position.contract)));
+  return isCovered(account) ? max(marked, (rulesOf(account) as SeriesRules).coverOf(account)) : marked;
 }
 
 export function maintenanceOf(account: Account, pricesOf = PRESENT): bigint {
@@ -121,6 +124,7 @@ export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(con
 
 /** X35: what may leave the account by its margin alone. It is negative if the account is short of that. */
 export function spareOf(account: Account): bigint {
+  if (isCovered(account)) return equityOf(account) - initialOf(account);
   const kept = max(divideUp(grossValueOf(account), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
   const ofOptions = sum(account.positions, (position) => (isOption(position.contract) ? positionValueOf(position) : 0n));
   const reserve = rulesOf(account) === undefined ? 0n : max(ofOptions, 1_000n * account.pool.unit);

@@ -199,6 +199,10 @@ function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction 
   if (account.isVault) return isAuction && rules?.vaultStands(account, contract, fill) === true;
   if (has(party, "forced") && rules?.isAlone(account, contract) !== false) return equity >= 0n;
   const after = amounts.withLots(account, contract, direction * fill.size);
+  if (amounts.isCovered(after)) {
+    const cash = account.cash - direction * fill.size * fill.price * contract.tickValue - max(0n, fee);
+    return amounts.spareOf(amounts.withoutOrders({ ...after, cash })) >= 0n;
+  }
   const initial = amounts.initialOf(amounts.withoutOrders(after), (each) => (each === contract ? longs : each.longs));
   const doubtful = fill.size > reducible(party) ? doubtfulLossOf(model, account) : 0n;
   if (!has(party, "forced") && equity >= initial + doubtful) return true;

@@ -79,6 +79,8 @@ export type PricesOf = (contract: Contract) => Prices;
 export interface SeriesRules {
   maintenanceOf(account: Account, pricesOf: PricesOf): bigint;
   initialOf(account: Account, longsOf: (contract: Contract) => bigint): bigint;
+  /** X440: of an account with covered series. */
+  coverOf(account: Account): bigint;
   /** X40: whether a position keeps the margin of X36. */
   isAlone(account: Account, contract: Contract): boolean;
   findPortfolioError(account: Account): "noRoom" | "marginTooLow" | undefined;

@@ -1,15 +1,15 @@
 /** X102 in the model. */
 
-import { abs, canFundTrade, descending, discountOf, equityOf, max, min, rulesOf } from "../../../margin/sim/model/amounts.ts";
+import { abs, canFundTrade, descending, discountOf, equityOf, max, min } from "../../../margin/sim/model/amounts.ts";
 import { endOrders, passToFund } from "../../../margin/sim/model/changes.ts";
 import type { Account, Contract } from "../../../margin/sim/model/store.ts";
 import { price } from "../../wire/black.ts";
-import type { Model } from "./store.ts";
+import { isPortfolio, type Model } from "./store.ts";
 import { endRound } from "./vaults.ts";
 
 export function displace(model: Model): void {
   const { margin, limits } = model;
-  const holders = (): readonly Account[] => margin.store.traders.filter(rulesOf);
+  const holders = (): readonly Account[] => margin.store.traders.filter(isPortfolio);
   const unitsOf = (account: Account): bigint => equityOf(account) / account.pool.unit;
   const lotsOf = ({ positions }: Account) => positions.filter(({ size }) => size !== 0n);
   const candidates = holders()

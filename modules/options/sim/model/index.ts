@@ -2,15 +2,27 @@
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
-import { equityOf, lotNotionalOf, max, min, roomOf, rulesOf, sharersOf, sum, weightOf } from "../../../margin/sim/model/amounts.ts";
+import {
+  equityOf,
+  isCovered,
+  lotNotionalOf,
+  max,
+  min,
+  roomOf,
+  rulesOf,
+  sharersOf,
+  sum,
+  weightOf,
+} from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { options } from "../../api.ts";
 import type { OptionsLimits } from "../../limits.ts";
+import * as cover from "./cover.ts";
 import { displace } from "./displacement.ts";
 import { list, report, settleExpiry } from "./listing.ts";
 import { endSecond, planMoves, settleDue } from "./marks.ts";
 import * as portfolio from "./portfolio.ts";
-import { type Context, type Input, type Model, OwnStore, type Result, termsOf } from "./store.ts";
+import { type Context, hasCeiling, type Input, isPortfolio, type Model, OwnStore, type Result, termsOf } from "./store.ts";
 import { joinVault, leaveVault, openVault, vaultAllowsFill, vaultCovers, vaultRefusalOf } from "./vaults.ts";
 
 type Name = keyof typeof options.operations;
@@ -22,6 +34,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   openVault,
   joinVault,
   leaveVault,
+  listWithCeiling: list,
 };
 
 const UNBOUNDED = 2 ** 30;
@@ -42,7 +55,7 @@ export class OptionsModel {
       const handlerOf = <N extends Name>(name: N) =>
         decoded(context, name, (input) => {
           const result = OPERATIONS[name](model, input as Input<N>);
-          if (name === "list") shareOpenInterest(model);
+          if (name === "list" || name === "listWithCeiling") shareOpenInterest(model);
           reach(`${name}: ${result}`);
           return result;
         });
@@ -63,25 +76,35 @@ export class OptionsModel {
 function shareOpenInterest(model: Model): void {
   const { store } = model.margin;
   for (const perpetual of store.contracts) {
-    const all = (): Contract[] => [perpetual, ...store.series.filter((series) => termsOf(series).perpetual === perpetual)];
+    const all = (): Contract[] => [
+      perpetual,
+      ...store.series.filter((series) => termsOf(series).perpetual === perpetual && !hasCeiling(series)),
+    ];
     store.set(perpetual, { sharers: () => (model.context.changes.oneOpenInterest ? all() : undefined) });
   }
 }
 
 function rulesFor(model: Model): SeriesRules {
   return {
-    maintenanceOf: (account, pricesOf) => (account.isVault ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
-    initialOf: (account, longsOf) => (account.isVault ? 0n : portfolio.initialOf(model, account, longsOf)),
-    isAlone: portfolio.isOutsidePortfolio,
+    maintenanceOf: (account, pricesOf) => (account.isVault || isCovered(account) ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
+    initialOf(account, longsOf) {
+      if (account.isVault) return 0n;
+      return isCovered(account) ? cover.lockedOf(account) : portfolio.initialOf(model, account, longsOf);
+    },
+    coverOf: cover.coverOf,
+    isAlone: (account, contract) => !hasCeiling(contract) && portfolio.isOutsidePortfolio(account, contract),
     findPortfolioError: (account) => findPortfolioError(model, account),
     refusalOf(account, series, order) {
       if (series.mark === 0n || series.status === "settling") return MARKET_CODES.marketClosed;
-      const reason = series.pool === account.pool ? findPortfolioError(model, account) : "wrongAsset";
+      if (series.pool !== account.pool) return MARKET_CODES.freeTooLow;
+      const reason = hasCeiling(series) ? undefined : findPortfolioError(model, account);
       if (reason !== undefined) return MARKET_CODES[reason === "noRoom" ? "noRoom" : "freeTooLow"];
       return account.isVault ? vaultRefusalOf(model, account, series, order) : 0;
     },
-    covers: (account, position, order) =>
-      account.isVault ? vaultCovers(model, account, position, order.lots) : portfolio.covers(model, account, position, order),
+    covers(account, position, order) {
+      if (account.isVault) return vaultCovers(model, account, position, order.lots);
+      return (hasCeiling(position.contract) ? cover : portfolio).covers(model, account, position, order);
+    },
     vaultStands: (account, series, fill) => vaultAllowsFill(model, account, series, fill),
     capLotsOf: (series) => capLotsOf(model, series),
     planMoves: (perpetuals) => planMoves(model, perpetuals),
@@ -94,18 +117,19 @@ function rulesFor(model: Model): SeriesRules {
 
 function findPortfolioError(model: Model, account: Account): "noRoom" | "marginTooLow" | undefined {
   if (rulesOf(account) !== undefined) return undefined;
-  const isFull = model.margin.store.traders.filter(rulesOf).length >= model.limits.portfoliosMax;
+  const isFull = model.margin.store.traders.filter(isPortfolio).length >= model.limits.portfoliosMax;
   if (!isFull && equityOf(account) >= 1_000n * account.pool.unit) return undefined;
   model.reach(isFull ? "X96 no place" : "X96 too little to begin");
   return isFull ? "noRoom" : "marginTooLow";
 }
 
 function capLotsOf({ margin }: Model, series: Contract): bigint {
+  if (margin.store.segregation !== undefined && !hasCeiling(series)) return series.longs;
   const usedBy = (isMeant: (other: Contract) => boolean): bigint =>
     sum(margin.store.series.filter(isMeant), (other) => other.longs * lotNotionalOf(other));
   const ofPerpetual =
     BigInt(series.terms.capUnits) * series.pool.unit - usedBy((other) => termsOf(other).perpetual === termsOf(series).perpetual);
   const own = sharersOf(series) === undefined ? ofPerpetual / lotNotionalOf(series) : roomOf(series) / weightOf(series);
   const ofAsset = (2n ** 48n - usedBy(({ pool }) => pool === series.pool)) / lotNotionalOf(series);
-  return min(2n ** 32n - 1n, series.longs + max(0n, min(own, ofAsset)));
+  return min(2n ** 32n - 1n, series.longs + max(0n, hasCeiling(series) ? ofAsset : min(own, ofAsset)));
 }

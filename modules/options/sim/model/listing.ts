@@ -3,10 +3,10 @@
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import type { Contract, Series, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { decodeSurfaces, decodeWords } from "../../wire/series.ts";
-import { isListed, update } from "./marks.ts";
+import { isListed, pricesOf, update } from "./marks.ts";
 import { type Expiry, type Input, type Model, type Report, type Result, seriesOf, termsOf } from "./store.ts";
 
-export function list(model: Model, input: Input<"list">): Result {
+export function list(model: Model, input: Input<"list"> & { readonly ceiling?: number }): Result {
   const { margin, own, context, limits } = model;
   const { store } = margin;
   const { expiryMs, batchMs } = input;
@@ -17,15 +17,20 @@ export function list(model: Model, input: Input<"list">): Result {
   const known = own.expiries.find((each) => each.perpetual === perpetual && each.expiryMs === expiryMs);
   const isInTime = expiryMs > timeMs + 1_000 * context.parameters.windowSeconds && expiryMs <= timeMs + 731 * 86_400_000;
   if (expiryMs % 1_000 !== 0 || !isInTime || known?.status === "settling") return "badExpiry";
+  const isSegregated = store.segregation !== undefined;
+  if (isSegregated && (known === undefined ? context.api.version < 3 : known.ceiling === undefined)) return "badExpiry";
+  const ceiling = isSegregated ? (known?.ceiling ?? BigInt(input.ceiling ?? 2n * perpetual.mark)) : undefined;
+  if (input.ceiling !== undefined && BigInt(input.ceiling) !== (ceiling ?? 0n)) return "badCeiling";
+  if (known === undefined && ceiling !== undefined && !isCeiling(perpetual, ceiling)) return "badCeiling";
   const wanted = requestedSeriesOf(perpetual, input);
-  if (wanted.length === 0) return "badStrikes";
+  if (wanted.length === 0 || wanted.some(({ strike }) => ceiling !== undefined && strike >= ceiling)) return "badStrikes";
   const listed = seriesOf(model, { perpetual, expiryMs }).map(termsOf);
   const added = wanted.filter(({ kind, strike }) => !listed.some((each) => each.kind === kind && each.strike === strike));
   if (added.length === 0) return "seriesExists";
   const day = Math.floor(timeMs / 86_400_000);
   const days = [...own.days.filter((each) => each === day), ...added.map(() => day)];
   if (days.length > limits.dailySeriesMax || store.series.length + added.length > limits.seriesMax) return "noRoom";
-  const expiries = known === undefined ? [...own.expiries, { ...UNMARKED, perpetual, expiryMs }] : [...own.expiries];
+  const expiries = known === undefined ? [...own.expiries, { ...UNMARKED, perpetual, expiryMs, ceiling }] : [...own.expiries];
   if (expiries.length > limits.expiriesMax) return "noRoom";
   if (!context.venue.isApproved()) {
     const usedMs = Math.max(0, (own.allowances.get(context.sender.id) ?? 0) - timeMs) + 2_700_000 * (added.length + (known ? 0 : 8));
@@ -42,7 +47,7 @@ export function list(model: Model, input: Input<"list">): Result {
       tickValue: Number(perpetual.tickValue),
     });
     if (market < 0 || market > limits.marketNumberMax) return "noRoom";
-    const series = contractOf(market, { perpetual, expiryMs, kind, strike, rules: store.rules as SeriesRules });
+    const series = contractOf(market, { perpetual, expiryMs, kind, strike, ceiling, rules: store.rules as SeriesRules });
     store.set(store, { series: [...store.series, series] });
     if (batchMs > 0) markets.setAuction(market, batchMs);
     context.emit.seriesListed({ market, perpetual: perpetual.market, expiryMs, kind, strike: Number(strike) });
@@ -57,6 +62,10 @@ export function settleExpiry(model: Model, { perpetual, expiryMs }: Input<"settl
   const series = seriesOf(model, expiry);
   if (!venue.isApproved() && (!venue.isGuardian() || series.some(({ longs }) => longs > 0n))) return "notApproved";
   for (const { market } of series) model.margin.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
+  if (expiry.ceiling !== undefined && expiry.forward > 0n) {
+    if (series.some(({ longs }) => longs > 0n)) model.reach("X445 settled early with open interest");
+    for (const each of series) model.margin.store.set(each, pricesOf(model, each, { ...expiry, status: "settling" }));
+  }
   update(model, expiry, { status: "settling" });
   return "ok";
 }
@@ -84,7 +93,7 @@ export function report(model: Model, { timeMs, surfaces: bytes }: Input<"report"
   return newer.length > 0 ? "ok" : "notNewer";
 }
 
-const UNMARKED: Omit<Expiry, "perpetual" | "expiryMs"> = {
+const UNMARKED: Omit<Expiry, "perpetual" | "expiryMs" | "ceiling"> = {
   status: "stale",
   forward: 0n,
   markedMs: 0,
@@ -94,6 +103,9 @@ const UNMARKED: Omit<Expiry, "perpetual" | "expiryMs"> = {
   sum: 0n,
   sampled: 0,
 };
+
+const isCeiling = ({ mark, tickValue }: Contract, ceiling: bigint): boolean =>
+  ceiling > mark && ceiling <= 10n * mark && ceiling < 2n ** 29n && ceiling * tickValue < 2n ** 40n;
 
 /** Empty if a strike is wrong. */
 function requestedSeriesOf({ tickValue, mark }: Contract, input: Input<"list">): readonly Pick<Series, "kind" | "strike">[] {

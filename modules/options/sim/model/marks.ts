@@ -1,7 +1,7 @@
 /** Surfaces, forwards and marks in the model (X33, X94 to X96), and the settlement of series. */
 
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { abs, lotNotionalOf, max, positionOf, sum } from "../../../margin/sim/model/amounts.ts";
+import { abs, lotNotionalOf, max, min, positionOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { passToFund } from "../../../margin/sim/model/changes.ts";
 import { hasOrdersIn } from "../../../margin/sim/model/marks.ts";
 import type { Contract, Prices, SeriesRules } from "../../../margin/sim/model/store.ts";
@@ -21,7 +21,7 @@ export function planMoves(model: Model, perpetuals: ReadonlyMap<Contract, Prices
   });
   const exposureOf = (series: Contract): bigint => {
     const forward = wanted.find(({ expiry }) => seriesOf(model, expiry).includes(series))?.next.forward ?? 0n;
-    return series.longs * max(lotNotionalOf(series), forward * series.tickValue);
+    return series.longs * max(lotNotionalOf(series), min(forward, termsOf(series).ceiling ?? forward) * series.tickValue);
   };
   const allowed = wanted.filter(({ expiry, next }) => {
     const ofAsset = store.series.filter(({ pool }) => pool === expiry.perpetual.pool);
@@ -61,6 +61,12 @@ export function update(model: Model, expiry: Expiry, changes: Partial<Expiry>): 
 
 export function settleDue(model: Model): void {
   const { margin, limits } = model;
+  const { segregation } = margin.store;
+  for (const expiry of segregation !== undefined && model.context.block.timeMs >= segregation.lastDayMs ? model.own.expiries : []) {
+    if (expiry.ceiling !== undefined || expiry.status === "settling") continue;
+    model.reach("X446 settled on the last day");
+    update(model, expiry, { status: "settling" });
+  }
   const due = margin.store.series.filter(({ status }) => status === "settling");
   for (const { market } of due) margin.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
   let budget = limits.settledMax;
@@ -171,8 +177,9 @@ function surfaceOf(model: Model, { perpetual, expiryMs }: Expiry, index: bigint)
   };
 }
 
-function pricesOf({ context }: Model, series: Contract, { forward, volatilities, expiryMs, markedMs, status, sampled }: Expiry): Prices {
-  const { kind, strike } = termsOf(series);
+export function pricesOf(model: Model, series: Contract, { forward, volatilities, expiryMs, markedMs, status, sampled }: Expiry): Prices {
+  const { context } = model;
+  const { kind, strike, ceiling } = termsOf(series);
   const left = Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000));
   const years = left / 31_536_000;
   const missing = Math.max(left, Math.ceil(context.parameters.windowSeconds / 3) - sampled);
@@ -180,13 +187,18 @@ function pricesOf({ context }: Model, series: Contract, { forward, volatilities,
   const volatilityPpm = kind === "future" ? 0 : volatilityAt(volatilities, option);
   const marking = {
     volatilities,
-    forward,
+    forward: min(forward, ceiling ?? forward),
     volatilityPpm,
     years,
     moving: (1_000_000n * BigInt(missing)) / BigInt(missing + sampled),
   };
-  if (kind === "future" || status === "settling") return { mark: intrinsicOf(series, forward), fundingSum: 0n, marking };
-  return { mark: max(1n, BigInt(Math.floor(price({ kind, ...option, volatility: volatilityPpm / 1e6 }) + 0.5))), fundingSum: 0n, marking };
+  if (marking.forward < forward) model.reach("X444 forward above the ceiling");
+  if (status === "settling") return { mark: intrinsicOf(series, forward), fundingSum: 0n, marking };
+  const whole = kind === "future" ? option.forward : price({ kind, ...option, volatility: volatilityPpm / 1e6 });
+  if (ceiling === undefined || kind === "put") return { mark: max(1n, BigInt(Math.floor(whole + 0.5))), fundingSum: 0n, marking };
+  const highest = { ...option, strike: Number(ceiling) };
+  const capped = whole - price({ kind: "call", ...highest, volatility: volatilityAt(volatilities, highest) / 1e6 });
+  return { mark: min(max(1n, BigInt(Math.floor(capped + 0.5))), ceiling - strike), fundingSum: 0n, marking };
 }
 
 export function volatilityAt(

@@ -3,7 +3,7 @@
 
 import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { max } from "../../../margin/sim/model/amounts.ts";
+import { max, min } from "../../../margin/sim/model/amounts.ts";
 import { SERIES_BRANCHES } from "../../../margin/sim/model/branches.ts";
 import type { Account, Contract, KernelContext, Model as MarginModel, Series } from "../../../margin/sim/model/store.ts";
 import type { options } from "../../api.ts";
@@ -30,6 +30,11 @@ export const BRANCHES = [
   "X96 no place",
   "X96 too little to begin",
   "X102 account displaced",
+  "X441 no cover for another position",
+  "X442 order refused",
+  "X444 forward above the ceiling",
+  "X445 settled early with open interest",
+  "X446 settled on the last day",
 ] as const;
 
 export type Context = ModuleContext<typeof options> &
@@ -48,6 +53,7 @@ export interface Model {
 export interface Expiry {
   readonly perpetual: Contract;
   readonly expiryMs: number;
+  readonly ceiling: bigint | undefined;
   readonly status: Contract["status"];
   readonly forward: bigint;
   readonly markedMs: number;
@@ -87,10 +93,14 @@ export class OwnStore {
 
 export const termsOf = ({ series }: Contract): Series => series as Series;
 
+export const hasCeiling = ({ series }: Contract): boolean => series?.ceiling !== undefined;
+
+export const isPortfolio = ({ positions }: Account): boolean => positions.some(({ contract }) => contract.series && !hasCeiling(contract));
+
 export const seriesOf = ({ margin }: Model, { perpetual, expiryMs }: Pick<Expiry, "perpetual" | "expiryMs">): readonly Contract[] =>
   margin.store.series.filter(({ series }) => series?.perpetual === perpetual && series.expiryMs === expiryMs);
 
 export function intrinsicOf(series: Contract, forward: bigint): bigint {
-  const { kind, strike } = termsOf(series);
-  return max(0n, kind === "put" ? strike - forward : forward - strike);
+  const { kind, strike, ceiling = forward } = termsOf(series);
+  return max(0n, kind === "put" ? strike - forward : min(forward, ceiling) - strike);
 }

@@ -1,0 +1,24 @@
+# Covered series expire through a crash on a venue with segregated margin, while one validator restarts and one loses its store.
+# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+version: 1
+name: options_covered
+seed: 3003
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 32 }
+markets: { perSecond: 0 }
+modules:
+  perSecond: 0
+  prices: [100, 100, 100, 100, 100, 100, 96, 92, 88, 84]
+  genesis:
+    - { name: venue }
+    - { name: oracles }
+    - name: margin
+      parameters: { contracts: "BTC/USD:2:1:1:10%:10000000,ETH/USD:2:1:1:10%:10000000", takerPpm: 450, makerPpm: 150, rebatePpm: 0, margin: segregated }
+    - { name: options }
+# The first near expiry comes after about 10 s.
+workload: { clients: 1, perSecond: 1 }
+faults:
+  - { type: kill, validator: 0, at: 5s, for: 2s }
+  - { type: wipe, validator: 2, at: 9s, for: 1s }
+phases: { faultsMs: 13s, settleMsMax: 1m }
+expect: pass
+expectStateSync: [2]
