@@ -23,7 +23,7 @@ const SEEDS: Readonly<Record<string, number>> = {
   "resized-stop-covers-nothing": 42,
   "order-becomes-unseen-trigger": 98,
   "waiting-change-reopens-fills": 17,
-  "fired-stop-limit-counts-as-gone": 56,
+  "fired-stop-limit-counts-as-gone": 156,
   "overtaken-stop-is-too-small": 158,
   "symbol-stays-with-old-tick": 12,
   "trades-before-new-tick-vanish": 12,
