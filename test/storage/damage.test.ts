@@ -136,6 +136,8 @@ async function fullImage(limits: Partial<StoreLimits> = {}): Promise<Image> {
   const disk = new FaultyDisk();
   const store = await openFileStore({ directory: "/data", identity: IDENTITY, limits: { ...LIMITS, ...limits }, files: disk.files() });
   for (const save of SAVES) await store.save(save);
+  // V4: without a vote after them, the last frames could be lost as in a power cut.
+  await store.save({ ...EMPTY, records: [votedRecord(100)] });
   for (const height of [2, 4]) await store.saveSnapshot(snapshotOf(height));
   await store.close();
   return disk.image();

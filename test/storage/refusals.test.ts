@@ -140,13 +140,13 @@ t.test("R9: openFileStore: an old journal was put back, is refused as rolled bac
   const journal = path.join(data, "journal-00000001.log");
   await use({ directory: data }, [0, 4]);
   const old = fs.readFileSync(journal);
-  await use({ directory: data }, [4, 5]);
+  await use({ directory: data }, [4, 6]);
   fs.writeFileSync(journal, old);
   await refused(
     t,
     { directory: data },
     "rolledBack",
-    /ends with save 4, but save 5 was acknowledged.*put the newest data directory back.*--resume-signing.*validator rotate/,
+    /ends with save 4, but save 6 was acknowledged.*put the newest data directory back.*--resume-signing.*validator rotate/,
   );
 });
 
@@ -229,10 +229,10 @@ t.test("R9: openFileStore: acceptMissingCounter, does not accept a rolled-back j
   const journal = path.join(data, "journal-00000001.log");
   await use({ directory: data, counterFile }, [0, 4]);
   const old = fs.readFileSync(journal);
-  await use({ directory: data, counterFile }, [4, 5]);
+  await use({ directory: data, counterFile }, [4, 6]);
   fs.writeFileSync(journal, old);
   fs.rmSync(path.join(data, "counter"));
-  await refused(t, { directory: data, counterFile, acceptMissingCounter: true }, "rolledBack", /save 5 was acknowledged/);
+  await refused(t, { directory: data, counterFile, acceptMissingCounter: true }, "rolledBack", /save 6 was acknowledged/);
 });
 
 t.test("openFileStore: the counter file elsewhere is another key's, is refused as foreign", async (t) => {

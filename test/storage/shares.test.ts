@@ -1,4 +1,4 @@
-/** Our shares: on the device before they are sent, live until their height is final, bounded, never changed. Store and twin alike. */
+/** Our shares: written before they are sent, live until their height is final, bounded, never changed. Store and twin alike. */
 
 import t from "tap";
 import type { Durable, StoredShares } from "../../engine/replica/interface.ts";
@@ -10,7 +10,7 @@ import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, EMPTY, IDENTITY, sharesOf } from "./fixtures.ts";
 
-/** Both stores, saved to and restarted together; a restart of the file store is a power cut, unless told otherwise. */
+/** Both stores, saved to and restarted together; a restart of the file store follows a kill, unless told otherwise. */
 class Pair {
   #disk = new FaultyDisk();
   readonly calls: string[] = [];
@@ -29,7 +29,7 @@ class Pair {
   }
 
   /** What a restart finds: file store, twin. */
-  async restarted(after: "powerLost" | "kill" = "powerLost"): Promise<readonly (readonly StoredShares[])[]> {
+  async restarted(after: "powerLost" | "kill" = "kill"): Promise<readonly (readonly StoredShares[])[]> {
     this.#disk = this.#disk.crash(after);
     await this.#open();
     this.twin = this.twin.reopen();
@@ -57,7 +57,16 @@ function inOrder(...shares: readonly StoredShares[]): readonly StoredShares[] {
 const blocks = (...heights: readonly number[]): Durable["blocks"] =>
   heights.map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) }));
 
-t.test("R9: save: shares survive a power cut once save has resolved, and any number of rewrites of the journal", async (t) => {
+t.test("V4: save: shares survive a power cut once a vote follows them", async (t) => {
+  const pair = await Pair.create();
+  await pair.save({ ...EMPTY, shares: [sharesOf(1)] });
+  await pair.save({ ...EMPTY, records: [fixtures.votedRecord(2)] });
+  await pair.save({ ...EMPTY, shares: [sharesOf(2)] });
+  const [recovered] = await pair.restarted("powerLost");
+  t.same(recovered, [sharesOf(1)]);
+});
+
+t.test("SL4: save: shares survive a kill once save has resolved, and any number of rewrites of the journal", async (t) => {
   const pair = await Pair.create();
   await pair.save({ ...EMPTY, shares: [sharesOf(2), sharesOf(1)] });
   t.same(await pair.restarted(), twice([sharesOf(1), sharesOf(2)]));
@@ -72,7 +81,7 @@ t.test("save: finality of a height, forgets the shares of all blocks up to it an
   const forks = [sharesOf(3), sharesOf(3, 1)];
   await pair.save({ ...EMPTY, blocks: blocks(1, 2, 3), shares: [sharesOf(1), sharesOf(1, 1), sharesOf(2), ...forks] });
   await pair.save({ ...EMPTY, finality: [fixtures.finalityOf(1, 3)] });
-  t.same(await pair.restarted("kill"), twice(inOrder(sharesOf(2), ...forks)), "the CC's height is no bound, the final height is");
+  t.same(await pair.restarted(), twice(inOrder(sharesOf(2), ...forks)), "the CC's height is no bound, the final height is");
   await pair.save({ ...EMPTY, shares: [sharesOf(1), sharesOf(1, 1)] });
   t.same(await pair.restarted(), twice(inOrder(sharesOf(2), ...forks)), "too late");
   await pair.save({ ...EMPTY, finality: [fixtures.finalityOf(2, 3)], shares: [sharesOf(2, 1), sharesOf(4)] });

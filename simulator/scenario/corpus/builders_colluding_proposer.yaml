@@ -5,7 +5,7 @@
 version: 1
 name: builders_colluding_proposer
 seed: 804
-sealing: { perSecond: 8 }
+sealing: { perSecond: 16 }
 builders:
   - { strategy: twoFaced, bundlesPerSecond: 6 }
   - { strategy: plain, bundlesPerSecond: 8 }

@@ -67,7 +67,7 @@ test("disk: an old copy put back, the counter shows it unless it went back too",
   t.same(viewsAfterRestart(hidden), [1]);
 });
 
-test("disk: a power cut, takes the last operations and the finality that came alone, but nothing up to the last decryption results", async (t) => {
+test("disk: a power cut, takes the last operations and the finality that came alone, but no decryption results of a synced height", async (t) => {
   const made = disk();
   const heights = [1, 2, 3, 4];
   const save = (durable: Partial<Durable>): void => {
@@ -76,8 +76,9 @@ test("disk: a power cut, takes the last operations and the finality that came al
   };
   save({ blocks: heights.map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) })) });
   for (const height of heights) {
-    const operation = height === 2 ? operationOf(height) : { ...operationOf(height), openings: [] };
+    const operation = height % 2 === 0 ? operationOf(height) : { ...operationOf(height), openings: [] };
     save({ finality: [finalityOf(height)], operations: [operation] });
+    if (height === 3) save({ blocks: [{ blockHash: blockHashOf(5), block: blockOf(5) }] });
   }
   made.crash("lost");
   const opening = made.open();
@@ -86,7 +87,7 @@ test("disk: a power cut, takes the last operations and the finality that came al
     heights.map((height) => store?.operation(Height.of(height))?.openings.length),
     [0, 2, undefined, undefined],
   );
-  t.equal(store?.finalHeight, 2);
+  t.equal(store?.finalHeight, 3);
 });
 
 test("V4: disk: a power cut, leaves finality that any other save came after", async (t) => {
