@@ -53,6 +53,8 @@ export interface MarketInfo extends MarketTerms {
   readonly isContract?: true;
   /** Only a dated future or an option has it. */
   readonly series?: SeriesTerms;
+  /** Only an isolated perpetual and its series have it: the number of its insurance fund. */
+  readonly isolatedFund?: number;
   readonly state: MarketState;
   /** The step of prices in `quote`, the step of sizes in `base`, and the least value of an order in `quote`. */
   readonly tickSize: string;
@@ -143,13 +145,14 @@ function contractOf({ market, lot, contract }: ListedTerms, quote: TradedAsset, 
   const underlyingOf = (terms: ListedTerms["contract"]) => terms?.feed.split("/")[0];
   const name = underlyingOf(contract);
   const isOldest = all.find((each) => underlyingOf(each.contract) === name)?.market === market;
-  const { sizeDecimals: decimals = 0, takerPpm = 0, makerPpm = 0 } = contract ?? {};
+  const { sizeDecimals: decimals = 0, takerPpm = 0, makerPpm = 0, isolatedFund } = contract ?? {};
   return {
     isContract: true,
     symbol: name === undefined ? `market ${market}` : `${name}-PERP${isOldest ? "" : `#${market}`}`,
     base: { ...quote, symbol: name ?? "lots", decimals, grainDigits: 0 },
     lot: contract === undefined ? 1 : lot,
     feeLevels: [{ fromUnits: 0, takerPpm, makerPpm }],
+    ...(isolatedFund !== undefined && { isolatedFund }),
   } as const;
 }
 

@@ -86,17 +86,19 @@ export {
   lending,
 } from "../modules/lending/client/index.ts";
 export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "../modules/lending/client/views.ts";
-export type { MarginDeposit } from "../modules/margin/client/accounts.ts";
+export type { MarginDeposit, MarginMove, MarginWithdrawal } from "../modules/margin/client/accounts.ts";
 export type { PerpetualOrder, PerpetualOrderResult } from "../modules/margin/client/brackets.ts";
 export type { FeesView } from "../modules/margin/client/fees.ts";
 export type { ContractHourView, FundingPaymentView, MarginFillView, PastTriggerView } from "../modules/margin/client/history_views.ts";
 export { type MarginClient, margin } from "../modules/margin/client/index.ts";
 export type { LossesView, LossQuery, LossView } from "../modules/margin/client/losses.ts";
 export type { MarginOrder, MarginOrderResult, TriggerChangeRequest, TriggerRequest } from "../modules/margin/client/orders.ts";
+export type { MarginAccountView } from "../modules/margin/client/owned.ts";
 export { type MarginState, type PositionPreview, type PositionTerms, previewPosition } from "../modules/margin/client/preview.ts";
 export type { ProfitTermsView, WithdrawalsView } from "../modules/margin/client/profits.ts";
 export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "../modules/margin/client/reads.ts";
 export type { Repayment } from "../modules/margin/client/repayments.ts";
+export type { SegregationView } from "../modules/margin/client/segregation.ts";
 export type { ContractTerms, NewContract } from "../modules/margin/client/venue.ts";
 export type { AccountAtRisk, ContractView, HealthView, PositionView, TriggerView } from "../modules/margin/client/views.ts";
 export {

@@ -110,8 +110,20 @@ export class MarketsContext {
   /** `lookUp` for a market's name. A new tick passes the symbol on to a new market, while a number keeps its meaning (X333). */
   async lookUpMarket(name: MarketName, find: (catalog: Catalog) => MarketInfo, how?: ReadOptions): Promise<MarketInfo> {
     const known = await this.lookUp(find, how);
+    if (typeof name === "number" || known.series !== undefined) return known;
+    await this.#checkCatalog(how);
+    return this.lookUp(find, how);
+  }
+
+  /** A catalog that lacks at most the markets of the last second. */
+  async currentCatalog(how?: ReadOptions): Promise<Catalog> {
+    if (this.#catalog !== undefined) await this.#checkCatalog(how);
+    return this.lookUp((catalog) => catalog, how);
+  }
+
+  async #checkCatalog(how: ReadOptions | undefined): Promise<void> {
     const atMs = performance.now();
-    if (typeof name === "number" || known.series !== undefined || atMs - this.#catalogMs < SYMBOL_TRUSTED_MS) return known;
+    if (atMs - this.#catalogMs < SYMBOL_TRUSTED_MS) return;
     if (this.#check === undefined || atMs - this.#check.atMs >= SYMBOL_TRUSTED_MS) {
       // A failure is left to the caller's own request.
       const done = this.#readPretrade(ANY_PRICES, how).catch((error: unknown) =>
@@ -120,7 +132,6 @@ export class MarketsContext {
       this.#check = { atMs, done };
     }
     await this.#check.done;
-    return this.lookUp(find, how);
   }
 
   /** CL47: the best prices of a market, from a request that does not name it. */
@@ -177,7 +188,7 @@ export class MarketsContext {
   }
 
   /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */
-  async tradedFor(given: OfSubaccount, how?: ReadOptions): Promise<SubaccountId> {
+  async tradedFor(given: OfSubaccount & { readonly market?: MarketName | undefined }, how?: ReadOptions): Promise<SubaccountId> {
     const own = this.own(given);
     const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)), how);
     return agent?.serves ?? own;

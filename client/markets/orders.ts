@@ -237,7 +237,7 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   // An `id` that is undefined by mistake must not cancel everything.
   if ("id" in request) orderIdOf(id as number);
   const naming = name === undefined ? undefined : context.market(name, URGENT).then(({ market }) => market);
-  const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given }, URGENT), naming]);
+  const [owner, named] = await Promise.all([context.tradedFor({ subaccount: given, market: name }, URGENT), naming]);
   if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
   const send = (market: number, retried?: WaitOptions) =>
     context.send([cancelOrder({ subaccount: owner.number, market, id })], { ...how, ...retried });

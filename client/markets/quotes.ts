@@ -43,7 +43,7 @@ export async function quote(context: MarketsContext, request: QuoteRequest): Pro
   const { market: name, bid, ask, layer = 0, tillMs = 0, renewals = 2, subaccount, ...how } = request;
   // Taken before any request, so that the later of two overlapping calls wins. Renewals keep it, and so never replace a later quote.
   const number = context.nextQuoteNumber();
-  const [market, owner] = await Promise.all([context.market(name), context.tradedFor({ subaccount })]);
+  const [market, owner] = await Promise.all([context.market(name), context.tradedFor({ subaccount, market: name })]);
   const terms = {
     subaccount: owner.number,
     market: market.market,

@@ -1,6 +1,6 @@
 /** Balances, positions and margin settings as CCXT's structures. */
 
-import { findTradedAsset, formatGrains } from "../../client/catalog.ts";
+import { findTradedAsset, formatGrains, type MarketInfo } from "../../client/catalog.ts";
 import { holdingViewOf } from "../../client/markets/views.ts";
 import { orThrow, show } from "../../client/modules/errors.ts";
 import { totalHoldingsOf } from "../../client/shards/holdings.ts";
@@ -18,8 +18,11 @@ const SWAP_TYPES: readonly unknown[] = ["swap", "future"];
 /** What the subaccount holds, or the equity of a margin account. An agent gets the subaccount that it serves, whatever `type` says. */
 export async function fetchBalance(connection: Connection, params: Params = {}): Promise<Structure> {
   const { exchange, markets } = connection;
-  const account = await accountOfType(connection, params.type ?? exchange.options.defaultType, params);
-  const [held, health] = await Promise.all([markets.subaccount(account), connection.lookup.health(account)]);
+  const [account, ...others] = await accountsOfType(connection, params.type ?? exchange.options.defaultType, params);
+  const [held, health, ...isolated] = await Promise.all([
+    markets.subaccount(account),
+    ...[account, ...others].map((each) => connection.lookup.health(each)),
+  ]);
   return markets.lookUp((catalog) => {
     // Bots read `balance.ETH.free` before they have any.
     const entries = new Map<string, Structure>(catalog.traded.map(({ symbol }) => [symbol, { free: "0", used: "0" }]));
@@ -27,18 +30,28 @@ export async function fetchBalance(connection: Connection, params: Params = {}):
     const margin = health && healthViewOf(catalog, { owner: account.owner, subaccount: account.number }, health);
     if (margin !== undefined) entries.set(margin.asset, { free: margin.available, total: margin.equity });
     else for (const { symbol, free, reserved } of holdings) entries.set(symbol, { free, used: reserved });
+    // X461: the margin of isolated contracts counts as used.
+    for (const asset of new Set(isolated.flatMap((each) => each?.asset ?? []))) {
+      const quote = findTradedAsset(catalog, asset);
+      const total = [health, ...isolated].reduce((sum, each) => sum + (each?.asset === asset ? each.equity : 0), 0);
+      entries.set(quote.symbol, { free: health?.asset === asset ? margin?.available : "0", total: formatGrains(quote, total) });
+    }
     return exchange.safeBalance({ ...Object.fromEntries(entries), ...timeOf(exchange, held?.timeMs), info: margin ?? { holdings } });
   });
 }
 
-export function accountOfType(connection: Connection, type: unknown, params: Params): Promise<SubaccountId> {
+export async function accountsOfType(connection: Connection, type: unknown, params: Params): ReturnType<Connection["swapAccounts"]> {
   if (type !== "spot" && !SWAP_TYPES.includes(type)) throw new Refusal("BadRequest", `has the types "spot" and "swap", not ${show(type)}.`);
-  return connection.account(type === "spot" ? "spot" : "swap", params);
+  return type === "spot" ? [await connection.account("spot", params)] : connection.swapAccounts(params);
 }
 
 export async function fetchPositions(connection: Connection, symbols?: readonly string[], params: Params = {}): Promise<Structure[]> {
   const wanted = symbols?.length ? await Promise.all(symbols.map((symbol) => connection.market(symbol))) : undefined;
-  const account = await connection.account("swap", params);
+  const accounts = await connection.swapAccounts(params);
+  return (await Promise.all(accounts.map((account) => positionsOf(connection, account, wanted)))).flat();
+}
+
+async function positionsOf(connection: Connection, account: SubaccountId, wanted: readonly MarketInfo[] | undefined): Promise<Structure[]> {
   const health = await connection.lookup.health(account);
   if (health === undefined) return [];
   const id = { owner: account.owner, subaccount: account.number };
@@ -76,7 +89,7 @@ export async function fetchPositions(connection: Connection, symbols?: readonly 
       symbol: connection.symbolOf(market),
       ...timeOf(exchange, timeMs),
       side: info.side,
-      marginMode: mode,
+      marginMode: market.isolatedFund === undefined ? mode : "isolated",
       hedged: false,
       initialMarginPercentage: rateOf(exchange, currentInitialPpm),
       maintenanceMarginPercentage: rateOf(exchange, maintenancePpm),
@@ -104,10 +117,14 @@ export async function setLeverage(connection: Connection, leverage: number, symb
 }
 
 /** The mode belongs to the margin account, and so to all its contracts. */
-export async function setMarginMode(connection: Connection, marginMode: string, _symbol?: string, params: Params = {}): Promise<Structure> {
+export async function setMarginMode(connection: Connection, marginMode: string, symbol?: string, params: Params = {}): Promise<Structure> {
   const mode = String(marginMode).toLowerCase();
   if (mode !== "cross" && mode !== "isolated")
     throw new Refusal("BadRequest", `has the modes "cross" and "isolated", not ${show(marginMode)}.`);
+  if (connection.listing.markets.some((each) => each.isolatedFund !== undefined && connection.symbolOf(each) === symbol)) {
+    if (mode === "isolated") return { mode };
+    throw new Refusal("BadRequest", `lists ${symbol} as isolated, so it has no cross margin.`);
+  }
   const account = await connection.account("swap", params);
   if ((await connection.lookup.health(account))?.mode === mode) return { mode };
   if (account.owner !== connection.client.account) throw new Refusal("PermissionDenied", "lets only the owner change the margin mode.");

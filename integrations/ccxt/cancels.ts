@@ -13,7 +13,7 @@ import { isLive } from "../orders/order.ts";
 import { isUndecided } from "../orders/outcome.ts";
 import { type KnownOrder, type OrderName, withSubaccount } from "../orders/sent_orders.ts";
 import { cancelOperationOf, type Operations } from "../orders/terms.ts";
-import { accountOfType } from "./account.ts";
+import { accountsOfType } from "./account.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
@@ -91,9 +91,7 @@ export async function cancelAllOrdersAfter(connection: Connection, timeout: numb
   const afterMs = countOf(timeout, "timeout");
   if (afterMs === undefined) throw new Refusal("ArgumentsRequired", "needs a `timeout` in ms, or 0 to clear the timer.");
   if (!(await connection.rules()).timer) throw new Refusal("NotSupported", "has cancelAllOrdersAfter from revision 1 of the chain on.");
-  const named = isGiven(params.type)
-    ? [await accountOfType(connection, params.type, params)]
-    : await connection.accounts(undefined, params);
+  const named = isGiven(params.type) ? await accountsOfType(connection, params.type, params) : await connection.accounts(undefined, params);
   const held = await Promise.all(named.map((account) => markets.subaccount(account)));
   const subaccounts = named.flatMap(({ number }, at) => (held[at] === undefined ? [] : number));
   if (subaccounts.length === 0) throw new Refusal("InsufficientFunds", "has no subaccount for the timer yet. Deposit first.");

@@ -8,7 +8,7 @@ import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";
-import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
+import { subaccountFor } from "../../modules/margin/client/subaccounts.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { SentOrders } from "../orders/sent_orders.ts";
@@ -158,10 +158,10 @@ export class Connection {
   }
 
   /** X10: an agent has one subaccount for both types. Cancels need this read too, so it is urgent (CL44). */
-  async account(type: MarketType, params: Params): Promise<SubaccountId> {
+  async account(of: MarketType | MarketInfo, params: Params): Promise<SubaccountId> {
     if (this.client.account === undefined) throw new Refusal("AuthenticationError", "needs a seed as `secret` for this call.");
-    const { spotSubaccount = 0, swapSubaccount = MARGIN_SUBACCOUNT } = this.exchange.options;
-    const subaccount = params.subaccount ?? (type === "spot" ? spotSubaccount : swapSubaccount);
+    const { spotSubaccount = 0, swapSubaccount = subaccountFor(typeof of === "string" ? "perpetuals" : of) } = this.exchange.options;
+    const subaccount = params.subaccount ?? ((typeof of === "string" ? of : typeOf(of)) === "spot" ? spotSubaccount : swapSubaccount);
     const account = await this.markets.tradedFor({ subaccount: subaccount as number }, URGENT);
     if (account.number === (params.subaccount ?? account.number)) return account;
     throw new Refusal("PermissionDenied", `has the key of an agent that serves subaccount ${account.number}, not ${show(subaccount)}.`);
@@ -169,9 +169,18 @@ export class Connection {
 
   /** The subaccount of the market, or without one those of both types. */
   async accounts(market: MarketInfo | undefined, params: Params): Promise<readonly SubaccountId[]> {
-    if (market !== undefined) return [await this.account(typeOf(market), params)];
-    const [spot, swap] = await Promise.all([this.account("spot", params), this.account("swap", params)]);
-    return spot.number === swap.number ? [spot] : [spot, swap];
+    if (market !== undefined) return [await this.account(market, params)];
+    const [spot, swaps] = await Promise.all([this.account("spot", params), this.swapAccounts(params)]);
+    return [spot, ...swaps.filter(({ number }) => number !== spot.number)];
+  }
+
+  /** X461: the subaccount for perpetuals, and unless the bot has chosen that, those that it has for isolated contracts. */
+  async swapAccounts(params: Params): Promise<readonly [SubaccountId, ...SubaccountId[]]> {
+    const first = await this.account("swap", params);
+    const { owner } = first;
+    if ((params.subaccount ?? this.exchange.options.swapSubaccount) !== undefined || owner !== this.client.account) return [first];
+    const isolated = await this.margin.isolatedAccountsOf(owner, this.listing.markets, URGENT);
+    return [first, ...isolated.map(({ subaccount: number }) => ({ owner, number }))];
   }
 }
 

@@ -10,6 +10,7 @@ import {
   HOURS_MAX,
 } from "../../modules/margin/wire/history_routes.ts";
 import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Exchange, type Params, type Structure, timeOf } from "./library.ts";
@@ -48,17 +49,21 @@ export async function fetchFundingHistory(connection: Connection, symbol?: strin
   const count = countOf(limit, "limit") ?? (sinceMs === undefined ? ENTRIES : Number.POSITIVE_INFINITY);
   const only = symbol === undefined ? undefined : await perpetualIn(connection, symbol);
   const isSingle = only !== undefined && connection.listing.numbersOf(only).length === 1;
-  const { owner, number } = await connection.account("swap", params);
-  const query = { id: owner, subaccount: number, market: isSingle ? only.market : undefined, ...times, count: HISTORY_PAGE_MAX };
-  const all: FundingPayment[] = [];
-  for (let [before, pages]: [string | undefined, number] = [undefined, 1]; ; pages++) {
-    const { payments, next, timeMs } = await client.read((rpc) => rpc.call(fundingPaymentsRoute, { ...query, before }));
-    for (const each of payments)
-      if (endMsOf(each) <= timeMs && isWanted(each) && (await connection.isOffered(each.market, only))) all.push(each);
-    if (next === null || (sinceMs === undefined && (all.at(-1)?.startMs ?? 0) < (all[count - 1]?.startMs ?? 0))) break;
-    if (pages === PAGES_MAX)
-      throw new Refusal("BadRequest", `reads back ${PAGES_MAX * HISTORY_PAGE_MAX} payments. Give a later \`since\`.`);
-    before = next;
+  const accounts = only === undefined ? await connection.swapAccounts(params) : [await connection.account(only, params)];
+
+  /** The newest first. */
+  async function paymentsOf({ owner, number }: SubaccountId): Promise<FundingPayment[]> {
+    const query = { id: owner, subaccount: number, market: isSingle ? only.market : undefined, ...times, count: HISTORY_PAGE_MAX };
+    const all: FundingPayment[] = [];
+    for (let [before, pages]: [string | undefined, number] = [undefined, 1]; ; pages++) {
+      const { payments, next, timeMs } = await client.read((rpc) => rpc.call(fundingPaymentsRoute, { ...query, before }));
+      for (const each of payments)
+        if (endMsOf(each) <= timeMs && isWanted(each) && (await connection.isOffered(each.market, only))) all.push(each);
+      if (next === null || (sinceMs === undefined && (all.at(-1)?.startMs ?? 0) < (all[count - 1]?.startMs ?? 0))) return all;
+      if (pages === PAGES_MAX)
+        throw new Refusal("BadRequest", `reads back ${PAGES_MAX * HISTORY_PAGE_MAX} payments. Give a later \`since\`.`);
+      before = next;
+    }
   }
 
   async function entryOf(info: FundingPayment): Promise<Structure> {
@@ -73,7 +78,9 @@ export async function fetchFundingHistory(connection: Connection, symbol?: strin
       info,
     };
   }
-  return Promise.all(pageOf(all.toReversed(), endMsOf, { sinceMs, untilMs, count }).map(entryOf));
+  const paid = (await Promise.all(accounts.map(paymentsOf))).flatMap((each) => each.toReversed());
+  paid.sort((left, right) => left.startMs - right.startMs);
+  return Promise.all(pageOf(paid, endMsOf, { sinceMs, untilMs, count }).map(entryOf));
 }
 
 const endMsOf = ({ startMs }: Pick<FundingPayment, "startMs">): number => startMs + HOUR_MS;

@@ -16,7 +16,7 @@ import type { Found } from "../orders/lookup.ts";
 import { groupsOf, isEntry } from "../orders/secrecy.ts";
 import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
 import { findMovedTrigger, requireOpen } from "./cancels.ts";
-import { type Connection, typeOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import type { ErrorName, Params, Structure } from "./library.ts";
 import {
@@ -86,7 +86,7 @@ async function placeTrigger(
   const { sent } = connection.lookup;
   const earlier = endedWithTurn(sent.entries);
   const market = await connection.market(symbol);
-  const placing = { market, account: await connection.account(typeOf(market), params), request };
+  const placing = { market, account: await connection.account(market, params), request };
   const held = await ifValid(placing, async (): Promise<KnownOrder> => {
     const { size, price, triggerPrice } = roundedOf(connection, placing);
     const trigger = { kind: request.trigger.kind, price: parsePrice(market, triggerPrice) };
@@ -149,7 +149,7 @@ async function prepareListed(
   request: OrderRequest,
 ): Promise<Prepared> {
   const market = await connection.market(symbol);
-  return prepare(connection, { market, account: await connection.account(typeOf(market), params), request });
+  return prepare(connection, { market, account: await connection.account(market, params), request });
 }
 
 const placingOf = (order: Prepared) => sendingOf(order, planPlacement(withSubaccount(order), { marginVersion: order.marginVersion ?? 1 }));

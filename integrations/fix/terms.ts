@@ -5,7 +5,8 @@ import { ClientError } from "../../client/index.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { asInput } from "../../client/modules/assets.ts";
-import { MARGIN_SUBACCOUNT, termsFor } from "../../modules/margin/client/terms.ts";
+import { subaccountFor } from "../../modules/margin/client/subaccounts.ts";
+import { termsFor } from "../../modules/margin/client/terms.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Placement, Terms } from "../orders/terms.ts";
 import type { Venue } from "../orders/venue.ts";
@@ -99,7 +100,7 @@ async function subaccountOf(
   if ((served?.owner ?? venue.signer) !== venue.owner)
     throw notSent("unknownAccount", `The gateway's key no longer trades for ${venue.owner}.`);
   const fixed = old?.subaccount ?? served?.number;
-  if (account === undefined) return fixed ?? (market.isContract ? MARGIN_SUBACCOUNT : 0);
+  if (account === undefined) return fixed ?? (market.isContract ? subaccountFor(market) : 0);
   if (!/^\d{1,5}$/.test(account) || Number(account) >= 2 ** 16)
     throw notSent("unknownAccount", "Account (1) must be the number of a subaccount, from 0 to 65535.");
   if (fixed !== undefined && fixed !== Number(account)) throw notSent("unknownAccount", `Account (1) can only be ${fixed} here.`);

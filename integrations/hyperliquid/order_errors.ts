@@ -37,6 +37,8 @@ export function errorTextOf(
     orderNotFound: ERRORS.notFound,
     triggerNotFound: ERRORS.notFound,
     openSizeDiffers: "openSizeDiffers: A fill has overtaken the change. The order stays open at its old price; change it again.",
+    otherProduct:
+      "An isolated perpetual shares its subaccount with nothing else. Close what this one holds, or run a second gateway for it with --perp-subaccount.",
     duplicate: "Duplicate cloid: it belongs to an order that is open or has traded.",
   };
   return withAsset(market, texts[reason] ?? `${reason}: ${text}`);

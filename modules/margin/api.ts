@@ -13,6 +13,7 @@ import * as bounds from "./wire/contracts.ts";
 import { errors } from "./wire/errors.ts";
 import { FEE_TIERS_MAX, TIER_BYTES } from "./wire/fee_tiers.ts";
 import {
+  accountsOutput,
   contractsOutput,
   fees,
   feeTiersOutput,
@@ -356,6 +357,8 @@ export const margin = defineModule({
     health: { input: id, output: healthOutput },
     /** X132: the most work that a busy block charges for one of the account's orders, once it has 16 more positions. */
     orderWork: { input: id, output: { work: t.u32 } },
+    /** X461: an owner's margin accounts from the subaccount `from` on. If `next` is not 0, ask again from there. */
+    ownerAccounts: { input: { owner: t.account, from: t.u16 }, output: accountsOutput },
     /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
     withdrawals: { input: id, output: withdrawalsOutput },
     /** X283: the most that a contract's fund can repay now. */

@@ -67,7 +67,12 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   announced("perpetuals.contracts.*", "tick lot", "`perp contract tick`. Orders end. The lot can only grow, together with a new tick."),
   announced("perpetuals", "contracts.*.initialMargin contracts.*.openInterestCap takerFee makerFee", "`perp contract set`."),
   announced("perpetuals.contracts.*", "settleAt", "A halt, and then `perp contract settle`."),
-  announced("perpetuals.contracts.*", "asset", "The contract is settled, and another is listed."),
+  announced(
+    "perpetuals",
+    "margin lastDay",
+    "`perp contract segregate`: only [from portfolio to segregated](../venue/margin.md#switch-a-running-venue).",
+  ),
+  announced("perpetuals.contracts.*", "asset isolated", "The contract is settled, and another is listed."),
   announced("perpetuals.feeTiers[]", "from taker maker", "See [fee tiers](../venue/perpetuals.md#fee-tiers)."),
   announced("modules.lending", "collateral", "`lend collateral set`. What is taken out gets a cap of 0, and keeps its feed."),
 

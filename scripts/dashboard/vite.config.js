@@ -131,14 +131,14 @@ const withoutPretrade = {
   transform(code, id) {
     // Only hidden pools use this context, to prove a listing.
     if (id.endsWith("/modules/margin/client/context.ts"))
-      return code.replace(
-        /^ {2}(async )?(version|operation|triggerPlacer|#operationOf)\([\s\S]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm,
-        "",
-      );
+      return code.replace(/^ {2}(override )?(async )?(?!constructor)#?\w+\([\s\S]*?\n {2}\}\n|^ {2}readonly entries .*\n/gm, "");
     if (id.endsWith("/client/sender.ts")) return code.replace("createOrderGas(rpc, account.id)", "() => 0");
     if (!id.endsWith("/client/markets/context.ts")) return undefined;
     return code
-      .replace(/^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm, "")
+      .replace(
+        /^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|#checkCatalog|currentCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm,
+        "",
+      )
       .replace(/^( {2}async lookUpMarket\(.*\n)[\s\S]*?\n {2}\}\n/m, "$1return this.lookUp(find, how);}\n")
       .replace(/^ {2}readonly #askPretrade .*\n/m, "");
   },
@@ -179,7 +179,7 @@ function firstLoadChunkOf(id, context, folder) {
 /** Small files that the trading pages and the worker's signing code both load. They compress better together. */
 const TRADING_TERMS = {
   name: "trading-terms",
-  test: /\/(client\/(market_preview|markets\/reduction)|margin\/client\/(earlier_chains|exits|order_terms|terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
+  test: /\/(client\/(market_preview|markets\/reduction)|margin\/client\/(earlier_chains|exits|order_terms|subaccounts|terms|view_parts)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
 };
 
 /** What the pages of trading, the portfolio and options share, for the same reason. */

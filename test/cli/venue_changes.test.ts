@@ -147,6 +147,11 @@ t.test(
     const ran = await apply();
     t.notMatch(ran, "upgrade submit");
     t.match(ran, "feed remove OLD/USD");
+    t.match(ran, /perp contract segregate .*--isolated/s);
+    const switched = structuredClone(venue);
+    delete venue.perpetuals.lastDay;
+    await expectWays(t, "perpetuals.margin: portfolio\nperpetuals.contracts.BTC/USD.isolated: true", ["fixed"]);
+    venue = switched;
     const { json } = await send("two", "perp contract withdraw-fund OLD/USD");
     t.match(json, { amount: "25" });
     t.match(await send("three", `venue approve ${json.announcement.announcement}`), { code: 0 });

@@ -62,6 +62,8 @@ ${each("perpetuals.contracts.BTC/USD", { tick: 0.1, lot: 0.01, initialMargin: "2
 perpetuals.takerFee: 0.05% => perpetuals.contracts.BTC/USD.takerFee
 perpetuals.makerFee: 0.02% => perpetuals.contracts.BTC/USD.makerFee
 perpetuals.contracts.SOL/USD.asset: EUR => perpetuals.contracts.SOL/USD
+perpetuals.contracts.SOL/USD.isolated: true => perpetuals.contracts.SOL/USD
+${each("perpetuals", { margin: "segregated", lastDay: new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10) }, "perpetuals.margin")}
 perpetuals.contracts.TIN/USD.settleAt: 2 => perpetuals.contracts.TIN/USD
 ${each("perpetuals.feeTiers.0", { from: 6_000, taker: "0.02%", maker: "-0.001%" }, "perpetuals.feeTiers")}
 modules.lending.collateral: [{ feed: BTC/USD, market: BTC/USD, haircut: 30% }]`,

@@ -84,6 +84,7 @@ const contract = t.object({
   sizeDecimals: t.u8.describe("a lot is `lot` times 10 to minus this power of the underlying"),
   takerPpm: count,
   makerPpm: signed.describe("negative: a rebate"),
+  isolatedFund: t.optional(count).describe("only if the contract is isolated: the number of its insurance fund"),
 });
 const series = t.object({
   perpetual: count.describe("the market of the perpetual whose `contract` it shares"),

@@ -51,7 +51,7 @@ export interface BridgeCall extends PacketOptions {
 export interface BridgePledge extends PacketOptions {
   /** A whole number of the lots of the voucher's spot market, such as "2 ETH". */
   readonly amount: AmountInput;
-  /** Your margin account on the trading chain. Default: 1. */
+  /** Your margin account on the trading chain. Default: the one that holds your collateral there, as in `lending.post`. */
   readonly subaccount?: number | undefined;
 }
 
@@ -126,7 +126,7 @@ async function collateralOf(
   given: { readonly request: BridgePledge; readonly owner: AccountId; readonly asset: number; readonly units: bigint },
 ) {
   const context = new LendingContext(trading.client);
-  const id = await context.accountOf({ owner: given.owner, subaccount: given.request.subaccount });
+  const id = await context.debtorOf({ owner: given.owner, subaccount: given.request.subaccount });
   const { spot } = await context.collateral(given.asset, (await context.loan(id))?.asset);
   const lots = asInput(() => parseSize(spot, formatUnits(given.units, spot.base.decimals)));
   return { context, id, market: spot.market, lots };

@@ -44,9 +44,12 @@ export function addPledges(parent: Command, ending: Ending): void {
       .argument("<amount>", "a multiple of the lot of the voucher's spot market")
       .argument("<asset>", "as the chain of --node calls it; that may be either end")
       .requiredOption("--bridge <name>", "the bridge")
-      .option("--subaccount <number>", "your margin account on the trading chain (default: 1)")
+      .option("--subaccount <number>", "your margin account on the trading chain (default: the one for collateral)")
       .action(async (decimal: string, asset: string, options: PacketChoice & { readonly subaccount?: string }) => {
-        const subaccount = integerOf(options.subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 1 });
+        const subaccount =
+          options.subaccount === undefined
+            ? undefined
+            : integerOf(options.subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 1 });
         const request = { amount: `${decimal} ${asset}`, subaccount, ...timesOf(options) };
         const { bridge } = await bridgeOf(options, { signsThere: true });
         ending.exitCode = await reportPacket(bridge[name](request), `${done} ${request.amount} over ${options.bridge}`, options, {

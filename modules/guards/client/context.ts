@@ -10,6 +10,9 @@ import { openAccount } from "../../../client/operations.ts";
 import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { MarginContext, unlessOlderNode } from "../../margin/client/context.ts";
+import { isShownWith } from "../../margin/client/subaccounts.ts";
+import { MARGIN_SUBACCOUNT } from "../../margin/client/terms.ts";
 import { guards as api } from "../api.ts";
 import type { DailyLimit } from "../wire/limits.ts";
 import type { Output } from "./views.ts";
@@ -20,7 +23,7 @@ export interface OfOwner {
 }
 
 export interface OfGuarded extends OfOwner {
-  /** Default: the open ones of 0, which is for spot orders, and 1, which is for margin. */
+  /** Default: the open ones of 0, which is for spot orders, 1, which is for margin, and those that products have to themselves. */
   readonly subaccount?: number | undefined;
 }
 
@@ -43,7 +46,10 @@ export class GuardsContext extends MarketsContext {
   /** The subaccounts that are meant and open. `more` are looked at beside the default ones. */
   async guarded({ owner: given, subaccount }: OfGuarded, more: readonly number[] = []): Promise<readonly Guarded[]> {
     const owner = this.ownerOf(given);
-    const numbers = subaccount === undefined ? new Set([0, 1, ...more]) : [wholeNumberOf(subaccount, "subaccount", 2 ** 16)];
+    const numbers =
+      subaccount === undefined
+        ? new Set([0, 1, ...(await this.#productsOf(owner)), ...more])
+        : [wholeNumberOf(subaccount, "subaccount", 2 ** 16)];
     const found = await Promise.all(
       [...numbers].map(async (number) => {
         const id = { owner, subaccount: number };
@@ -52,6 +58,12 @@ export class GuardsContext extends MarketsContext {
       }),
     );
     return found.flat();
+  }
+
+  /** X461: the subaccounts that products have to themselves. A node of an earlier release lists none. */
+  async #productsOf(owner: AccountId): Promise<readonly number[]> {
+    const owned = await new MarginContext(this.client).accountsOf(owner, { from: MARGIN_SUBACCOUNT }).catch(unlessOlderNode);
+    return owned.map(({ subaccount }) => subaccount).filter((subaccount) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
   }
 
   /** Like `guarded`, but throws ClientError "badInput" if there is none. */

@@ -16,7 +16,7 @@ const subaccountField = (about: string) => ({ "--subaccount <number>": { about, 
 
 const ACCOUNT = "64 hex digits, or on a testnet an index";
 const OWNER = { "[owner]": { about: `${ACCOUNT}; default: yours`, parse: resolveAccount, orSigner: true } } as const;
-const SUBACCOUNT = subaccountField("default: 0 (spot) and 1 (margin), where they are open");
+const SUBACCOUNT = subaccountField("default: 0 (spot), 1 (margin) and those of products, where they are open");
 const FUNDS = {
   "<owner>": { about: ACCOUNT, parse: resolveAccount },
   "<amount>": "a decimal in whole units",

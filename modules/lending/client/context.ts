@@ -4,7 +4,8 @@ import { findMarket, findTradedAsset, type MarketInfo, type TradedAsset } from "
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient } from "../../../client/modules/interface.ts";
-import { MarginContext } from "../../margin/client/context.ts";
+import { MarginContext, type OfAnyAccount } from "../../margin/client/context.ts";
+import type { MarginAccountId } from "../../margin/client/views.ts";
 import { lending as api } from "../api.ts";
 import type { Output, StoredCollateral, StoredPool } from "./views.ts";
 
@@ -65,6 +66,11 @@ export class LendingContext extends MarginContext {
   async lender(key: Parameters<ModuleClient<typeof api>["lender"]>[0]): Promise<Output<"lender">> {
     const { value } = orThrow(await this.lending.lender(key), { what: "The shares could not be read" });
     return value ?? { shares: 0n, value: 0, redemptions: [] };
+  }
+
+  /** X460: by default, the subaccount that holds the owner's collateral. */
+  async debtorOf({ owner, subaccount }: OfAnyAccount): Promise<MarginAccountId> {
+    return this.accountOf({ owner, subaccount: await this.chosenBy({ owner, subaccount, for: "collateral" }) });
   }
 
   async loan(id: Parameters<ModuleClient<typeof api>["account"]>[0]): Promise<Output<"account"> | undefined> {

@@ -9,7 +9,17 @@ import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
 import { formatPercent, parsePercent } from "../../../client/units.ts";
-import { keysOf, type MarginRequest, type Moved, openingOf, ownAccount } from "../../margin/client/accounts.ts";
+import {
+  deposit,
+  keysOf,
+  type MarginMove,
+  type MarginRequest,
+  type Moved,
+  move,
+  openingOf,
+  ownAccount,
+  withdraw,
+} from "../../margin/client/accounts.ts";
 import { grainsOf, type OfAnyAccount } from "../../margin/client/context.ts";
 import { capOf } from "../../margin/client/venue.ts";
 import { oracles } from "../../oracles/client/index.ts";
@@ -35,7 +45,7 @@ export interface CollateralTerms extends OperationOptions {
   readonly cap: string;
 }
 
-/** `subaccount` defaults to 1, as in `client.margin`. To borrow, post collateral and call `margin.withdraw`; `margin.deposit` repays. */
+/** `subaccount` defaults to 1 under portfolio margin, and to one for collateral alone under segregated margin. */
 export interface LendingClient {
   pools(): Promise<readonly views.PoolView[]>;
   /** Moves money from the account into a pool, for shares. */
@@ -51,6 +61,11 @@ export interface LendingClient {
   post(request: CollateralRequest): Promise<Moved>;
   /** Moves it back. `amount` may be "all". */
   release(request: CollateralRequest): Promise<Moved>;
+  /** Takes money out of the account that holds the collateral, which owes what it lacks. It goes to your account, or with `to` into
+   *  a margin account, such as "perpetuals". */
+  borrow(request: MarginRequest<{ readonly amount: string; readonly to?: MarginMove["to"] | undefined }>): Promise<Moved>;
+  /** Pays money from your account into the one that holds the collateral. `amount` may be "all", which is the present debt. */
+  repay(request: MarginRequest<{ readonly amount: string }>): Promise<Moved>;
   /** The collateral and the debt of any margin account. Undefined if the subaccount is none. */
   loan(account?: OfAnyAccount): Promise<views.LoanView | undefined>;
 
@@ -84,9 +99,11 @@ export const lending: ClientExtension<"lending", LendingClient> = {
       post: (request) => moveCollateral(context, "post", request),
       release: (request) => moveCollateral(context, "release", request),
       async loan(account = {}) {
-        const stored = await context.loan(await context.accountOf(account));
+        const stored = await context.loan(await context.debtorOf(account));
         return stored && context.lookUp((catalog) => views.loanViewOf(catalog, stored));
       },
+      borrow: (request) => borrow(context, request),
+      repay: (request) => repay(context, request),
       setCollateral: (terms) => setCollateral(context, terms),
       async lowerCap(change) {
         checkKeys(change, ["asset", "cap", ...SEND_KEYS], 'lowerCap({ asset: "ETH", cap: "100000" })');
@@ -132,7 +149,7 @@ async function redeem(context: LendingContext, request: LendingRequest): Promise
 async function moveCollateral(context: LendingContext, name: "post" | "release", request: CollateralRequest): Promise<Moved> {
   checkKeys(request, keysOf("amount", "asset"), `${name}({ amount: "2", asset: "ETH" })`);
   const { amount, asset, subaccount, ...how } = request;
-  const id = ownAccount(context, subaccount);
+  const id = ownAccount(context, await context.chosenBy({ subaccount, for: "collateral" }));
   const loan = await context.loan(id);
   const { spot } = await context.collateral(asset, loan?.asset);
   const text = (lots: number): string => `${formatSize(spot, lots)} ${spot.base.symbol}`;
@@ -143,6 +160,22 @@ async function moveCollateral(context: LendingContext, name: "post" | "release",
   const base = spot.base.asset;
   const opening = name === "post" ? await openingOf(context, id) : await ownOpening(context.client, { asset: base, signal: how.signal });
   return { ...(await context.send([...opening, operation], { ...how, debits: name === "post" ? [base] : [] })), amount: text(lots) };
+}
+
+async function borrow(context: LendingContext, request: Parameters<LendingClient["borrow"]>[0]): Promise<Moved> {
+  checkKeys(request, keysOf("amount", "to"), 'borrow({ amount: "1000" })');
+  const { to, ...rest } = request;
+  const taken = { ...rest, for: "collateral" };
+  return to === undefined ? await withdraw(context, taken) : await move(context, { ...taken, to });
+}
+
+async function repay(context: LendingContext, request: Parameters<LendingClient["repay"]>[0]): Promise<Moved> {
+  checkKeys(request, keysOf("amount"), 'repay({ amount: "all" })');
+  const id = ownAccount(context, await context.chosenBy({ subaccount: request.subaccount, for: "collateral" }));
+  const loan = await context.loan(id);
+  if (loan === undefined || loan.debt === 0) throw inputError(`Subaccount ${id.subaccount} has no debt.`);
+  const { debt } = await context.lookUp((catalog) => views.loanViewOf(catalog, loan));
+  return deposit(context, { ...request, subaccount: id.subaccount, amount: request.amount === "all" ? debt : request.amount });
 }
 
 async function setCollateral(context: LendingContext, terms: CollateralTerms): Promise<Governed> {

@@ -55,12 +55,32 @@ export const commands: ModuleCommands = {
       run: (client, { account: owner, asset }) => client.lender({ owner, asset }),
       text: describeLender,
     }),
+    "lend borrow": send({
+      about: "borrow against your collateral, into your account or as margin",
+      input: {
+        "<amount>": "a decimal in the pool's asset",
+        ...OWN,
+        "--to <product>": "use it as margin for perpetuals, options, or a perpetual's symbol",
+      },
+      examples: ["lend borrow 1000 --from 1", "lend borrow 1000 --to perpetuals --from 1"],
+      run: (client, { subaccount, amount, to }) => client.borrow({ subaccount, amount, to, prove: false }),
+      text: ({ amount }, { to }) => `borrowed ${amount}${to === undefined ? "" : ` as margin for ${to}`}`,
+      json: ["amount"],
+    }),
+    "lend repay": send({
+      about: "repay a debt from your account",
+      input: { "<amount>": "a decimal in the pool's asset, or all", ...OWN },
+      examples: ["lend repay all --from 1"],
+      run: (client, { subaccount, amount }) => client.repay({ subaccount, amount, prove: false }),
+      text: ({ amount }) => `repaid ${amount}`,
+      json: ["amount"],
+    }),
     "lend collateral": {
       about: "post other assets as margin, and borrow against them",
       examples: [
         "lend collateral list",
         "lend collateral post 2 ETH --from 1",
-        "perp withdraw 1000 --from 1",
+        "lend borrow 1000 --from 1",
         "lend collateral status --from 1",
       ],
     },
@@ -71,7 +91,7 @@ export const commands: ModuleCommands = {
       text: describeCollateral,
     }),
     "lend collateral post": send({
-      about: "move an asset from your account into a margin account; `perp withdraw` then borrows",
+      about: "move an asset from your account into a margin account; `lend borrow` then borrows against it",
       input: { "<amount>": "a multiple of the spot market's lot", ...ASSET, ...OWN },
       examples: ["lend collateral post 2 ETH --from 1"],
       run: (client, { subaccount, amount, asset }) => client.post({ subaccount, amount, asset, prove: false }),
@@ -93,7 +113,9 @@ export const commands: ModuleCommands = {
       async run(client, { account: owner, subaccount }) {
         const loan = await client.loan({ owner, subaccount });
         if (loan !== undefined) return loan;
-        throw usageFailure(`subaccount ${subaccount} is no margin account; see: sealstone lend collateral post --help`);
+        throw usageFailure(
+          `${subaccount === undefined ? "no collateral is posted" : `subaccount ${subaccount} is no margin account`}; see: sealstone lend collateral post --help`,
+        );
       },
       text: describeLoan,
     }),

@@ -4,6 +4,7 @@ import type { Catalog } from "../../../client/catalog.ts";
 import { EVENTS_READ, eventsReaderOf, type Notification, stampOf } from "../../../client/dashboard/notifications.ts";
 import { sizeText } from "../../../client/dashboard/units.ts";
 import { t } from "../../../types/schema/index.ts";
+import { isShownWith } from "../../margin/client/subaccounts.ts";
 import { cashText } from "../../markets/panel/numbers.ts";
 
 export const readSales = eventsReaderOf(t.object({ subaccount: t.u16, market: t.u32, lots: t.u32, grains: t.u64 }));
@@ -25,7 +26,7 @@ export const eventsPathOf = (name: "collateralSold" | "collateralSeized", owner:
   `/v1/modules/lending/events/${name}?where.owner=${owner}&count=${EVENTS_READ}`;
 
 export function collateralNotificationsOf({ markets, traded }: Catalog, subaccount: number, { sales, seizures }: Events): Notification[] {
-  const isOwn = ({ fields }: { readonly fields: { readonly subaccount: number } }): boolean => fields.subaccount === subaccount;
+  const isOwn = ({ fields }: { readonly fields: { readonly subaccount: number } }): boolean => isShownWith(fields.subaccount, subaccount);
   const sold = runsOf(sales.filter(isOwn)).map((run): Notification => {
     const market = markets.find((each) => each.market === run[0].fields.market);
     const sumOf = (name: "lots" | "grains"): number => run.reduce((sum, { fields }) => sum + fields[name], 0);

@@ -9,7 +9,7 @@ import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
 import { t } from "../../../types/schema/index.ts";
-import { MARGIN_SUBACCOUNT as subaccount } from "../../margin/client/terms.ts";
+import { useSubaccountOf } from "../../margin/panel/screen/use_accounts.ts";
 import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
 import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx";
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
@@ -34,6 +34,7 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
   const who = useStore(trader);
   useEffect(() => (testnetId === undefined ? undefined : restoreTrader(testnetId)), [testnetId]);
   const activity = useActivity();
+  const subaccount = useSubaccountOf({ node, owner: who?.account }, "collateral");
   const lender = useQuery(node, who && `lending/queries/lender?owner=${who.account}&asset=${quote.asset}`, readLender);
   const stored = useQuery(node, who && `lending/queries/account?owner=${who.account}&subaccount=${subaccount}`, readLoan);
   const loan = stored?.asset === quote.asset ? loanViewOf(catalog, stored) : undefined;
@@ -68,7 +69,7 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
               ["Maintenance margin", fundsIn(quote, loan?.maintenanceMargin ?? "0")],
             ]}
           />
-          <Forms quote={quote} spots={spots} lender={lender} send={send} />
+          <Forms quote={quote} spots={spots} lender={lender} subaccount={subaccount} send={send} />
         </>
       )}
       <Status done={activity.done} />
@@ -78,10 +79,11 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
 
 interface FormsProps extends Pick<OwnProps, "quote" | "spots"> {
   readonly lender: Output<"lender"> | null | undefined;
+  readonly subaccount: number;
   readonly send: (actOf: () => LendingAct) => void;
 }
 
-function Forms({ quote, spots, lender, send }: FormsProps) {
+function Forms({ quote, spots, lender, subaccount, send }: FormsProps) {
   const { asset, symbol } = quote;
   const redeem = (amount: string): LendingAct => {
     if (!lender || lender.shares === 0n) throw new InputError("you have no shares of this pool");

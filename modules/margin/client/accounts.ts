@@ -7,19 +7,32 @@ import { notSent } from "../../../client/markets/orders.ts";
 import { checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
-import { grainsOf, grainsOrZeroOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
+import {
+  type ForPurpose,
+  grainsOf,
+  grainsOrZeroOf,
+  type MarginContext,
+  type OfMarginAccount,
+  type PurposeName,
+  subaccountOf,
+} from "./context.ts";
 import type { MarginAccountId } from "./views.ts";
 
 export type MarginRequest<Fields = unknown> = Fields & OfMarginAccount & OperationOptions;
 export type MarginMode = "cross" | "isolated";
 
-export interface MarginDeposit extends OfMarginAccount, OperationOptions {
+export interface MarginDeposit extends OfMarginAccount, ForPurpose, OperationOptions {
   readonly amount: string;
   /** Default: that of the account, or the one in which all contracts are quoted. */
   readonly asset?: string | number | undefined;
   /** Sets the mode too. A new account is "cross" by default. */
   readonly mode?: MarginMode | undefined;
 }
+
+export type MarginWithdrawal = MarginRequest<ForPurpose & { readonly amount: string }>;
+
+/** `to` is the number of a subaccount, or what the margin is for. `for` names the source. */
+export type MarginMove = MarginWithdrawal & { readonly to: number | PurposeName; readonly mode?: MarginMode | undefined };
 
 /** `amount` has its symbol, as in "500 USD". */
 export type Moved = Receipt & { readonly amount: string };
@@ -32,9 +45,9 @@ export function ownAccount(context: MarginContext, subaccount: number | undefine
 }
 
 export async function deposit(context: MarginContext, request: MarginDeposit): Promise<Moved> {
-  checkKeys(request, keysOf("amount", "asset", "mode"), 'deposit({ amount: "1000" })');
-  const { amount, asset: name, mode, subaccount: given, ...how } = request;
-  const id = ownAccount(context, given);
+  checkKeys(request, keysOf("amount", "asset", "mode", "for"), 'deposit({ amount: "1000" })');
+  const { amount, asset: name, mode, subaccount: given, for: purpose, ...how } = request;
+  const id = ownAccount(context, await context.chosenBy({ subaccount: given, for: purpose }));
   const { operations } = context.module;
   const setting = mode === undefined ? [] : [operations.setMode({ subaccount: id.subaccount, mode: modeOf(mode) })];
   const asset = await context.asset(name ?? (await context.health(id))?.asset);
@@ -44,10 +57,10 @@ export async function deposit(context: MarginContext, request: MarginDeposit): P
   return { ...receipt, amount: `${formatGrains(asset, grains)} ${asset.symbol}` };
 }
 
-export async function withdraw(context: MarginContext, request: MarginRequest<{ readonly amount: string }>): Promise<Moved> {
-  checkKeys(request, keysOf("amount"), 'withdraw({ amount: "500" })');
-  const { amount, subaccount: given, ...how } = request;
-  const id = ownAccount(context, given);
+export async function withdraw(context: MarginContext, request: MarginWithdrawal): Promise<Moved> {
+  checkKeys(request, keysOf("amount", "for"), 'withdraw({ amount: "500" })');
+  const { amount, subaccount: given, for: purpose, ...how } = request;
+  const id = ownAccount(context, await context.chosenBy({ subaccount: given, for: purpose }));
   const { quote, withdrawable, equity } = await context.funded(id);
   const money = (grains: number): string => `${formatGrains(quote, grains)} ${quote.symbol}`;
   const grains = amount === "all" ? withdrawable : grainsOf(quote, amount, "amount");
@@ -61,13 +74,14 @@ export async function withdraw(context: MarginContext, request: MarginRequest<{ 
   return { ...receipt, amount: money(grains) };
 }
 
-export async function move(
-  context: MarginContext,
-  request: MarginRequest<{ readonly amount: string; readonly to: number; readonly mode?: MarginMode | undefined }>,
-): Promise<Moved> {
-  checkKeys(request, keysOf("amount", "to", "mode"), 'move({ amount: "500", to: 2 })');
-  const { amount, to, mode, subaccount: given, ...how } = request;
-  const id = ownAccount(context, given);
+export async function move(context: MarginContext, request: MarginMove): Promise<Moved> {
+  checkKeys(request, keysOf("amount", "to", "mode", "for"), 'move({ amount: "500", to: 2 })');
+  const { amount, to: target, mode, subaccount: given, for: purpose, ...how } = request;
+  const id = ownAccount(context, await context.chosenBy({ subaccount: given, for: purpose }));
+  // "2" could be meant as a subaccount or as a market.
+  const isNamed = typeof target === "string" && !/^\s*\d+\s*$/.test(target);
+  const to = isNamed ? await context.subaccountFor(target) : (target as number);
+  if (isNamed && to === id.subaccount) throw inputError(`Subaccount ${to} serves as margin for ${target} already, so nothing has to move.`);
   const other = ownAccount(context, subaccountOf(to, "to"));
   const { operations } = context.module;
   const setting = mode === undefined ? [] : [operations.setMode({ subaccount: to, mode: modeOf(mode) })];

@@ -17,7 +17,7 @@ import { type Entry, placedOfOrder, placedOfTrigger, type StoredTrigger, storedT
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
 import { cancelTriggerOf, EMPTY_ACCOUNT, type Operations, planChange, planPlacement } from "./planner.ts";
 import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
-import { type BracketTerms, bracketOf, checkStopLoss } from "./terms.ts";
+import { type BracketTerms, bracketOf, checkStopLoss, MARGIN_SUBACCOUNT } from "./terms.ts";
 import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
 
 export interface PerpetualOrder extends Omit<MarginOrder, "size">, Sizing, BracketTerms {}
@@ -158,10 +158,17 @@ async function stateOf(
   const { market, stored: contract } = await context.contract(name);
   const [book, health, fees] = await Promise.all([
     readBook(context, market.market),
-    account && context.health(account),
-    account && feeTiersOf(context, account),
+    account && context.healthForOrder(account),
+    account && feesForOrder(context, account),
   ]);
   return { market, contract, health, book, fees };
+}
+
+/** CL47: no request names an isolated contract's subaccount, so its orders are sized as if it had no volume. */
+async function feesForOrder(context: MarginContext, account: MarginAccountId): ReturnType<typeof feeTiersOf> {
+  if (account.subaccount === MARGIN_SUBACCOUNT || !(await context.showsMarket(account.subaccount))) return feeTiersOf(context, account);
+  const fees = await feeTiersOf(context, { ...account, subaccount: MARGIN_SUBACCOUNT });
+  return fees && { ...fees, volume: 0 };
 }
 
 const optionalDecimalOf = (value: string | undefined, name: string): string | undefined =>
@@ -189,7 +196,7 @@ const oppositeMessage = ({ symbol }: MarketInfo, held: number): string =>
 
 /** The open orders that this request cancels, and whose bracket the chain does not know. Undefined if there is none. */
 async function findEntries(context: MarginContext, { id, market: name, subaccount }: CancelRequest) {
-  const account = await context.accountOf({ subaccount });
+  const account = await context.accountOf({ subaccount, market: name });
   const { triggers = [] } = (await context.health(account)) ?? {};
   if (!triggers.some(mayBeUnlinkedExit)) return undefined;
   const market = name === undefined ? undefined : (await context.market(name)).market;

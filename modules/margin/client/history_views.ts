@@ -5,7 +5,8 @@ import { valueOfLots } from "../../../client/markets/history_views.ts";
 import { formatUnits } from "../../../client/units.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import type { ContractHour, EndedTrigger, FillKind, FundingPayment, MarginFill } from "../wire/history_routes.ts";
-import { optionsViewOf, type TriggerView } from "./views.ts";
+import { optionsViewOf } from "./view_parts.ts";
+import type { TriggerView } from "./views.ts";
 
 type OfContract = Pick<TriggerView, "market" | "symbol">;
 

@@ -1,44 +1,48 @@
 /** `createClient(…).use(margin)`: perpetuals in symbols and decimals. The methods throw ClientError. Receipts and `provePosition` are
  *  proven; all else that is read is one node's word (CL6). */
 
-import { findMarket } from "../../../client/catalog.ts";
 import type { Amendment } from "../../../client/markets/amend.ts";
 import { type CancelAfterRequest, type CancelAfterResult, cancelAfter } from "../../../client/markets/cancel_after.ts";
 import type { MarketName } from "../../../client/markets/context.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "../../../client/markets/iceberg.ts";
 import type { CancelRequest } from "../../../client/markets/orders.ts";
 import { type QuoteRequest, type QuoteResult, quote } from "../../../client/markets/quotes.ts";
-import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
+import type { OpenOrderView } from "../../../client/markets/views.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import type { ModuleClient, ProvableReceipt, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import { joinable } from "../../../client/modules/turns.ts";
 import type { margin as api } from "../api.ts";
-import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
+import type { MarginDeposit, MarginMode, MarginMove, MarginRequest, MarginWithdrawal, Moved } from "./accounts.ts";
 import * as accounts from "./accounts.ts";
 import * as brackets from "./brackets.ts";
-import { MarginContext, type OfAnyAccount } from "./context.ts";
+import { type ForPurpose, MarginContext, type OfAnyAccount, type PurposeName } from "./context.ts";
 import { type FeesClient, feesClientOf } from "./fees.ts";
 import { type MarginHistoryClient, marginHistoryClientOf } from "./history.ts";
 import * as orders from "./orders.ts";
+import * as owned from "./owned.ts";
 import type { PositionPreview } from "./preview.ts";
 import { type ProfitsClient, profitsClientOf } from "./profits.ts";
 import * as reads from "./reads.ts";
 import { type RepaymentsClient, repaymentsClientOf } from "./repayments.ts";
+import { type SegregationClient, segregationClientOf } from "./segregation.ts";
 import { type ContractsClient, contractsClientOf } from "./venue.ts";
 import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
 
-/** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1 everywhere. */
-export interface MarginClient extends ContractsClient, ProfitsClient, RepaymentsClient, FeesClient, MarginHistoryClient {
+/** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1, and for an isolated
+ *  contract to one of its own. `positions`, `orders`, `notices`, cancels and amendments look in all of these. */
+export interface MarginClient extends ContractsClient, SegregationClient, ProfitsClient, RepaymentsClient, FeesClient, MarginHistoryClient {
   /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
   contracts(): Promise<readonly ContractView[]>;
   contract(market: MarketName): Promise<ContractView>;
 
+  /** The number of the subaccount that holds this by default. */
+  subaccountFor(purpose: PurposeName, options?: Pick<OfAnyAccount, "owner">): Promise<number>;
   /** Moves money from the account into a margin account, and opens that if it is new. */
   deposit(deposit: MarginDeposit): Promise<Moved>;
   /** `amount` may be "all", which is what `health` calls withdrawable. */
-  withdraw(withdrawal: MarginRequest<{ readonly amount: string }>): Promise<Moved>;
+  withdraw(withdrawal: MarginWithdrawal): Promise<Moved>;
   /** Moves margin to another subaccount of the same owner, and opens that if it is new. `mode` sets the mode of that one. */
-  move(move: MarginRequest<{ readonly amount: string; readonly to: number; readonly mode?: MarginMode | undefined }>): Promise<Moved>;
+  move(move: MarginMove): Promise<Moved>;
   /** An isolated account has at most one position, so that position can lose only what this account holds. */
   setMode(change: MarginRequest<{ readonly mode: MarginMode }>): Promise<Receipt>;
   /** Lets collateral calls take up to `limit` in all from the free money of the spot subaccount `source` (default: 0). "0" ends that. */
@@ -71,13 +75,15 @@ export interface MarginClient extends ContractsClient, ProfitsClient, Repayments
   cancelTrigger(trigger: MarginRequest<{ readonly id: number }>): Promise<Receipt>;
 
   /** Equity, margin, positions and triggers of any margin account. Undefined if the subaccount is none. */
-  health(account?: OfAnyAccount): Promise<HealthView | undefined>;
-  positions(account?: OfAnyAccount): Promise<readonly PositionView[]>;
+  health(account?: OfAnyAccount & ForPurpose): Promise<HealthView | undefined>;
+  /** All margin accounts of an owner. A node of release 0.5.0 cannot list them. */
+  accounts(options?: Pick<OfAnyAccount, "owner">): Promise<readonly owned.MarginAccountView[]>;
+  positions(account?: OfAnyAccount): Promise<readonly owned.Located<PositionView>[]>;
   /** A position, or that there is none, and the contract's terms, verified against a state root that the validators certified. */
   provePosition(position: OfAnyAccount & ReadOptions & { readonly market: MarketName }): Promise<reads.ProvenPosition>;
-  orders(account?: OfAnyAccount): Promise<readonly OpenOrderView[]>;
+  orders(account?: OfAnyAccount): Promise<readonly owned.Located<OpenOrderView>[]>;
   /** The latest collateral calls, top-ups, liquidations and closes without an order, the newest first. */
-  notices(account?: OfAnyAccount): Promise<readonly reads.MarginNotice[]>;
+  notices(account?: OfAnyAccount): Promise<readonly owned.Located<reads.MarginNotice>[]>;
 
   /** The accounts that are open to takeover, the least healthy first. `count` is at most 1,000; default: 20. */
   takeovers(options?: { readonly count?: number | undefined }): Promise<readonly AccountAtRisk[]>;
@@ -103,12 +109,14 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     const context = new MarginContext(client);
     return {
       ...contractsClientOf(context),
+      ...segregationClientOf(context),
       ...profitsClientOf(context),
       ...repaymentsClientOf(context),
       ...feesClientOf(context),
       ...marginHistoryClientOf(context),
       contracts: () => reads.contracts(context),
       contract: (name) => context.contract(name).then(({ market, stored }) => contractViewOf(market, stored)),
+      subaccountFor: (purpose, { owner } = {}) => context.subaccountFor(purpose, owner),
       deposit: (request) => accounts.deposit(context, request),
       withdraw: (request) => accounts.withdraw(context, request),
       move: (request) => accounts.move(context, request),
@@ -126,24 +134,21 @@ export const margin: ClientExtension<"margin", MarginClient> = {
         "order",
         asEntry(context, (order: brackets.PerpetualOrder) => brackets.placePerpetual(context, "sell", order)),
       ),
-      amend: asEntry(context, (change) => brackets.amendPerpetual(context, change)),
+      amend: asEntry(context, async (change) => brackets.amendPerpetual(context, await owned.whereOpen(context, "order", change))),
       close: joinable(session, "order", (order) => orders.close(context, order)),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
       quote: joinable(session, "quote", (request) => quote(context, request)),
-      cancel: (request) => brackets.cancelWithBrackets(context, request),
-      cancelAfter: (deadline) => cancelAfter(context, deadline),
+      cancel: (request = {}) => cancel(context, request),
+      cancelAfter: (deadline = {}) => owned.inEvery(context, deadline, (each) => cancelAfter(context, each)),
       trigger: (request) => orders.trigger(context, request),
-      amendTrigger: (request) => orders.amendTrigger(context, request),
-      cancelTrigger: (request) => orders.cancelTrigger(context, request),
+      amendTrigger: async (request) => orders.amendTrigger(context, await owned.whereOpen(context, "trigger", request)),
+      cancelTrigger: (request) => owned.cancelWhereOpen(context, "trigger", request, (each) => orders.cancelTrigger(context, each)),
       health: (account) => reads.health(context, account),
-      positions: async (account) => (await reads.health(context, account))?.positions ?? [],
+      accounts: (options) => owned.accounts(context, options),
+      positions: (account) => owned.positions(context, account),
       provePosition: (request) => reads.provePosition(context, request),
-      async orders(account = {}) {
-        const { owner, subaccount: number } = await context.accountOf(account);
-        const { orders: open = [] } = (await context.subaccount({ owner, number })) ?? {};
-        return context.lookUp((catalog) => open.map((each) => openOrderViewOf(findMarket(catalog, each.market), each)));
-      },
-      notices: (account) => reads.notices(context, account),
+      orders: (account) => owned.orders(context, account),
+      notices: (account) => owned.notices(context, account),
       takeovers: ({ count } = {}) => reads.takeovers(context, count),
       takeOver: (request) => orders.takeOver(context, request),
       takeFromFund: (request) => orders.takeFromFund(context, request),
@@ -154,6 +159,11 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     };
   },
 };
+
+async function cancel(context: MarginContext, request: CancelRequest): Promise<ProvableReceipt> {
+  const send = (each: CancelRequest) => brackets.cancelWithBrackets(context, each);
+  return "id" in Object(request) ? owned.cancelWhereOpen(context, "order", request, send) : owned.inEvery(context, request, send);
+}
 
 /** OM16: notes a call that may encrypt an order, so that a trigger waits for it. */
 function asEntry<Request extends Pick<orders.MarginOrder, "sealed" | "mode">, Result>(

@@ -20,8 +20,9 @@ import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "
 import { FOR_AMENDING, hasTriggerOptions } from "./earlier_chains.ts";
 import { placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import { cancelTriggerOf, planChange, planPlacement } from "./planner.ts";
+import { isolatedIn } from "./subaccounts.ts";
 import { amendedTriggerOf, BRACKET_ID_FIRST, type TriggerAmendment, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
-import { type TriggerView, triggerViewOf } from "./views.ts";
+import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
 import { awaitEntries, dropWaiting } from "./waiting_triggers.ts";
 
 export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
@@ -150,7 +151,7 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const version = await context.version();
   checkOptions(terms, version);
   if (rests === true) await requireFeature(context, "restingTriggers", "A trigger whose remainder rests");
-  const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount })]);
+  const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount, market: name })]);
   const { positions, triggers } = await context.funded(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   if (followsPosition === true && size !== undefined && position !== 0)
@@ -234,8 +235,15 @@ export async function takeOver(context: MarginContext, request: Takeover): Promi
   const { target, share = "100%", subaccount: given, ...how } = request;
   const from = { owner: idOf(target?.owner, "target.owner"), target: subaccountOf(target.subaccount, "target.subaccount") };
   const sharePpm = /^\s*100(\.0*)?\s*%\s*$/.test(share) ? WHOLE_SHARE_PPM : asInput(() => parsePercent(share, "a share that is not all"));
-  const { subaccount } = await context.accountOf({ subaccount: given });
+  const market = given === undefined ? await isolatedMarketOf(context, { owner: from.owner, subaccount: from.target }) : undefined;
+  const { subaccount } = await context.accountOf({ subaccount: given, market });
   return context.send([context.module.operations.takeOver({ subaccount, ...from, sharePpm })], { ...how, urgent: true });
+}
+
+/** X424: what an account holds of an isolated contract goes to the taker's subaccount for that contract. */
+async function isolatedMarketOf(context: MarginContext, target: MarginAccountId): Promise<number | undefined> {
+  const { markets } = await context.currentCatalog();
+  return isolatedIn(markets).length === 0 ? undefined : (await context.health(target))?.positions[0]?.market;
 }
 
 export async function takeFromFund(
@@ -248,7 +256,7 @@ export async function takeFromFund(
   const named = context.lookUpMarket(name, ({ markets }) =>
     findMarket({ markets: markets.filter(({ isContract }) => isContract) }, name, "perpetual"),
   );
-  const [market, { subaccount }] = await Promise.all([named, context.accountOf({ subaccount: given })]);
+  const [market, { subaccount }] = await Promise.all([named, context.accountOf({ subaccount: given, market: name })]);
   const lots = asInput(() => parseSize(market, decimalOf(size, "size")));
   return context.send([context.module.operations.takeFromFund({ subaccount, market: market.market, size: lots })], how);
 }

@@ -10,7 +10,8 @@ import type { Side } from "../../../types/markets/markets.ts";
 import { PAGE_COUNT_MAX } from "../../../types/rpc/module_routes.ts";
 import { oracles } from "../../oracles/api.ts";
 import { LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
-import type { MarginContext, OfAnyAccount } from "./context.ts";
+import type { ForPurpose, MarginContext, OfAnyAccount } from "./context.ts";
+import { needsPortfolioMargin } from "./subaccounts.ts";
 import * as views from "./views.ts";
 
 export interface RiskView {
@@ -66,11 +67,21 @@ export async function contracts(context: MarginContext, asset?: number): Promise
   return context.lookUp((catalog) => stored.map((each) => views.contractViewOf(findMarket(catalog, each.market), each)));
 }
 
-export async function health(context: MarginContext, given: OfAnyAccount = {}): Promise<views.HealthView | undefined> {
-  checkKeys(given, ["owner", "subaccount"], "health({ subaccount: 2 })");
-  const id = await context.accountOf(given);
+export async function health(context: MarginContext, given: OfAnyAccount & ForPurpose = {}): Promise<views.HealthView | undefined> {
+  checkKeys(given, ["owner", "subaccount", "for"], "health({ subaccount: 2 })");
+  const id = await context.accountOf({ owner: given.owner, subaccount: await context.chosenBy(given) });
   const stored = await context.health(id);
-  return stored && context.lookUp((catalog) => views.healthViewOf(catalog, id, stored));
+  return (
+    stored && { ...(await context.lookUp((catalog) => views.healthViewOf(catalog, id, stored))), ...(await lastDayOf(context, stored)) }
+  );
+}
+
+/** X462: the last day of a switch, for an account that it concerns. */
+export async function lastDayOf(
+  context: MarginContext,
+  { products }: views.Output<"health">,
+): Promise<Pick<views.HealthView, "lastDayMs">> {
+  return (needsPortfolioMargin(products) ? await context.segregation() : undefined) ?? {};
 }
 
 export async function provePosition(
@@ -79,7 +90,7 @@ export async function provePosition(
 ): Promise<ProvenPosition> {
   checkKeys(request, ["market", "owner", "subaccount", "minHeight", "signal"], 'provePosition({ market: "BTC-PERP" })');
   const { market: name, owner, subaccount, ...how } = request;
-  const [market, id] = await Promise.all([context.market(name), context.accountOf({ owner, subaccount })]);
+  const [market, id] = await Promise.all([context.market(name), context.accountOf({ owner, subaccount, market: name })]);
   const { value, height, header } = orThrow(await context.module.positions.prove({ ...id, market: market.market }, how), PROOF);
   await proveListing(context, market, { minHeight: height, signal: how.signal });
   const { long = 0, short = 0, cost = 0 } = value ?? {};

@@ -20,10 +20,11 @@ import {
   SIZE_DECIMALS_MAX,
 } from "../wire/contracts.ts";
 import { parseMakerFee } from "../wire/fee_tiers.ts";
-import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
+import { flagOf, grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
 import { settlementOf, tickChangeOf } from "./delisting.ts";
 import { type FundWithdrawal, withdrawFund } from "./fund_withdrawal.ts";
 import { proveListing, READ } from "./reads.ts";
+import { requireUpgrades } from "./segregation.ts";
 import type { StoredContract } from "./views.ts";
 
 /** What the venue can change later. Rates are percentages such as "10%". */
@@ -46,6 +47,8 @@ export interface NewContract extends ContractTerms, OperationOptions {
   /** The step of prices, such as "0.5", and of sizes, such as "0.001". */
   readonly tick: string;
   readonly lot: string;
+  /** An account that holds it can hold nothing else, so its losses reach no other contract's fund. It never changes. */
+  readonly isolated?: boolean | undefined;
 }
 
 type OfContract<Fields = unknown> = Fields & { readonly market: MarketName } & OperationOptions;
@@ -132,8 +135,13 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
 }
 
 async function openContract(context: MarginContext, request: NewContract): Promise<Governed> {
-  checkKeys(request, ["feed", "asset", "tick", "lot", ...TERMS_KEYS], 'openContract({ feed: "BTC/USD", tick: "0.5", lot: "0.001" })');
-  const { feed: symbol, asset, tick, lot, initialRate, cap, takerFee, makerFee, ...how } = request;
+  checkKeys(
+    request,
+    ["feed", "asset", "tick", "lot", "isolated", ...TERMS_KEYS],
+    'openContract({ feed: "BTC/USD", tick: "0.5", lot: "0.001" })',
+  );
+  const { feed: symbol, asset, tick, lot, isolated, initialRate, cap, takerFee, makerFee, ...how } = request;
+  if (flagOf(isolated, "isolated") === true) await requireUpgrades(context, "An isolated contract");
   const steps = { tick: decimalOf(tick, "tick"), lot: decimalOf(lot, "lot") };
   const others = await context.contracts();
   const feed = await feedOf(context, symbol);
@@ -144,7 +152,7 @@ async function openContract(context: MarginContext, request: NewContract): Promi
     ...listingOf(steps, { quote, feed }),
     ...termsOf({ initialRate, cap, takerFee, makerFee }, { before: DEFAULT_TERMS, quote, feed, others }),
   }));
-  return govern(context.client, context.module.operations.openContract(fields), how);
+  return govern(context.client, context.module.operations[isolated === true ? "openIsolatedContract" : "openContract"](fields), how);
 }
 
 async function setTick(context: MarginContext, request: Parameters<ContractsClient["setTick"]>[0]): Promise<Governed> {

@@ -10,13 +10,16 @@ import {
   formatSize,
   type MarketInfo,
 } from "../../../client/catalog.ts";
-import { formatPercent, formatSteps, stepOfDecimals } from "../../../client/units.ts";
+import { formatPercent } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { margin } from "../api.ts";
 import { DISTANCE_BANDS_PPM } from "../wire/contracts.ts";
-import type { SomeTriggerOptions } from "../wire/trigger_options.ts";
+import type { Product } from "../wire/query_outputs.ts";
+import { entryPriceOf, optionsViewOf, ratioOf } from "./view_parts.ts";
+
+export { entryPriceOf, optionsViewOf, TRIGGER_WORDS } from "./view_parts.ts";
 
 export type Output<Name extends keyof typeof margin.queries> = InferShape<(typeof margin.queries)[Name]["output"]>;
 export type StoredContract = Output<"contracts">["contracts"][number];
@@ -41,6 +44,8 @@ export interface ContractView extends OfContract, Readonly<Record<"base" | "quot
   readonly status: "live" | "auctions" | "stale" | "grace" | "halted" | "settling";
   /** Present while it is "halted", but has a valid index and accepts quotes and post-only orders. */
   readonly acceptsMakers?: true;
+  /** Present if an account that holds it can hold nothing else. It then has a subaccount of its own by default. */
+  readonly isIsolated?: true;
   /** Present while one tick is more than a tenth of the maintenance rate. Orders may then only reduce positions. */
   readonly isTickTooCoarse?: true;
   /** Present while it is halted: the prices at which the venue can settle it. */
@@ -95,6 +100,10 @@ export interface HealthView extends MarginAccountId {
   /** The symbol of the asset in which all amounts are. */
   readonly asset: string;
   readonly mode: "cross" | "isolated" | "fund";
+  /** Present under segregated margin: what it holds. "portfolioSeries" are futures and options from before the venue's switch. */
+  readonly products?: readonly Product[];
+  /** Present if it still needs portfolio margin after a switch. From then on, those series are settled and a debtor's positions closed. */
+  readonly lastDayMs?: number;
   /** called: a collateral call is open. liquidating: equity is below maintenance margin. openToTakeover: it is below two thirds of that. */
   readonly status: "healthy" | "called" | "liquidating" | "openToTakeover";
   readonly equity: string;
@@ -133,11 +142,6 @@ export interface RiskBand {
 const nameOf = ({ market, symbol }: MarketInfo): OfContract => ({ market, symbol });
 const priceIn = (market: MarketInfo, ticks: number): string | undefined => (ticks === 0 ? undefined : formatPrice(market, ticks));
 const worthOf = ({ tickValue }: MarketInfo, lots: number, ticks: number): bigint => BigInt(lots) * BigInt(ticks) * BigInt(tickValue);
-const ratioOf = (dividend: number, divisor: number): string | undefined =>
-  divisor <= 0 ? undefined : formatSteps((100n * BigInt(dividend)) / BigInt(divisor), stepOfDecimals(2));
-
-export const entryPriceOf = (market: MarketInfo, { cost, size }: Readonly<Record<"cost" | "size", number>>): string =>
-  formatPrice(market, cost / market.tickValue / Math.abs(size));
 
 export function contractViewOf(market: MarketInfo, contract: StoredContract): ContractView {
   const { base, quote, tickSize: tick, lotSize: lot, minimum } = market;
@@ -151,6 +155,7 @@ export function contractViewOf(market: MarketInfo, contract: StoredContract): Co
     quote: quote.symbol,
     status,
     ...(contract.isPostOnly === true && contract.status === "live" && { acceptsMakers: true }),
+    ...(contract.isIsolated === true && { isIsolated: true }),
     ...(contract.isTickTooCoarse === true && { isTickTooCoarse: true }),
     ...(contract.settlementRange && {
       settlementRange: { low: formatPrice(market, contract.settlementRange.low), high: formatPrice(market, contract.settlementRange.high) },
@@ -189,13 +194,6 @@ function positionViewOf(market: MarketInfo, position: StoredHealth["positions"][
   };
 }
 
-export const optionsViewOf = ({ rests, persists, followsPosition, isExit, entryId = 0 }: SomeTriggerOptions) => ({
-  ...(rests === true && { rests }),
-  ...(persists === true && { persists }),
-  ...(followsPosition === true && { followsPosition }),
-  ...(isExit === true && { entryId }),
-});
-
 export function triggerViewOf(market: MarketInfo, trigger: StoredHealth["triggers"][number]): TriggerView {
   const { id, kind, side, isReduceOnly: reduceOnly } = trigger;
   const prices = { triggerPrice: formatPrice(market, trigger.triggerPrice), limit: formatPrice(market, trigger.limit) };
@@ -221,6 +219,7 @@ export function healthViewOf(catalog: Catalog, id: MarginAccountId, stored: Stor
     ...id,
     asset: asset.symbol,
     mode: stored.mode,
+    ...(stored.products && { products: stored.products }),
     status: equity >= maintenance ? ofCall : 3 * equity < 2 * maintenance ? "openToTakeover" : "liquidating",
     equity: money(equity),
     initialMargin: money(initial),
@@ -289,5 +288,3 @@ export const HEALTH_WORDS: Readonly<Record<HealthView["status"], string>> = {
   liquidating: "being liquidated",
   openToTakeover: "open to takeover",
 };
-
-export const TRIGGER_WORDS: Readonly<Record<TriggerView["kind"], string>> = { stop: "stop", takeProfit: "take-profit" };

@@ -32,6 +32,9 @@ export async function awaitEntries(context: MarginContext, name: TriggerName, si
   }
 }
 
+export const isWaiting = (context: MarginContext, { subaccount, id }: TriggerName): boolean =>
+  [...(WAITING.get(context) ?? [])].some((each) => each.subaccount === subaccount && each.id === id);
+
 export function dropWaiting(context: MarginContext, { subaccount, id }: TriggerName): void {
   for (const each of WAITING.get(context) ?? []) if (each.subaccount === subaccount && each.id === id) each.drop();
 }

@@ -1,26 +1,55 @@
 /** `sealstone perp status`, `deposit` and the other commands for a margin account's funds, positions and settings. */
 
+import type { HealthView, MarginAccountView, MarginClient, OpenOrderView } from "../../../client/index.ts";
 import { succeeded } from "../../../node/cli/client.ts";
-import { ACCOUNT, oneOf, SIGNER, TRUST } from "../../../node/cli/command_input.ts";
+import { ACCOUNT, oneOf, type Parse, SIGNER, TRUST } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { OWN, read, SUBACCOUNT, send, subaccountNumber } from "./options.ts";
+import { unlessOlderNode } from "../client/context.ts";
+import { isShownWith } from "../client/subaccounts.ts";
+import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
+import { FOR, OWN, PURPOSE, read, SUBACCOUNT, send, subaccountNumber } from "./options.ts";
+import { describeLastDay, describeOwned } from "./segregation_text.ts";
 import { describeHealth, describeNotices, describePositions, describeProven, describeWithdrawals } from "./text.ts";
 
 const AMOUNT = { "<amount>": "a decimal in whole units, such as 500" } as const;
 const ISOLATED = { "--isolated": "limit the receiving account to one position" } as const;
 
+const numberOrPurpose: Parse<number | string> = (text, how) => (/^\s*[a-z]|PERP/i.test(text) ? text : subaccountNumber(text, how));
+
+/** `others` is absent unless the owner has further accounts that the SDK has chosen. */
+type Status = HealthView & { readonly orders: readonly OpenOrderView[]; readonly others?: readonly MarginAccountView[] };
+type Whose = Readonly<Record<"owner" | "for", string | undefined>> & { readonly subaccount: number | undefined };
+
+/** X461: unless an account is named, it shows the first that exists, and lists the others. */
+async function statusOf(client: MarginClient, whose: Whose): Promise<Status> {
+  const { owner } = whose;
+  const isNamed = (whose.subaccount ?? whose.for) !== undefined;
+  const [asked, owned] = await Promise.all([client.health(whose), isNamed ? [] : client.accounts({ owner }).catch(unlessOlderNode)]);
+  const chosen = owned.filter(({ subaccount }) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
+  const health = asked ?? chosen[0];
+  if (health === undefined) {
+    const subaccount = whose.subaccount ?? (whose.for === undefined ? MARGIN_SUBACCOUNT : await client.subaccountFor(whose.for, { owner }));
+    const purpose = whose.for === undefined ? "" : ` --for ${whose.for}`;
+    throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 1000${purpose}`);
+  }
+  const others = chosen.filter(({ subaccount }) => subaccount !== health.subaccount);
+  const orders = await client.orders({ owner: health.owner, subaccount: health.subaccount });
+  return { ...health, orders, ...(others.length > 0 && { others }) };
+}
+
+function describeStatus({ orders, others, ...health }: Status): string {
+  const more = others === undefined ? [] : [`Other margin accounts, which --subaccount shows:\n${describeOwned(others)}`];
+  return [describeHealth(health, orders), ...describeLastDay(health), ...more].join("\n\n");
+}
+
 export const ACCOUNT_COMMANDS: CommandTable = {
   "perp status": read({
     about: "show equity, margin, positions, orders and triggers",
-    input: { ...ACCOUNT, ...OWN },
+    input: { ...ACCOUNT, ...OWN, ...FOR },
     examples: ["perp status --from 1", "perp status ACCOUNT --subaccount 2 --json"],
-    async run(client, { account: owner, subaccount }) {
-      const health = await client.health({ owner, subaccount });
-      if (health === undefined) throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 1000`);
-      return { ...health, orders: await client.orders({ owner, subaccount }) };
-    },
-    text: (status) => describeHealth(status, status.orders),
+    run: (client, { account: owner, subaccount, for: purpose }) => statusOf(client, { owner, subaccount, for: purpose }),
+    text: describeStatus,
   }),
   "perp notices": read({
     about: "list collateral calls, top-ups and liquidations, the newest first",
@@ -54,18 +83,28 @@ export const ACCOUNT_COMMANDS: CommandTable = {
   }),
   "perp deposit": send({
     about: "move money from your account into a margin account",
-    input: { ...AMOUNT, "[asset]": "a symbol such as USD; default: the one in which the contracts are quoted", ...OWN, ...ISOLATED },
-    examples: ["perp deposit 1000 USD --from 1", "perp deposit 200 --subaccount 2 --isolated --from 1"],
-    run: (client, { subaccount, amount, asset, isolated }) =>
-      client.deposit({ subaccount, amount, asset, mode: isolated && "isolated", prove: false }),
+    input: {
+      ...AMOUNT,
+      "[asset]": "a symbol such as USD; default: the one in which the contracts are quoted",
+      ...OWN,
+      ...FOR,
+      ...ISOLATED,
+    },
+    examples: [
+      "perp deposit 1000 USD --from 1",
+      "perp deposit 1000 --for options --from 1",
+      "perp deposit 200 --subaccount 2 --isolated --from 1",
+    ],
+    run: (client, { subaccount, for: purpose, amount, asset, isolated }) =>
+      client.deposit({ subaccount, for: purpose, amount, asset, mode: isolated && "isolated", prove: false }),
     text: ({ amount }) => `deposited ${amount} as margin`,
     json: ["amount"],
   }),
   "perp withdraw": send({
     about: "move margin back to your account",
-    input: { "<amount>": "a decimal in the account's asset, or all", ...OWN },
+    input: { "<amount>": "a decimal in the account's asset, or all", ...OWN, ...FOR },
     examples: ["perp withdraw 500 --from 1", "perp withdraw all --from 1"],
-    run: (client, { subaccount, amount }) => client.withdraw({ subaccount, amount, prove: false }),
+    run: (client, { subaccount, for: purpose, amount }) => client.withdraw({ subaccount, for: purpose, amount, prove: false }),
     text: ({ amount }) => `withdrew ${amount}`,
     json: ["amount"],
   }),
@@ -74,13 +113,17 @@ export const ACCOUNT_COMMANDS: CommandTable = {
     input: {
       ...AMOUNT,
       ...OWN,
-      "--to <subaccount>": { about: "the receiving subaccount, which is opened if it is new", required: true, parse: subaccountNumber },
+      "--to <subaccount>": {
+        about: `the receiver, which is opened if it is new: a number, ${PURPOSE}`,
+        required: true,
+        parse: numberOrPurpose,
+      },
       ...ISOLATED,
     },
-    examples: ["perp move 200 --to 2 --isolated --from 1"],
+    examples: ["perp move 200 --to 2 --isolated --from 1", "perp move 500 --to options --from 1"],
     run: (client, { subaccount, amount, to, isolated }) =>
       client.move({ subaccount, amount, to, mode: isolated && "isolated", prove: false }),
-    text: ({ amount }, { to }) => `moved ${amount} to subaccount ${to}`,
+    text: ({ amount }, { to }) => `moved ${amount} to ${typeof to === "number" ? "subaccount" : "the margin for"} ${to}`,
     json: ["amount"],
   }),
   "perp withdrawals": read({
@@ -89,7 +132,7 @@ export const ACCOUNT_COMMANDS: CommandTable = {
     examples: ["perp withdrawals --from 1"],
     async run(client, { account: owner, subaccount }) {
       const withdrawals = await client.withdrawals({ owner, subaccount });
-      if (withdrawals === undefined) throw usageFailure(`subaccount ${subaccount} holds no margin`);
+      if (withdrawals === undefined) throw usageFailure(`subaccount ${subaccount ?? MARGIN_SUBACCOUNT} holds no margin`);
       return withdrawals;
     },
     text: describeWithdrawals,

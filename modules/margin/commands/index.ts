@@ -10,6 +10,7 @@ import { LIQUIDATION_COMMANDS } from "./liquidation.ts";
 import { read } from "./options.ts";
 import { planForm } from "./plan_form.ts";
 import { REPAYMENT_COMMANDS } from "./repayments.ts";
+import { SEGREGATION_COMMANDS } from "./segregation.ts";
 import { describeRisk } from "./text.ts";
 import { ORDER_COMMANDS } from "./trading.ts";
 import { CONTRACT_COMMANDS } from "./venue.ts";
@@ -34,6 +35,7 @@ export const commands: ModuleCommands = {
     },
     ...CONTRACT_COMMANDS,
     ...ACCOUNT_COMMANDS,
+    ...SEGREGATION_COMMANDS,
     ...ORDER_COMMANDS,
     ...HISTORY_COMMANDS,
     ...SETTING_COMMANDS,

@@ -12,10 +12,11 @@ export const subaccountNumber = integer(0, 65_535);
 export const MARKET = { "<market>": "a symbol such as BTC-PERP, or a number" } as const;
 export const SUBACCOUNT = {
   "--subaccount <number>": {
-    about: `the margin account; default: ${MARGIN_SUBACCOUNT}, since 0 is for spot orders`,
+    about: `the margin account; default: ${MARGIN_SUBACCOUNT}, or the one that the product has to itself`,
     parse: subaccountNumber,
-    fallback: MARGIN_SUBACCOUNT,
   },
 } as const;
+export const PURPOSE = "perpetuals, options, collateral, or a perpetual's symbol";
+export const FOR = { "--for <product>": `choose the margin account by what it is for: ${PURPOSE}` } as const;
 /** The options of a command that concerns one margin account. */
 export const OWN = { ...SIGNER, ...SUBACCOUNT, ...NODE } as const;

@@ -39,7 +39,10 @@ export function describeContracts(contracts: readonly ContractView[]): string {
   });
   const coarse = contracts.filter(({ isTickTooCoarse }) => isTickTooCoarse);
   const notes = coarse.map(({ symbol }) => `The tick of ${symbol} is too coarse for its margin rate, so positions can only shrink.`);
-  return [table(heads, rows, 3), ...notes].join("\n");
+  const isolated = contracts.flatMap(({ symbol, isIsolated }) =>
+    isIsolated ? `${symbol} is isolated, and has a margin account of its own: sealstone perp deposit 1000 --for ${symbol}` : [],
+  );
+  return [table(heads, rows, 3), ...isolated, ...notes].join("\n");
 }
 
 export function describePositions(positions: readonly PositionView[]): string {
@@ -87,6 +90,7 @@ export function describeHealth(health: HealthView, orders: readonly OpenOrderVie
     ...amounts.map(([name = "", amount]) => [name, `${amount} ${asset}`]),
     ["health", health.health === undefined ? NONE : `${health.health} (liquidation begins below 1)`],
     ["leverage", health.leverage ?? NONE],
+    ...(health.products === undefined ? [] : [["venue's margin", "segregated"]]),
     ...(topUp === undefined ? [] : [["top-up", `up to ${topUp.limit} ${asset} from subaccount ${topUp.source}`]]),
     ...(backstop === undefined ? [] : [["backstop", `takes up to ${backstop} ${asset}`]]),
   ];

@@ -39,13 +39,14 @@ export const CONTRACT_COMMANDS: CommandTable = {
       "--tick <price>": required("the step of prices, such as 0.5"),
       "--lot <size>": required("the step of sizes, such as 0.001"),
       "--asset <asset>": "the asset of margin; default: the one that the feed's symbol ends with",
+      "--isolated": "an account that holds it can hold nothing else; this never changes",
       ...termFields((listed) => `; default: ${listed}`),
     },
     examples: ["perp contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
-    async run(client, { feed, tick, lot, asset, ...terms }) {
+    async run(client, { feed, tick, lot, asset, isolated, ...terms }) {
       const index = await clientOf(terms).use(oracles).oracles.index(feed, { prove: false });
       warnOf(coarseTickWarningOf(tick, index.price));
-      return client.openContract({ feed, tick, lot, asset, ...termsIn(terms) });
+      return client.openContract({ feed, tick, lot, asset, isolated, ...termsIn(terms) });
     },
     text: (result, { feed }) => governedText(result, ["listed", "the listing of"], `a perpetual on ${feed}`),
   }),

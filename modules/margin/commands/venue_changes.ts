@@ -9,6 +9,7 @@ import { oracles } from "../../oracles/api.ts";
 import { contractsOf, feedsOf } from "../../oracles/commands/venue_changes.ts";
 import { margin } from "../api.ts";
 import { settingTick, settling } from "./delisting_changes.ts";
+import { awaitingUpgrade, compareMargin } from "./segregation_changes.ts";
 import { compareTiers } from "./tier_changes.ts";
 import type { PerpetualsDetails } from "./venue_section.ts";
 
@@ -24,14 +25,15 @@ const BOOK_FIRST = "Due stops and liquidations trade when it opens, so its maker
 const REOPENING_BATCH_MS = 1_000;
 
 export const compare: changes.Compare = async ({ module, chain, version }) => {
-  const { contracts, settlements, defaultLots, fees, tiers } = module.details as PerpetualsDetails;
+  const details = module.details as PerpetualsDetails;
+  const { contracts, settlements, defaultLots, fees, tiers } = details;
   const [present, feeds] = await Promise.all([contractsOf(chain), feedsOf(chain)]);
   const isOf = (wanted: Pick<Wanted, "feed" | "asset">, each: Present): boolean =>
     each.symbol === wanted.feed && each.asset === wanted.asset;
   const planned: object[] = [];
   const listed = contracts.flatMap((contract): changes.Difference[] => {
     const wanted = { ...contract, ...fees };
-    const { feed: symbol, asset, lot, tick, initialPpm, capUnits } = wanted;
+    const { feed: symbol, asset, lot, tick, initialPpm, capUnits, isIsolated } = wanted;
     const key = `perpetuals.contracts.${symbol}`;
     const feed = feeds.find((each) => each.symbol === symbol);
     const quote = chain.catalog.traded.find((each) => each.asset === asset);
@@ -40,22 +42,42 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
       return compareContract(defaultLots.includes(symbol) ? withPresentLot(wanted, own, chain) : wanted, { own, chain, feed, key });
     const initialMargin = formatPercent(initialPpm);
     const added = (remedy: changes.Remedy) => [
-      { sign: "+" as const, key, text: `tick ${tick}, lot ${lot}, initial margin ${initialMargin}`, remedy },
+      {
+        sign: "+" as const,
+        key,
+        text: `tick ${tick}, lot ${lot}, initial margin ${initialMargin}${isIsolated ? ", isolated" : ""}`,
+        remedy,
+      },
     ];
     if (quote === undefined) return added(changes.later("the markets must admit its asset first"));
     if (feed === undefined && changes.versionOf(chain, oracles) > 0) return added(changes.later("its feed must open first"));
     if (feed !== undefined && feed.jumpPpm > initialPpm) return added(JUMP_FIRST);
-    if (version > 0 && feed !== undefined) return added(opening(wanted, { feed, quote }));
-    planned.push({ feed: symbol, quote: quote.isNamed ? quote.symbol : asset, lot, tick, initialMargin, capUnits });
+    if (version > 0 && feed !== undefined)
+      return added((isIsolated ? awaitingUpgrade(chain, 0) : undefined) ?? opening(wanted, { feed, quote }));
+    planned.push({
+      feed: symbol,
+      quote: quote.isNamed ? quote.symbol : asset,
+      lot,
+      tick,
+      initialMargin,
+      capUnits,
+      ...(isIsolated && { isolated: true }),
+    });
     return added(changes.BY_PLAN);
   });
   const removed = present
     .filter((each) => !contracts.some((wanted) => isOf(wanted, each)))
     .map((each) => removalOf(each, marketOf(chain, each), settlements.get(each.symbol)));
   const [taker, maker, rebate] = [fees.takerPpm, fees.makerPpm, fees.rebatePpm].map(formatPercent);
+  const kind = details.margin === "segregated" && { margin: details.margin };
   return {
-    differences: [...listed, ...removed, ...(await compareTiers(chain, tiers))],
-    planned: version === 0 ? { contracts: planned, taker, maker, rebate } : undefined,
+    differences: [
+      ...(version === 0 ? [] : await compareMargin(chain, details)),
+      ...listed,
+      ...removed,
+      ...(await compareTiers(chain, tiers)),
+    ],
+    planned: version === 0 ? { contracts: planned, taker, maker, rebate, ...kind } : undefined,
   };
 };
 
@@ -100,8 +122,9 @@ function opening(wanted: Wanted, { feed, quote }: { readonly feed: Feed; readonl
     "--lot",
     wanted.lot,
     ...flagsOf(wanted, quote),
+    ...(wanted.isIsolated ? ["--isolated"] : []),
   ];
-  return changes.announcing(words, announcementOf(margin, "openContract", input));
+  return changes.announcing(words, announcementOf(margin, wanted.isIsolated ? "openIsolatedContract" : "openContract", input));
 }
 
 /** VF36: the default lot follows the feed's decimals, but new decimals must not change a lot, which can never shrink again. */
@@ -140,11 +163,12 @@ function compareContract(
     ...changes.changedOf(key, pairs, (feed?.jumpPpm ?? 0) > wanted.initialPpm ? JUMP_FIRST : setting).map((each) => ({ ...each, caution })),
     ...reopeningInSteps(chain, market, key),
   ];
-  if (sizes.tick[0] === wanted.tick) return [...changes.changedOf(key, sizes, REPLACE), ...others];
+  const isolation = changes.changedOf(key, { isolated: [`${own.isIsolated === true}`, `${wanted.isIsolated === true}`] }, REPLACE);
+  if (sizes.tick[0] === wanted.tick) return [...changes.changedOf(key, sizes, REPLACE), ...isolation, ...others];
   const ticking = settingTick(chain, { market, stored: own }, { ...wanted, feedDecimals: feed?.decimals ?? 0 });
   // The other announcements name the market's number, which a new tick replaces.
   const remedy = others.length > 0 && ticking.type !== "fixed" ? changes.later("its other changes must run first") : ticking;
-  return [...changes.changedOf(key, sizes, remedy).map((each) => ({ ...each, caution: NEW_MARKET })), ...others];
+  return [...changes.changedOf(key, sizes, remedy).map((each) => ({ ...each, caution: NEW_MARKET })), ...isolation, ...others];
 }
 
 /** A halted contract first collects orders for an auction. Behind a reopening that waits already, that step would stop it again. */

@@ -1,6 +1,7 @@
 /** The section `perpetuals` of a venue file: the contracts, with their margin, caps and fees. */
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { parseUtcTime } from "../../../node/command/utc_time.ts";
 import { fittingListOf } from "../../../node/config/genesis_list.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
@@ -16,11 +17,16 @@ import { margin } from "../api.ts";
 import { CAPS_MAX, LOT_VALUE_MAX } from "../limits.ts";
 import * as bounds from "../wire/contracts.ts";
 import { FEE_TIERS_MAX, formatTiers } from "../wire/fee_tiers.ts";
+import { MARGIN_KINDS, type MarginKind } from "../wire/query_outputs.ts";
 import { makerSection } from "./maker/venue_section.ts";
+import { PORTFOLIO_WARNING } from "./segregation_text.ts";
 
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
-  readonly contracts: readonly Required<bounds.ListedContract>[];
+  readonly contracts: readonly bounds.ParsedContract[];
+  readonly margin: MarginKind;
+  /** X425: for the switch of a running venue. */
+  readonly lastDayMs: number | undefined;
   /** By feed, the prices of contracts that are to be delisted. They are not among `contracts`. */
   readonly settlements: ReadonlyMap<string, string>;
   /** The feeds of the contracts for which the file names no lot. */
@@ -51,7 +57,15 @@ const contract = field.keys({
     .describe("The most that all long positions may be worth. By default 10,000,000 in the fee asset's worth."),
   settleAt: field.decimal.optional().describe("Delists the contract at this price, which must lie within its marks before the halt."),
   asset: field.symbol.optional().describe("The asset of margin and profit. By default the one after the slash."),
+  isolated: field.flag
+    .prefault(false)
+    .describe("An account that holds it can hold nothing else, so its losses reach no other contract's fund. For a risky underlying."),
 });
+
+const marginKind = field.scalar(MARGIN_KINDS.toReversed().join(" or "), { type: "string", enum: MARGIN_KINDS }, (given) =>
+  MARGIN_KINDS.find((kind) => kind === given.toLowerCase()),
+);
+const day = field.scalar("a day such as 2027-06-30, or a time such as 2027-06-30T08:00Z", { type: "string" }, parseUtcTime);
 
 const feeTier = field.keys({
   from: field.amount.describe("The 30-day volume from which the tier applies, in the fee asset."),
@@ -61,6 +75,16 @@ const feeTier = field.keys({
 
 const schema = field
   .keys({
+    margin: marginKind
+      .prefault("portfolio")
+      .describe(
+        "With segregated, an account holds perpetuals, or futures and options, or collateral. With portfolio it may mix them, which is experimental.",
+      ),
+    lastDay: day
+      .optional()
+      .describe(
+        "For a running venue that switches to segregated. From its start in UTC, old series are settled and debtors' positions closed.",
+      ),
     contracts: field
       .named(field.PAIR, contract, bounds.CONTRACTS_MAX)
       .prefault({})
@@ -86,6 +110,8 @@ export const section = defineSection({
   service: makerSection,
   example: `# Perpetual futures, each on the feed of the same name. Traders know this one as BTC-PERP.
 perpetuals:
+  # An account holds perpetuals, or options, or collateral, so that losses stay within one product.
+  margin: segregated
   takerFee: 0.045%
   makerFee: 0.01%
   # Lower fees by a trader's volume in 30 days:
@@ -100,10 +126,13 @@ perpetuals:
       initialMargin: 10%
       # The most that all long positions may be worth. Keep it at twice what you expect.
       openInterestCap: 10000000 USD
+      # For a risky underlying, whose losses must not reach another contract's insurance fund:
+      # isolated: true
 `,
   resolve(given, scope) {
     const { takerFee, makerFee } = given;
     if (-makerFee > takerFee) refuse(["makerFee"], "the taker fee must cover the rebate");
+    if (given.lastDay !== undefined && given.margin === "portfolio") refuse(["lastDay"], 'needs "margin: segregated" beside it');
     const fees = { takerPpm: takerFee, makerPpm: Math.max(0, makerFee), rebatePpm: Math.max(0, -makerFee) };
     const capGrains = new Map<number, bigint>();
     const settlements = new Map(
@@ -132,12 +161,15 @@ perpetuals:
     );
     at(["contracts"], () => bounds.parseContractList(whole));
     const defaultLots = kept.flatMap(([feed, { lot }]) => (lot === undefined ? feed : []));
-    const details: PerpetualsDetails = { contracts, settlements, defaultLots, fees, tiers };
+    const details: PerpetualsDetails = { contracts, margin: given.margin, lastDayMs: given.lastDay, settlements, defaultLots, fees, tiers };
     const priceSteps = kept.map(([feed, { tick }], index) => ({
       ...priceStepOf(feed, tick, scope),
       initialPpm: contracts[index]?.initialPpm,
     }));
-    return { details, priceSteps, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
+    const isExperimental = given.margin === "portfolio" && scope.apis.some(({ name }) => name === "options" || name === "lending");
+    const warnings = isExperimental && !scope.isRunning ? [{ path: ["margin"], message: PORTFOLIO_WARNING }] : [];
+    const { parameters } = plannedModuleOf(margin, { contracts: list, ...fees, margin: given.margin });
+    return { details, priceSteps, warnings, parameters };
   },
 });
 
@@ -200,6 +232,14 @@ function contractOf(symbol: string, given: ReturnType<typeof contract.parse>, sc
   if (worth / divisor >= LOT_VALUE_MAX) refuse([], "tick times lot is too large; lower one of them");
   const capUnits =
     openInterestCap === undefined ? bounds.CAP_UNITS_DEFAULT : at(["openInterestCap"], () => unitsIn(openInterestCap, quote, 32));
-  const listed = { feed: symbol, asset: quote.asset, lot, tick, initialPpm: given.initialMargin, capUnits };
+  const listed = {
+    feed: symbol,
+    asset: quote.asset,
+    lot,
+    tick,
+    initialPpm: given.initialMargin,
+    capUnits,
+    ...(given.isolated && { isIsolated: true }),
+  };
   return { listed, unitGrains: unit.numerator / grain.numerator };
 }

@@ -13,7 +13,7 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { Status, useActivity } from "../../markets/panel/activity.tsx";
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, seedSession, trader } from "../../markets/panel/trader.ts";
-import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
+import { subaccountFor } from "../client/subaccounts.ts";
 import { useInbox } from "./notifications/inbox.tsx";
 import { useTradeNotifications } from "./notifications/use_trades.ts";
 import type { ScreenProps } from "./screen/props.ts";
@@ -23,8 +23,8 @@ import { hasMargin } from "./screen/use_venue.ts";
 /** What a borrowed account deposits first, so that it can buy and sell. */
 const FIRST_DEPOSIT = { quote: "10000", base: "100" } as const;
 
-/** The margin account that all pages of this tab trade with. */
-const chosenSubaccount = createStore(MARGIN_SUBACCOUNT);
+/** The margin account that all pages of this tab trade with. Undefined: each product has its default one. */
+const chosenSubaccount = createStore<number | undefined>(undefined);
 
 const linkOf = ({ market, isContract, series }: MarketInfo): string =>
   `#/${series ? "options" : isContract ? "perpetuals" : "markets"}/${market}`;
@@ -48,7 +48,7 @@ export function Host({
     linkOf,
     subaccount,
     trouble: verdict.state === "final" ? undefined : `${verdict.word}. ${verdict.sentence}`,
-    identity: <Identity node={node} subaccount={hasMargin({ catalog }) ? subaccount : undefined} />,
+    identity: <Identity node={node} catalog={catalog} subaccount={subaccount} />,
     login: testnetId ? { text: "Use a test account", run: (market) => borrow({ node, subaccount }, market, testnetId) } : undefined,
   };
   return (
@@ -69,22 +69,22 @@ function Notified({ screen, children }: Readonly<{ screen: ScreenProps; children
   );
 }
 
-function Identity({ node, subaccount }: Pick<ScreenProps, "node" | "subaccount">) {
+function Identity({ node, catalog, subaccount }: Pick<ScreenProps, "node" | "catalog" | "subaccount">) {
   const who = useStore(trader);
   const activity = useActivity();
-  const [typed, setTyped] = useState(`${subaccount}`);
+  const [typed, setTyped] = useState(`${subaccount ?? ""}`);
   const onInput = ({ currentTarget: input }: { readonly currentTarget: HTMLInputElement }): void => {
     setTyped(input.value);
-    if (input.validity.valid) chosenSubaccount.set(input.valueAsNumber);
+    if (input.validity.valid) chosenSubaccount.set(input.value === "" ? undefined : input.valueAsNumber);
   };
   return (
     <div class="identity">
       {who === undefined ? <SeedForm node={node} activity={activity} /> : <AccountTitle who={who} />}
-      {subaccount !== undefined && (
+      {hasMargin({ catalog }) && (
         <div class="box">
           <label>
             <span>Subaccount for margin</span>
-            <input type="number" min={0} max={65_535} required value={typed} onInput={onInput} />
+            <input type="number" min={0} max={65_535} placeholder="Default" value={typed} onInput={onInput} />
           </label>
         </div>
       )}
@@ -98,7 +98,7 @@ async function borrow(screen: Pick<ScreenProps, "node" | "subaccount">, market: 
   const lent = await borrowTrader(testnetId);
   if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
   const sign = <Result extends Done>(_: string, send: Signed<Result>) => send({ type: "seed", seed: lent.seed });
-  const sender = senderOf({ trade: sign, asOwner: sign }, screen);
+  const sender = senderOf({ trade: sign, asOwner: sign }, { ...screen, subaccount: screen.subaccount ?? subaccountFor(market) });
   // Some testnets lend accounts that own only the quote asset.
   const hasBase =
     !market.isContract && accountOf(await ask(`${screen.node}/v1/accounts/${lent.account}?asset=${market.base.asset}`))?.available;

@@ -16,6 +16,7 @@ import { orderIdOf, shownSizeOf } from "./exits.ts";
 import { fundingSumOf } from "./funding.ts";
 import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
+import { subaccountsOf } from "./owner_accounts.ts";
 import { mixedAccountsOf, productsOf } from "./products.ts";
 import { releasesOf } from "./profits.ts";
 import { type Account, type Contract, MODE, type Position, type Trigger } from "./records.ts";
@@ -45,6 +46,13 @@ export function createQueries(store: Store): Queries {
     orderWork: synced(({ owner, subaccount }) => {
       const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];
       return account && { work: orderWorkOf(account) };
+    }),
+    ownerAccounts: synced((input) => {
+      const { numbers, next } = subaccountsOf(store, input);
+      return {
+        accounts: numbers.map((subaccount) => ({ subaccount, health: healthOf(store, { ...input, subaccount }) as Output<"health"> })),
+        next,
+      };
     }),
     withdrawals: synced(({ owner, subaccount }) => {
       const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];

@@ -8,6 +8,8 @@ export const TRIGGERS_MAX = 16;
 export const BACKSTOPS_MAX = 256;
 /** The most accounts that a query lists. */
 export const LISTED_ACCOUNTS_MAX = 1_000;
+/** The most accounts of one owner in a page of the query `ownerAccounts`. */
+export const OWNER_ACCOUNTS_MAX = 64;
 /** What the parameters of a plan have space for, beside the fees. */
 export const CONTRACT_LIST_BYTES_MAX = 1_000;
 export const SIZE_DECIMALS_MAX = 18;

@@ -162,6 +162,11 @@ export const healthOutput = {
   ),
 };
 
+export const accountsOutput = {
+  accounts: t.list(t.object({ subaccount: t.u16, health: t.object(healthOutput) }), bounds.OWNER_ACCOUNTS_MAX),
+  next: t.u16,
+};
+
 export const withdrawalsOutput = {
   asset: t.u32,
   withdrawable: t.u64,

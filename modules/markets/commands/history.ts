@@ -6,20 +6,17 @@ import type { CommandTable } from "../../../node/cli/commands.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
+import { parseUtcTime } from "../../../node/command/utc_time.ts";
 import { HISTORY_PAGE_MAX } from "../../../types/markets/history_routes.ts";
 import { read } from "./options.ts";
 import { timeOf } from "./text.ts";
-
-const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d:\d\d)?)?$/i;
 
 /** A time without a zone is in UTC, as the tables print it. */
 const pastTime: Parse<number> = (text, { name }) => {
   if (/^[\d.]+ ?[a-z]/i.test(text))
     return Math.max(0, Date.now() - durationOf(text, { name, plainUnit: "s", minMs: 0, maxMs: 36_500 * 86_400_000 }));
-  const [, day = "", time = "00:00", zone = "Z"] = DATE.exec(text) ?? [];
-  const ms = Date.parse(`${day}T${time}${zone.toUpperCase()}`);
-  // `Date.parse` takes 30 February for a day of March.
-  if (ms >= 0 && new Date(day).toISOString().startsWith(day)) return ms;
+  const ms = parseUtcTime(text);
+  if (ms !== undefined) return ms;
   throw usageFailure(`${name} must be a time such as 2026-12-01 or 2026-12-01T14:30Z, or a duration before now such as 24h`);
 };
 

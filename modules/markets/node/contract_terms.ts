@@ -7,7 +7,11 @@ import { options } from "../../options/api.ts";
 import type { CurrentMarkets } from "./service.ts";
 
 /** The fields that such a query must have in each row. `symbol` is that of the price feed. */
-type Row = Readonly<Record<"market" | "sizeDecimals" | "takerPpm" | "makerPpm" | "rebatePpm", number>> & { readonly symbol: string };
+interface Row extends Readonly<Record<"market" | "sizeDecimals" | "takerPpm" | "makerPpm" | "rebatePpm", number>> {
+  readonly symbol: string;
+  readonly isIsolated?: boolean;
+  readonly fund?: { readonly subaccount: number };
+}
 
 /** The terms by market. */
 export function contractTermsOf({ declared }: NodeCore, markets: readonly { readonly clearing?: number | undefined }[]) {
@@ -17,9 +21,9 @@ export function contractTermsOf({ declared }: NodeCore, markets: readonly { read
     return result?.ok === true ? ((result.output as { readonly contracts: readonly Row[] } | undefined)?.contracts ?? []) : [];
   });
   return new Map(
-    rows.map(({ market, symbol: feed, sizeDecimals, takerPpm, makerPpm, rebatePpm }) => [
+    rows.map(({ market, symbol: feed, sizeDecimals, takerPpm, makerPpm, rebatePpm, isIsolated, fund }) => [
       market,
-      { feed, sizeDecimals, takerPpm, makerPpm: makerPpm - rebatePpm },
+      { feed, sizeDecimals, takerPpm, makerPpm: makerPpm - rebatePpm, ...(isIsolated === true && { isolatedFund: fund?.subaccount }) },
     ]),
   );
 }

@@ -5,6 +5,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { decodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { grainOf } from "../../../types/markets/listing.ts";
 import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
+import { expiryNameOf } from "../../../types/markets/series_symbols.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { type Call, meaningOf } from "../../margin/earlier/wire.ts";
@@ -138,6 +139,7 @@ function termOf(field: string, values: Values, names: ChainNames): readonly [str
   if ((field === "tick" || field === "price") && typeof priceDecimals === "number") return [field, formatUnits(value, priceDecimals)];
   const prices = typeof feed === "number" ? names.feed(feed) : undefined;
   if (field.endsWith("Ppm")) return [field.slice(0, -3), formatPercent(value)];
+  if (field === "lastDayMs") return ["lastDay", `${expiryNameOf(value)} UTC`];
   if (field === "market") return [field, marketText(value, names)];
   if (field === "asset") return [field, names.asset(value)?.symbol ?? `${value}`];
   if (field === "feed" && prices !== undefined) return [field, prices.symbol];

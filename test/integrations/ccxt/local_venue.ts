@@ -48,14 +48,15 @@ class NamedFixture extends MarginFixture {
   }
 }
 
-/** `version` is that of margin. */
-export function openVenue(t: Test, { revision = 0, version = 1, limits = {} } = {}) {
+/** `version` is that of margin. `later` and `more` are further options of the fixture. */
+export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, later = [], ...more } = {}) {
   const fixture = new NamedFixture({
+    ...more,
     revision,
     version,
     limits,
     fees: { takerPpm: 500, makerPpm: 100 },
-    later: [{ state: optionsState, parameters: PARAMETERS }],
+    later: [{ state: optionsState, parameters: PARAMETERS }, ...later],
   });
   const { ledger, genesis } = fixture;
   const { chainId } = ledger;

@@ -29,7 +29,8 @@ const valuesOf = (venue, name) => {
 t.test("the example gives its contract, keys and reporters' file", async (t) => {
   const venue = await venueOf(EXAMPLE);
   t.same(namesOf(venue), ["markets", "members", "symbols", "venue", "oracles", "margin", "guards", "fees", "rekey"]);
-  t.same(valuesOf(venue, "margin"), { contracts: "BTC/USD:1:0.001:0.5:10%:10000000", takerPpm: 450, makerPpm: 100, rebatePpm: 0 });
+  const fees = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 };
+  t.same(valuesOf(venue, "margin"), { contracts: "BTC/USD:1:0.001:0.5:10%:10000000", ...fees, margin: "segregated" });
   t.same(detailsOf(venue, keys), {
     keys: [1, 2, 3].map((n) => idOf(`signer-${n}`)),
     threshold: 2,

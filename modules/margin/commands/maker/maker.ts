@@ -10,7 +10,16 @@ import { grainOf } from "../../../../types/markets/listing.ts";
 import { MarginContext } from "../../client/context.ts";
 import { READ } from "../../client/reads.ts";
 import type { CapitalAsset } from "./settings.ts";
-import { type Decision, decide, type MakerTerms, type MarketState, type Observation, type Operations, withdrawalOf } from "./strategy.ts";
+import {
+  type Decision,
+  decide,
+  isWanted,
+  type MakerTerms,
+  type MarketState,
+  type Observation,
+  type Operations,
+  withdrawalOf,
+} from "./strategy.ts";
 
 export interface MakerOptions {
   readonly client: Client;
@@ -49,6 +58,9 @@ export async function connectMaker(options: MakerOptions): Promise<Maker> {
   for (const feed of maker.terms.markets.keys())
     if (!contracts.some((each) => each.symbol === feed && each.asset === asset.asset))
       options.log?.(`warning: the chain has no perpetual on ${feed} in ${asset.symbol} yet`);
+  for (const contract of contracts)
+    if (contract.isIsolated && contract.asset === asset.asset && !isWanted(maker.terms.markets, contract))
+      options.log?.(`${contract.symbol} is isolated, so it needs a maker of its own whose "markets" name no other`);
   return maker;
 }
 

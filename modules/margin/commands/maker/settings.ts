@@ -30,7 +30,9 @@ export const MAKER_SHAPE = {
   markets: field
     .named(field.PAIR, field.keys(quoteShape), MARKETS_MAX)
     .prefault({})
-    .describe("The perpetuals by their feeds, each with the keys that differ there. By default all, also those that are listed later."),
+    .describe(
+      "The perpetuals by their feeds, each with the keys that differ there. By default all, also those that are listed later. An isolated one is quoted only if it stands here alone.",
+    ),
   slippage: field.percent(0, 50_000).prefault("0.5%").describe("How far from the index it closes a position that is above its limit."),
   priceAgeMax: field.duration("ms", 2_000, 60_000).prefault("5s").describe("It stops quoting if its node's last block is older."),
   cancelAfter: field.duration("ms", 3_000, 60_000).prefault("10s").describe("The chain ends its orders if it is silent for so long."),

@@ -15,7 +15,7 @@ export interface MakerTerms {
   readonly lossLimit: number;
   readonly backstopShare: number;
   readonly defaults: QuoteTerms;
-  /** By feed. Empty: all perpetuals. */
+  /** By feed. Empty: all perpetuals that are not isolated. */
   readonly markets: ReadonlyMap<string, QuoteTerms>;
   readonly slippage: number;
   readonly priceAgeMsMax: number;
@@ -113,10 +113,15 @@ const sumOf = <Item>(items: readonly Item[], pick: (item: Item) => number): numb
 /** What so many lots lose in the stress move. */
 const riskOf = ({ lotValue, terms }: Market, lots: number): number => lots * lotValue * terms.stressMove;
 
+/** X465: an isolated contract shares no account, so it is quoted only by a maker that names no other. */
+export function isWanted(markets: MakerTerms["markets"], { symbol, isIsolated }: StoredContract): boolean {
+  return isIsolated ? markets.size === 1 && markets.has(symbol) : markets.size === 0 || markets.has(symbol);
+}
+
 /** All perpetuals in the account's asset, since a backstop gets positions in any of them. */
 function marketsOf({ markets, defaults }: MakerTerms, { contracts, account }: Observation): readonly Market[] {
   const own = contracts.filter(({ asset }) => asset === account.asset);
-  const wanted = own.filter(({ symbol, status }) => status !== "settling" && (markets.size === 0 || markets.has(symbol)));
+  const wanted = own.filter((contract) => contract.status !== "settling" && isWanted(markets, contract));
   const quoted = new Set(wanted.slice(0, MARKETS_MAX));
   return own.map((contract) => ({
     contract,

@@ -4,6 +4,7 @@ import { EVENTS_READ, HISTORY_EVERY_MS, type Notification } from "../../../../cl
 import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { tradeHistoryRoute } from "../../../../types/markets/history_routes.ts";
+import { isShownWith } from "../../client/subaccounts.ts";
 import { MARGIN_SUBACCOUNT } from "../../client/terms.ts";
 import { marginFillsRoute, triggerHistoryRoute } from "../../wire/history_routes.ts";
 import type { ScreenProps } from "../screen/props.ts";
@@ -25,7 +26,7 @@ export function useTradeNotifications(
   const margined = hasMargin(props) ? owner : undefined;
   function useEvents<Event extends { readonly fields: { readonly subaccount: number } }>(name: string, read: Read<readonly Event[]>) {
     const events = useHistory(margined && `/v1/modules/margin/events/${name}?where.owner=${owner}&count=${EVENTS_READ}`, read);
-    return events?.filter(({ fields }) => fields.subaccount === subaccount) ?? [];
+    return events?.filter(({ fields }) => isShownWith(fields.subaccount, subaccount)) ?? [];
   }
   const account = margined && `/v1/margin/accounts/${owner}/${subaccount}`;
   const spot = useHistory(owner && `/v1/accounts/${owner}/trades?subaccount=0&count=${FILLS_READ}`, tradeHistoryRoute.response.read);

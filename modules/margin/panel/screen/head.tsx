@@ -68,6 +68,11 @@ export function Head({ screen, venue, market, contract }: HeadProps) {
         </button>
       </h1>
       {contract && <span class="tag">{leverageMaxOf(contract)}×</span>}
+      {contract?.isIsolated && (
+        <span class="tag" title="It has a margin account of its own">
+          Isolated
+        </span>
+      )}
       {market.state !== "open" && <b class="warn">{MARKET_STATE_WORDS[market.state]}</b>}
       {ticker?.conditions?.isHalted && <b class="warn">halted by a failed check</b>}
       {ticker?.conditions?.auction && <b class="warn">batch auction</b>}

@@ -8,7 +8,7 @@ import { orderHistoryRoute, tradeHistoryRoute } from "../../../../types/markets/
 import type { Side } from "../../../../types/markets/markets.ts";
 import { signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import { FILL_WORDS } from "../../client/history_views.ts";
-import { TRIGGER_WORDS } from "../../client/views.ts";
+import { TRIGGER_WORDS } from "../../client/view_parts.ts";
 import { fundingPaymentsRoute, marginFillsRoute, triggerHistoryRoute } from "../../wire/history_routes.ts";
 import type { Own } from "./own.ts";
 

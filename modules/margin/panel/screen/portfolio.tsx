@@ -19,6 +19,7 @@ import { Loading, Notice, staleTextOf } from "./notice.tsx";
 import { type Own, POCKET_NAMES } from "./own.ts";
 import { type Profit, profitOf, worthOf } from "./profit.ts";
 import type { Mounted, ScreenProps } from "./props.ts";
+import { useAccounts } from "./use_accounts.ts";
 import { useOwn } from "./use_own.ts";
 import { hasMargin, useVenue } from "./use_venue.ts";
 
@@ -33,16 +34,19 @@ export function Portfolio(props: Mounted<ScreenProps>) {
   return catalog === undefined ? <Loading /> : <Overview catalog={catalog} {...props} />;
 }
 
-function Overview(screen: ScreenProps) {
+function Overview(props: ScreenProps) {
+  const [chosen, choose] = useState<number | undefined>(undefined);
+  const screen = { ...props, subaccount: props.subaccount ?? chosen };
   const { catalog } = screen;
   const session = useSession();
   const venue = useVenue(screen);
   const first = (catalog.markets.find(({ isContract }) => isContract) ?? catalog.markets[0])?.quote;
   const trading = useOwn(screen, first === undefined ? [] : [first], venue);
   const { own, isLoggedIn } = trading;
+  const accounts = useAccounts(screen.node, hasMargin(screen) && props.subaccount === undefined ? own?.owner : undefined);
   const quote = catalog.traded.find(({ asset }) => asset === own?.health?.asset) ?? first;
   if (quote === undefined) return <Notice text="No market is open yet." />;
-  const worth = own && worthOf(own, quote, { catalog, tickers: venue.tickers });
+  const worth = own && worthOf(own, quote, { catalog, tickers: venue.tickers }, accounts);
   const pockets = hasMargin(screen) ? (["margin", "spot", "main"] as const) : (["spot", "main"] as const);
   const stale = staleTextOf(screen, [venue, trading]);
   return (
@@ -70,7 +74,7 @@ function Overview(screen: ScreenProps) {
         )}
       </header>
       {hasMargin(screen) && <ProfitPanel screen={screen} own={own} quote={quote} />}
-      <Account screen={screen} own={own} quote={quote} pocket={pockets[0]} />
+      <Account screen={screen} own={own} accounts={accounts} choose={choose} quote={quote} pocket={pockets[0]} />
       <Holdings screen={screen} own={own} isLoggedIn={isLoggedIn} contracts={venue.contracts} isSpot={!hasMargin(screen)} />
     </div>
   );

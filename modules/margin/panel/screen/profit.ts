@@ -2,6 +2,7 @@
 
 import type { Catalog, TradedAsset } from "../../../../client/catalog.ts";
 import type { Ticker } from "../../../markets/panel/responses.ts";
+import type { OwnedAccount } from "../../client/context.ts";
 import type { FundingPayment, MarginFill } from "../../wire/history_routes.ts";
 import { mainGrainsOf, type Own } from "./own.ts";
 
@@ -20,6 +21,7 @@ export function worthOf(
   own: Own,
   quote: TradedAsset,
   venue: { readonly catalog: Catalog; readonly tickers: ReadonlyMap<number, Ticker> },
+  accounts: readonly OwnedAccount[] = [],
 ): Worth {
   const { catalog, tickers } = venue;
   const unpriced = new Set<string>();
@@ -37,7 +39,8 @@ export function worthOf(
     catalog.traded.reduce((sum, asset) => sum + inQuote(asset, grainsOf(asset)), 0);
   const main = sumOf((asset) => mainGrainsOf(own, asset));
   const spot = sumOf(({ asset }) => own.holdings.reduce((sum, each) => (each.asset === asset ? sum + each.free + each.reserved : sum), 0));
-  const margin = sumOf(({ asset }) => (own.health?.asset === asset ? own.health.equity : 0));
+  const healths = [own, ...accounts.filter(({ subaccount }) => subaccount !== own.subaccount)].map(({ health }) => health);
+  const margin = sumOf(({ asset }) => healths.reduce((sum, each) => sum + (each?.asset === asset ? each.equity : 0), 0));
   return { main, spot, margin, unpriced: [...unpriced] };
 }
 

@@ -14,7 +14,7 @@ export interface ScreenProps {
   readonly depositLink?: string | undefined;
   /** Why the chain has stopped, if the page knows. It replaces the screen's own notice. */
   readonly trouble?: string | undefined;
-  /** The margin account. Default: 1. */
+  /** The margin account. Default: 1, or that of an isolated contract. */
   readonly subaccount?: number | undefined;
   /** Stands below the account's figures. */
   readonly identity?: ComponentChildren;

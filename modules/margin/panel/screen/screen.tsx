@@ -11,6 +11,7 @@ import type { PriceLine } from "../../../markets/panel/candle_chart.ts";
 import { SPANS_MS, type Span } from "../../../markets/panel/candle_window.ts";
 import { Candles } from "../../../markets/panel/candles.tsx";
 import { Tape } from "../../../markets/panel/tape.tsx";
+import { isolatedIn, subaccountFor } from "../../client/subaccounts.ts";
 import type { StoredContract } from "../../client/views.ts";
 import { Account } from "./account.tsx";
 import { firedTextOf, haltOf } from "./checks.ts";
@@ -22,6 +23,7 @@ import { Loading, Notice, staleTextOf } from "./notice.tsx";
 import { type Own, positionOf } from "./own.ts";
 import type { Mounted, ScreenProps } from "./props.ts";
 import { Ticket, useDraft } from "./ticket.tsx";
+import { useAccounts } from "./use_accounts.ts";
 import { type Trading, useOwn } from "./use_own.ts";
 import { useBook, useVenue, type Venue } from "./use_venue.ts";
 
@@ -47,15 +49,16 @@ export function TradingScreen(props: Mounted<TradingScreenProps>) {
   return catalog === undefined ? <Loading /> : <Screen catalog={catalog} {...props} />;
 }
 
-function Screen(screen: TradingScreenProps) {
-  const venue = useVenue(screen);
-  const { markets } = screen.catalog;
-  const name = screen.market.toUpperCase().replace("/", "-");
+function Screen(props: TradingScreenProps) {
+  const venue = useVenue(props);
+  const { markets } = props.catalog;
+  const name = props.market.toUpperCase().replace("/", "-");
   const isPerpetual = ({ market }: MarketInfo): boolean => venue.contracts?.some((each) => each.market === market) === true;
   const market =
     name === ""
       ? (markets.find(isPerpetual) ?? markets.find(({ isContract }) => !isContract))
       : markets.find((each) => `${each.market}` === name || each.symbol.replace("/", "-") === name);
+  const screen = { ...props, subaccount: props.subaccount ?? subaccountFor(market ?? "perpetuals") };
   const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base], venue);
   if (market !== undefined && venue.contracts !== undefined)
     return <Market key={market.market} screen={screen} venue={venue} market={market} trading={trading} />;
@@ -82,6 +85,7 @@ function Market({ screen, venue, market, trading }: MarketProps) {
   const contract = venue.contracts?.find((each) => each.market === market.market);
   const live = useBook(node, market);
   const draft = useDraft(market);
+  const accounts = useAccounts(node, isolatedIn(screen.catalog.markets).length > 0 ? own?.owner : undefined);
   const [depthTab, setDepthTab] = useState<"Order book" | "Trades">("Order book");
   const [chosenSpan = "", setSpan] = useRemembered("candles");
   const span = Object.hasOwn(SPANS_MS, chosenSpan) ? (chosenSpan as Span) : (screen.span ?? "15m");
@@ -110,7 +114,7 @@ function Market({ screen, venue, market, trading }: MarketProps) {
       </section>
       <div class="side">
         <Ticket {...ticket} />
-        <Account screen={screen} own={own} quote={market.quote} pocket={market.isContract ? "margin" : "spot"} />
+        <Account screen={screen} own={own} accounts={accounts} quote={market.quote} pocket={market.isContract ? "margin" : "spot"} />
       </div>
       <Holdings screen={screen} own={own} isLoggedIn={isLoggedIn} contracts={venue.contracts} isSpot={!market.isContract} />
       <Dock pane={pane} show={show} draft={draft} holdings={market.isContract ? `Positions${count}` : "Balances"} />

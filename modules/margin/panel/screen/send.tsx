@@ -41,8 +41,13 @@ export function senderOf(session: Pick<Session, "trade" | "asOwner">, props: Pic
       return "isDone" in result ? result : interrupted(result);
     };
   return {
-    trade: ({ isContract }, ...groups) =>
-      session.trade(isContract ? "margin" : "spot", signed(isContract ? margined : 0, { type: "trade", groups })),
+    trade({ isContract }, ...groups) {
+      const send = signed(isContract ? margined : 0, { type: "trade", groups });
+      // X10: an agent's order would go to subaccount 1, whatever it names.
+      return isContract && margined !== MARGIN_SUBACCOUNT
+        ? session.asOwner("Send this order", send)
+        : session.trade(isContract ? "margin" : "spot", send);
+    },
     async move({ from, to, asset, grains }) {
       const what = `${fundsText(asset, grains)} from ${POCKET_NAMES[from]} to ${POCKET_NAMES[to]}`;
       const done = await session.asOwner(`Move ${what}`, signed(margined, { type: "move", from, to, asset: asset.asset, grains }));

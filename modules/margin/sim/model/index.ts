@@ -104,6 +104,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         withdrawals: unanswered,
         profitTerms: unanswered,
         segregation: unanswered,
+        ownerAccounts: unanswered,
         feeTiers: unanswered,
         atRisk: unanswered,
         takeovers: unanswered,

@@ -27,12 +27,14 @@ async function startContracts(venue: Venue, context: VenueContext): Promise<void
   const { asset, symbol, minimum = "", grain } = spot.quotes.find((quote) => quote.asset === contracts[0]?.asset) ?? {};
   if (asset === undefined || grain === undefined) return;
   let worth = 0;
-  const books = contracts.flatMap(({ feed, tick, lot, asset: own }, index) => {
+  const books = contracts.flatMap(({ feed, tick, lot, asset: own, isIsolated }, index) => {
     if (own !== asset) return [];
     // The reporters have begun this price.
     const price = context.priceOf(feed, Number(tick));
     worth += Math.max(SIZES.funds * Number(minimum), (SIZES.funds / SIZES.quote) * price() * Number(lot));
     return {
+      feed,
+      isIsolated,
       market: spot.markets.length + index + 1,
       ticks: () => price() / Number(tick),
       lotsMin: () => Number(minimum) / (price() * Number(lot)),
@@ -41,14 +43,18 @@ async function startContracts(venue: Venue, context: VenueContext): Promise<void
   const grains = Math.min(GRAINS_MAX, Math.ceil((worth * Number(grain.denominator)) / Number(grain.numerator)));
   const capital = formatSteps(BigInt(grains), grain);
   const size = formatSteps(BigInt(Math.ceil(((grains / books.length) * SIZES.quote) / SIZES.funds)), grain);
-  await startMaker(venue, context, makerSettingsOf({ capital: `${capital} ${symbol}`, size, layers: 2, subaccount: 0 }));
+  const terms = { capital: `${capital} ${symbol}`, size, layers: 2 };
+  await startMaker(context, makerOf(venue) ?? { settings: makerSettingsOf({ ...terms, subaccount: 0 }) });
+  // X465: each isolated contract gets a maker of its own, and the taker leaves it to the user.
+  for (const [at, { feed }] of books.filter(({ isIsolated }) => isIsolated).entries())
+    await startMaker(context, { settings: makerSettingsOf({ ...terms, subaccount: at + 1, markets: { [feed]: {} } }) });
+  const shared = books.filter(({ isIsolated }) => !isIsolated);
   const deposits = [openSubaccount(), reader.operations.deposit({ subaccount: 0, asset, grains })];
-  await startTraders(context, { books, deposits, isQuoted: true });
+  if (shared.length > 0) await startTraders(context, { books: shared, deposits, isQuoted: true });
 }
 
-/** Runs the file's maker, or else one with `fallback`. Resolves when it has sent its first quotes. */
-async function startMaker(venue: Venue, context: VenueContext, fallback: MakerSettings): Promise<void> {
-  const { account, settings = fallback } = makerOf(venue) ?? {};
+/** Without `account` it uses the testnet's own. Resolves when it has sent its first quotes. */
+async function startMaker(context: VenueContext, { account, settings }: { readonly account?: string; readonly settings: MakerSettings }) {
   const client = account === undefined ? context.maker : context.clientOf(account);
   const { decimal: amount, symbol } = settings.capital;
   const maker = await connectMaker({ client, asset: symbol, termsIn: (asset) => termsOf(settings, asset) });

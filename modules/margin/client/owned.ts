@@ -1,0 +1,135 @@
+/** X461: the methods that name no market, and so concern subaccount 1 and those of the isolated contracts together. */
+
+import { findMarket } from "../../../client/catalog.ts";
+import { URGENT } from "../../../client/markets/cancel.ts";
+import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
+import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { MarginContext, OfAnyAccount, OfMarginAccount, OwnedAccount } from "./context.ts";
+import * as reads from "./reads.ts";
+import { purposeOfSubaccount } from "./subaccounts.ts";
+import { MARGIN_SUBACCOUNT } from "./terms.ts";
+import { type HealthView, healthViewOf, type MarginAccountId, type PositionView } from "./views.ts";
+import { isWaiting } from "./waiting_triggers.ts";
+
+export interface MarginAccountView extends HealthView {
+  /** What the SDK uses it for by default: "perpetuals", "options", "collateral" or an isolated contract's symbol. */
+  readonly for: string | undefined;
+}
+
+/** `subaccount` is present unless the entry is of the subaccount that was asked for. */
+export type Located<Entry> = Entry & { readonly subaccount?: number };
+
+type Request = OfMarginAccount & { readonly market?: string | number | undefined; readonly id?: number | undefined };
+
+export async function accounts(context: MarginContext, given: Pick<OfAnyAccount, "owner"> = {}): Promise<readonly MarginAccountView[]> {
+  checkKeys(given, ["owner"], "accounts({ owner })");
+  const { owner } = await context.accountOf(given);
+  const [owned, { markets }] = await Promise.all([context.accountsOf(owner, { from: 0 }), context.currentCatalog()]);
+  const views = owned.map(async ({ subaccount, health }) => ({
+    ...(await context.lookUp((catalog) => healthViewOf(catalog, { owner, subaccount }, health))),
+    ...(await reads.lastDayOf(context, health)),
+    for: purposeOfSubaccount(subaccount, markets),
+  }));
+  return Promise.all(views);
+}
+
+export const positions = (context: MarginContext, given: OfAnyAccount = {}): Promise<readonly Located<PositionView>[]> =>
+  gather(context, given, async (account) => (await reads.health(context, account))?.positions ?? []);
+
+export const orders = (context: MarginContext, given: OfAnyAccount = {}): Promise<readonly Located<OpenOrderView>[]> =>
+  gather(context, given, async (account) => {
+    const { owner, subaccount: number } = await context.accountOf(account);
+    const { orders: open = [] } = (await context.subaccount({ owner, number })) ?? {};
+    return context.lookUp((catalog) => open.map((each) => openOrderViewOf(findMarket(catalog, each.market), each)));
+  });
+
+export async function notices(context: MarginContext, given: OfAnyAccount = {}): Promise<readonly Located<reads.MarginNotice>[]> {
+  const others = await isolatedAccountsOf(context, given);
+  const hasFirst = others.length === 0 || (await context.health(await context.accountOf(given))) !== undefined;
+  const lists = others.map((id) => locate(id, reads.notices(context, id)));
+  const all = await Promise.all([hasFirst ? reads.notices(context, given) : [], ...lists]);
+  return all.flat().sort((left, right) => right.height - left.height || right.index - left.index);
+}
+
+/** Sends a cancel or a timer for each subaccount. That of subaccount 1 waits for no read (CL44), and its result is returned if it is open. */
+export async function inEvery<Given extends Request, Result>(
+  context: MarginContext,
+  request: Given,
+  send: (request: Given) => Promise<Result>,
+): Promise<Result> {
+  if (request?.subaccount !== undefined || request?.market !== undefined) return send(request);
+  const sendOthers = async () => Promise.all((await ownIsolatedOf(context)).map(({ subaccount }) => send({ ...request, subaccount })));
+  const [first, others] = await Promise.allSettled([send(request), sendOthers()]);
+  if (others.status === "rejected") throw first.status === "rejected" ? first.reason : others.reason;
+  if (first.status === "fulfilled") return first.value;
+  const isClosed = first.reason instanceof ClientError && first.reason.reason === "subaccountNotFound";
+  if (isClosed && others.value[0] !== undefined) return others.value[0];
+  throw first.reason;
+}
+
+/** Cancels an order or a trigger by its id. A node may list it only after the first cancel has failed (CL44). */
+export async function cancelWhereOpen<Given extends Request, Result>(
+  context: MarginContext,
+  kind: "order" | "trigger",
+  request: Given,
+  send: (request: Given) => Promise<Result>,
+): Promise<Result> {
+  const found = await whereOpen(context, kind, request);
+  try {
+    return await send(found);
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.reason !== "orderNotFound" || found.subaccount !== undefined) throw error;
+    const later = await whereOpen(context, kind, request);
+    if (later.subaccount === undefined) throw error;
+    return send(later);
+  }
+}
+
+/** The request with the subaccount that has its order or trigger. If no node lists that, it stays as it is (CL44). */
+export async function whereOpen<Given extends Request>(context: MarginContext, kind: "order" | "trigger", request: Given): Promise<Given> {
+  if (request?.subaccount !== undefined || request?.market !== undefined) return request;
+  const others = await ownIsolatedOf(context);
+  if (others.length === 0) return request;
+  const { account: owner } = context;
+  async function has({ subaccount, health }: Pick<OwnedAccount, "subaccount"> & Partial<OwnedAccount>): Promise<boolean> {
+    if (kind === "trigger" && isWaiting(context, { subaccount, id: request.id as number })) return true;
+    const open =
+      kind === "order"
+        ? (await context.subaccount({ owner, number: subaccount }, URGENT))?.orders
+        : (health ?? (await context.health({ owner, subaccount }, URGENT)))?.triggers;
+    return open?.some(({ id }) => id === request.id) === true;
+  }
+  const all = [{ subaccount: MARGIN_SUBACCOUNT }, ...others];
+  const found = await Promise.all(all.map(has));
+  const numbers = all.filter((_, at) => found[at]).map(({ subaccount }) => subaccount);
+  if (numbers.length > 1) throw inputError(`Subaccounts ${numbers.join(" and ")} each have ${kind} ${request.id}. Name the subaccount.`);
+  return { ...request, subaccount: numbers[0] };
+}
+
+/** An agent owns no margin account, so it finds none. */
+async function ownIsolatedOf(context: MarginContext): Promise<readonly OwnedAccount[]> {
+  // Without a catalog the cancel itself says best what is wrong.
+  const catalog = await context.currentCatalog(URGENT).catch((error) => (error instanceof ClientError ? undefined : Promise.reject(error)));
+  return context.isolatedAccountsOf(context.account, catalog?.markets ?? [], URGENT);
+}
+
+async function isolatedAccountsOf(context: MarginContext, given: OfAnyAccount): Promise<readonly MarginAccountId[]> {
+  const named = given?.owner ?? context.client.account;
+  if (named === undefined || given.subaccount !== undefined) return [];
+  const { owner } = await context.accountOf({ owner: named });
+  const owned = await context.isolatedAccountsOf(owner, (await context.currentCatalog()).markets);
+  return owned.map(({ subaccount }) => ({ owner, subaccount }));
+}
+
+async function gather<Entry>(
+  context: MarginContext,
+  given: OfAnyAccount,
+  read: (account: OfAnyAccount) => Promise<readonly Entry[]>,
+): Promise<readonly Located<Entry>[]> {
+  const first = (await read(given)) as readonly Located<Entry>[];
+  const others = await Promise.all((await isolatedAccountsOf(context, given)).map((id) => locate(id, read(id))));
+  return [...first, ...others.flat()];
+}
+
+const locate = async <Entry>({ subaccount }: MarginAccountId, entries: Promise<readonly Entry[]>): Promise<readonly Located<Entry>[]> =>
+  (await entries).map((entry) => ({ ...entry, subaccount }));
