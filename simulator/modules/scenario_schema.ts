@@ -67,6 +67,9 @@ export const modulesSchema: z.ZodType<ModulesPlan> = strict({
   hedgers: integer(0, 16)
     .exactOptional()
     .describe("With the module lending: clients that hold two perpetuals, or a perpetual against collateral, in one account."),
+  segregateAtMs: duration(PHASE_MS_MAX)
+    .exactOptional()
+    .describe("With the module margin: when the venue announces segregated margin, or 0 from genesis. Its second perpetual is isolated."),
   counterexample: counterexample
     .exactOptional()
     .describe("Operations of an application, as --shrink writes them. They run on a chain of their own, before the cluster starts."),

@@ -154,6 +154,8 @@ export interface ModulesPlan {
   readonly prices?: readonly number[];
   /** With lending: clients that hold two perpetuals, or a perpetual against collateral, in one account. */
   readonly hedgers?: number;
+  /** When the venue switches to segregated margin; 0: it begins with that. Its second perpetual is then isolated. */
+  readonly segregateAtMs?: number;
   /** CM1: the modules' clients share the chain, scripts send their rare operations, and restored twins follow it. */
   readonly isCombined?: boolean;
   /** DB1: it runs before the cluster starts. */

@@ -9,6 +9,7 @@ import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import { findFailure, type Holder, nameOf } from "../../margin/sim/invariants.ts";
+import { contractsOf } from "../../margin/sim/product_invariants.ts";
 import { eventsOf as marginEventsOf, marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { venue } from "../../venue/api.ts";
@@ -16,6 +17,7 @@ import { lending } from "../api.ts";
 import type { LendingLimits } from "../limits.ts";
 import { Books, eventsOf, type LendingEvent, type Listing, sum } from "./books.ts";
 import { findOverdraft, findViolation } from "./invariants.ts";
+import { findGrowthError } from "./mixed_accounts.ts";
 import * as model from "./model.ts";
 
 interface Step {
@@ -40,6 +42,7 @@ export class LendingTestOracle {
   readonly compared = new Map<string, number>();
   readonly #chain: Chain;
   #wasWaiting = false;
+  #wasSegregated = false;
   #second = 0;
 
   constructor(chain: Chain) {
@@ -57,9 +60,11 @@ export class LendingTestOracle {
     const isNewSecond = Math.floor(timeMs / 1_000) > this.#second;
     const isPlain = !isWaiting && !this.#wasWaiting;
     [this.books, this.#wasWaiting, this.#second] = [after, isWaiting, Math.floor(timeMs / 1_000)];
+    const growth = this.#wasSegregated && before !== undefined ? findGrowthError({ before, after }) : undefined;
+    this.#wasSegregated ||= contractsOf(marginOf(ledger) as ActiveModule)?.segregation !== undefined;
     const error = failure
       ? `lending.${failure.handler} failed: ${failure.message}`
-      : (findFailure(ledger, result) ?? findViolation(ledger, after));
+      : (findFailure(ledger, result) ?? findViolation(ledger, after) ?? growth);
     if (error !== undefined || before === undefined || before.listings.length !== after.listings.length) return error;
     const step = { before, after, timeMs, result, events: eventsOf(result) };
     const violation = findOverdraft(before, after) ?? findLotsError(step);

@@ -43,7 +43,8 @@ export function startLendingWorkload(context: WorkloadContext): ModuleWorkload |
     const act = (turn: number, atUs: number): void => {
       clients.after(atUs, 2 * PAUSE_US, (nextUs) => act(turn + 1, nextUs));
       const operations = (ROLES[index] as (typeof ROLES)[number])(clients.stream, turn);
-      if (clients.hasRoom) clients.send(actor, operations, atUs);
+      const trades = ROLES[index] === debtorOperations && context.scenario.modules?.segregateAtMs !== undefined;
+      if (clients.hasRoom) clients.send(actor, trades ? [...operations, ...perpetualOrders(clients.stream, turn)] : operations, atUs);
     };
     clients.after(0, PAUSE_US, (atUs) => act(0, atUs));
   }
@@ -93,4 +94,15 @@ function debtorOperations(stream: Stream, turn: number): readonly Operation[] {
     ...slotsOf(lending, "post", { subaccount, market, lots: 20 }),
     ...[1_024, 512, 256, 128, 64, 32, 16].flatMap((units) => slotsOf(margin, "withdraw", { subaccount, grains: units * UNIT })),
   ];
+}
+
+/** X421: they make the newest account a mixed one until the switch, and are refused after it. The contracts follow the spot markets. */
+function perpetualOrders(stream: Stream, subaccount: number): readonly Operation[] {
+  const [side, price] = stream.pick([
+    ["buy", 10_500],
+    ["sell", 9_500],
+  ] as const);
+  const order = { type: "place", subaccount, side, mode: "immediateOrCancel", price, size: 3, tillMs: 0, id: 0 } as const;
+  const deposit = slotsOf(margin, "deposit", { subaccount, asset, grains: 300 * UNIT });
+  return [...deposit, ...[2, 3, 4, 5].map((contract) => encodeMarketOperation({ ...order, market: contract }))];
 }

@@ -23,6 +23,7 @@ import { randomAmendments } from "./random_amendments.ts";
 import { randomDelisting } from "./random_delistings.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
+import { randomProductChange } from "./random_products.ts";
 import { type LaterModel, MarginTestOracle } from "./test_oracle.ts";
 
 export interface Comparison {
@@ -107,7 +108,11 @@ const hasDelistings = (seed: number): boolean => seed % 10 === 4;
 /** These seeds also amend triggers, one of them before and after its version allows it. */
 const hasAmendments = (seed: number): boolean => seed % 10 === 7 || seed % 10 === 8;
 
-function settingOf(seed: number): Required<Omit<ChainSetting, "later" | "margin">> {
+/** These seeds of the latest revision have isolated contracts. The even ones begin with segregated margin, and the others switch to it. */
+const hasProducts = (seed: number): boolean => Math.floor(seed / 10) % 16 === 9;
+const versionsOf = (seed: number): (typeof VERSIONS)[number] | undefined => (hasProducts(seed) ? "latest" : VERSIONS[seed % 5]);
+
+function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
   return {
     people: [...TRADERS, AGENT],
@@ -118,12 +123,13 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later" | "margin"
     feeds: "A/USD:2,B/USD:2,C/USD:2,D/USD:2:13%",
     contracts: [
       { feed: "A/USD", asset: first, lot: hasDelistings(seed) ? "0.001" : "0.1", tick: "0.01", initialPpm: 50_000, capUnits: 2_000_000 },
-      { feed: "B/USD", asset: first, lot: "0.30", tick: "0.01", initialPpm: 100_000, capUnits: 2_000_000 },
+      { feed: "B/USD", asset: first, lot: "0.30", tick: "0.01", initialPpm: 100_000, capUnits: 2_000_000, isIsolated: hasProducts(seed) },
       { feed: "C/USD", asset: first, lot: "1", tick: "0.05", initialPpm: 70_001, capUnits: 40_000 },
       { feed: "A/USD", asset: second, lot: "0.1", tick: "0.02", initialPpm: 100_000, capUnits: 1_000_000 },
     ],
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
-    version: VERSIONS[seed % 5] === "latest" ? margin.version : 1,
+    version: versionsOf(seed) === "latest" ? margin.version : 1,
+    margin: hasProducts(seed) && seed % 2 === 0 ? "segregated" : "portfolio",
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
     // X76: `cancelAll` then often only marks.
     marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, blockScansMax: 1, endsMax: 2 } : MARKET_LIMITS,
@@ -155,6 +161,7 @@ class ComparedRun {
   readonly #raisingBlocks: readonly number[];
   readonly #amendments: Stream | undefined;
   readonly #hasDelistings: boolean;
+  readonly #hasProducts: boolean;
   #gapMs = 1_000;
   blocks = 0;
   operations = 0;
@@ -165,8 +172,8 @@ class ComparedRun {
     this.#chain = new Chain({ ...setting, ...later?.setting, later: later === undefined ? [] : [later] });
     this.#later = later;
     this.#hasDelistings = hasDelistings(seed);
-    this.#raisingBlocks =
-      VERSIONS[seed % 5] === "raised" && later?.setting?.version === undefined ? [50 + (seed % 23), 75 + (seed % 31)] : [];
+    this.#hasProducts = hasProducts(seed);
+    this.#raisingBlocks = versionsOf(seed) === "raised" && later?.setting?.version === undefined ? [50 + (seed % 23), 75 + (seed % 31)] : [];
     this.#amendments = hasAmendments(seed) ? createStream(seed, "margin amendments") : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     const { reached } = this.#testOracle;
@@ -195,7 +202,12 @@ class ComparedRun {
     const amendments = this.#amendments === undefined ? [] : randomAmendments(this.#amendments, this.#testOracle.store);
     const delistings =
       this.#hasDelistings && this.blocks > 0 && stream.chance(0.25) ? [randomDelisting(stream, this.#testOracle.store)] : [];
-    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...amendments, ...delistings, ...reports, ...raising] });
+    const products =
+      this.#hasProducts && this.blocks > 30 && stream.chance(0.2) ? [randomProductChange(stream, chain.timeMs + afterMs)] : [];
+    const block = chain.blockOf({
+      ...plan,
+      open: [...(plan.open ?? []), ...amendments, ...delistings, ...products, ...reports, ...raising],
+    });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
     const difference =

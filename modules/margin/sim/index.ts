@@ -7,13 +7,16 @@ import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
 import { Outcomes } from "./outcomes/index.ts";
 import { scripts } from "./scripts.ts";
+import { withSegregation } from "./segregation.ts";
 import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "./test_oracle.ts";
-import { marginGenesis, PARAMETERS, startMarginWorkload } from "./workload.ts";
+import { marginGenesis, PARAMETERS, parametersOf, startMarginWorkload } from "./workload.ts";
 
 const OPERATIONS_PER_CASE = 6_000;
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
+  parametersOf,
+  extendSeed: withSegregation,
   genesis: marginGenesis,
   startWorkload: startMarginWorkload,
   createTestOracle(context) {

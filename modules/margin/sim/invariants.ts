@@ -9,6 +9,7 @@ import type { ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { min, SUM_SCALE, sum } from "./model/amounts.ts";
+import { findProductError } from "./product_invariants.ts";
 import { type Row, readRow, readTable } from "./tables.ts";
 
 export interface Id {
@@ -107,7 +108,7 @@ export class Holdings {
     for (const [asset, { cash, funding }] of money) {
       if (cash * SUM_SCALE !== funding) return `MC1: accounts have ${cash * SUM_SCALE - funding} · 2^-32 grains of asset ${asset} too many`;
     }
-    return this.#findVaultError(ledger);
+    return this.#findVaultError(ledger) ?? findProductError(ledger);
   }
 
   /** Undefined unless the holder has covered series and is no fund. */

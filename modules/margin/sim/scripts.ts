@@ -6,6 +6,7 @@ import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { reportersOf } from "../../oracles/sim/reporters.ts";
@@ -27,6 +28,7 @@ export const scripts = (context: ScriptContext): readonly Script[] => [
   useAccounts(context),
   listAndSettle(context),
   changeSettings(context),
+  segregate(context),
   ...reportersOf(context).map((reporter) => report(context, reporter)),
 ];
 
@@ -75,6 +77,16 @@ function* changeSettings(context: ScriptContext): Script {
   yield* asVenue(context, announcementOf(margin, "removeFeeTier", { fromUnits: 1_000 }));
 }
 
+const canSegregate = (ledger: Ledger): boolean =>
+  (marginOf(ledger)?.api.version ?? 0) > 2 && changesOf(ledger.modules.revision).segregatedMargin;
+
+/** Late in the run, so that the other modules' clients meet both kinds of margin. A step may take any time, so the last day is far. */
+function* segregate(context: ScriptContext): Script {
+  const startMs = yield* waitFor((ledger) => canSegregate(ledger) && ledger.height > 0 && ledger.query("timeMs"));
+  yield* waitFor((ledger) => ledger.query("timeMs") > startMs + 8_000);
+  yield* asVenue(context, announcementOf(margin, "segregateMargin", { lastDayMs: startMs + 86_400_000 }));
+}
+
 function* listAndSettle(context: ScriptContext): Script {
   const feed = yield* waitFor(feedOf);
   const terms = { initialPpm: 100_000, capUnits: 1_000_000, ...DEFAULT_CONTRACT_FEES };
@@ -89,7 +101,8 @@ function* listAndSettle(context: ScriptContext): Script {
   if (hasVersion2(context.ledger())) {
     yield* changeTickAndSettle(context, market);
     yield* asVenue(context, announcementOf(margin, "withdrawFund", { feed, asset }));
-    yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
+    const name = canSegregate(context.ledger()) ? "openIsolatedContract" : "openContract";
+    yield* asVenue(context, announcementOf(margin, name, { ...listing, ...terms }));
   }
   const last = { market: yield* waitFor((ledger) => contractOf(ledger, feed)) };
   yield send(guardianOf(context), slotsOf(venue, "halt", last));

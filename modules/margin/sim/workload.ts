@@ -10,13 +10,16 @@ import type { Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
+import { peopleOf } from "../../venue/sim/people.ts";
 import { margin } from "../api.ts";
 import { callForVersion } from "../earlier/wire.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import type { Id } from "./invariants.ts";
+import { segregateAtMsOf, startSwitch } from "./segregation.ts";
 
 export const UNIT = 100;
 const asset = SECOND_ASSET;
@@ -32,14 +35,20 @@ const TRADERS = 4;
 const PAUSE_US = { maker: 250_000, trader: 500_000, retry: 200_000 };
 const OPEN_MAX = 128;
 
-export const PARAMETERS = {
-  contracts: formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset, lot: "1", tick: "1" }))),
-  ...DEFAULT_CONTRACT_FEES,
-};
+const CONTRACTS = ["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset, lot: "1", tick: "1" }));
+export const PARAMETERS = { contracts: formatContractList(CONTRACTS), ...DEFAULT_CONTRACT_FEES };
+
+export function parametersOf({ scenario }: WorkloadKeys): Values | undefined {
+  const atMs = segregateAtMsOf(scenario);
+  if (atMs === undefined) return undefined;
+  const contracts = formatContractList(CONTRACTS.map((each, at) => ({ ...each, isIsolated: at === 1 })));
+  return { ...PARAMETERS, contracts, margin: atMs === 0 ? "segregated" : "portfolio" };
+}
 
 export function marginGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   if (!namesModule(keys.scenario, margin.name)) return undefined;
-  return { spenders: actorsOf(keys), sections: { listings: { assets: [{ asset, grainDigits: 0, unit: UNIT }], markets: [] } } };
+  const feePayers = keys.scenario.modules?.segregateAtMs === undefined ? [] : peopleOf(keys);
+  return { spenders: actorsOf(keys), feePayers, sections: { listings: { assets: [{ asset, grainDigits: 0, unit: UNIT }], markets: [] } } };
 }
 
 const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "margin keys", MAKERS + TRADERS);
@@ -50,6 +59,8 @@ interface View {
   /** The traders' accounts, the newest last. */
   readonly opened: Id[];
   readonly market: number;
+  /** The makers' subaccount for that market. */
+  readonly makers: number;
   /** What the reporters said a second ago. */
   readonly mark: number;
 }
@@ -63,6 +74,8 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
   const openers = clientsOf(context, margin, { ...options, neverExpires: true });
   const { stream } = clients;
   const opened: Id[] = [];
+  /** By feed. An isolated contract needs a subaccount of its own. */
+  const subaccounts = segregateAtMsOf(scenario) === undefined ? [0, 0] : [0, 1];
   /** CF3: by the scenario's clock, so that prices keep their place among the faults. */
   let beganUs: number | undefined;
   /** The contract of each feed. */
@@ -80,7 +93,13 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
     const feed = stream.pick(FEEDS);
     clients.after(atUs, 2 * (index < MAKERS ? PAUSE_US.maker : PAUSE_US.trader), (nextUs) => act(index, nextUs));
     if (!clients.hasRoom) return;
-    const view = { stream, opened, market: markets[feed - 1] as number, mark: markAt(feed, atUs - 1_000_000) };
+    const view = {
+      stream,
+      opened,
+      market: markets[feed - 1] as number,
+      makers: subaccounts[feed - 1] as number,
+      mark: markAt(feed, atUs - 1_000_000),
+    };
     const operations = index < MAKERS ? makerOperations(view) : traderOperations(view, actor);
     if (!clients.canSeal || index < MAKERS || stream.chance(0.5)) clients.send(actor, operations, atUs);
     else clients.seal(actor, operations, atUs);
@@ -88,7 +107,7 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
 
   /** Sends the maker's first transaction until the module is active. */
   function begin(index: number, atUs: number): void {
-    openers.send(actors[index] as Actor, makerOpening(), atUs, (outcome) => {
+    openers.send(actors[index] as Actor, makerOpening(subaccounts), atUs, (outcome) => {
       const codes = outcome.codes.slice(-MARKET_NUMBERS.length);
       const found = MARKET_NUMBERS.filter((_, at) => codes[at] === 0);
       if (found.length < FEEDS.length) return clients.at(outcome.atUs + PAUSE_US.retry, (nowUs) => begin(index, nowUs));
@@ -100,7 +119,14 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
   }
 
   for (let index = 0; index < MAKERS; index++) clients.at(PAUSE_US.retry, (atUs) => begin(index, atUs));
-  return startReporters(context, (atUs) => FEEDS.map((feed) => ({ feed, price: 100 * markAt(feed, atUs) })));
+  const reporters = startReporters(context, (atUs) => FEEDS.map((feed) => ({ feed, price: 100 * markAt(feed, atUs) })));
+  const switching = startSwitch(context);
+  return {
+    observe(event) {
+      reporters.observe?.(event);
+      switching.observe?.(event);
+    },
+  };
 }
 
 export const opening = (subaccount: number, units: number): readonly Operation[] => [
@@ -109,20 +135,22 @@ export const opening = (subaccount: number, units: number): readonly Operation[]
 ];
 
 /** The funds stay small, so that a jump takes one to its floor. */
-const makerOpening = (): readonly Operation[] => [
-  ...opening(0, 5_000_000),
-  ...slotsOf(margin, "setBackstop", { subaccount: 0, grains: 6_000 * UNIT }),
+const makerOpening = (subaccounts: readonly number[]): readonly Operation[] => [
+  ...[...new Set(subaccounts)].flatMap((subaccount) => [
+    ...opening(subaccount, subaccount === 0 ? 5_000_000 : 500_000),
+    ...slotsOf(margin, "setBackstop", { subaccount, grains: 6_000 * UNIT }),
+  ]),
   ...MARKET_NUMBERS.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: 1_000 * UNIT })),
 ];
 
-function makerOperations({ stream, opened, market, mark }: View): readonly Operation[] {
+function makerOperations({ stream, opened, market, makers: subaccount, mark }: View): readonly Operation[] {
   const sides = { bid: mark - stream.between(5, 60), bidSize: 200, ask: mark + stream.between(5, 60), askSize: 200 };
-  const quote = encodeMarketOperation({ type: "quote", subaccount: 0, market, layer: 0, ...sides, tillMs: 0, number: 0 });
+  const quote = encodeMarketOperation({ type: "quote", subaccount, market, layer: 0, ...sides, tillMs: 0, number: 0 });
   if (opened.length === 0) return [quote];
   const { owner, subaccount: target } = stream.pick(opened.slice(-32));
   const extra = stream.chance(0.8)
-    ? slotsOf(margin, "takeOver", { subaccount: 0, owner, target, sharePpm: stream.pick([500_000, 1_000_000]) })
-    : slotsOf(margin, "takeFromFund", { subaccount: 0, market, size: 10 });
+    ? slotsOf(margin, "takeOver", { subaccount, owner, target, sharePpm: stream.pick([500_000, 1_000_000]) })
+    : slotsOf(margin, "takeFromFund", { subaccount, market, size: 10 });
   return [quote, ...extra];
 }
 
