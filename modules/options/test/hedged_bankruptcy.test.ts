@@ -1,5 +1,5 @@
 /** Who pays when a hedged account goes bankrupt while the funds are empty. Alice and Bob are one trader, and Carol is a stranger. A lot of
- *  the underlying is a dollar. The lists show revisions 1 and 2. */
+ *  the underlying is a dollar. The lists show two revisions. */
 
 import t from "tap";
 import { BTC, DOLLAR, ETH } from "../../margin/sim/fixture.ts";
@@ -43,6 +43,25 @@ t.test("X45, X99: a hedge on one underlying takes no equity from the fund of ano
     return gainOf(fixture, "carol");
   });
   t.same(gains, [20_667, 30_000]);
+});
+
+t.test("X400, X401: a gain on another underlying keeps a share of every leg, and the winner misses only the deficit", async (t) => {
+  const outcomes = [2, 3].map((revision) => {
+    const fixture = venue(revision, 22_490);
+    const [future] = fixture.list({ strikes: [] });
+    fixture.trade("alice", "carol", 160_000);
+    fixture.tradeIn(future, ["bob", "alice"], 50_000);
+    fixture.trade("bob", "alice", 11_000, { market: ETH });
+    fixture.addTwin();
+    jump(fixture, { [BTC]: 7_800, [ETH]: 8_900 });
+    const kept = [BTC, future, ETH].map((market) => Math.round(fixture.sizeOf("alice", market) / 100) * 100);
+    return [gainOf(fixture, "carol"), ...kept, violationsOf(fixture)];
+  });
+  // The move owes Carol 35,200. Alice loses 24,200 on BTC and gains 1,210 on ETH, so she lacks 500, and a twentieth of BTC stays.
+  t.same(outcomes, [
+    [33_490, 0, 0, 0, []],
+    [34_700, 8_000, -2_500, -11_000, []],
+  ]);
 });
 
 t.test("X46, X99: a fund that keeps hedged options at its floor delays no mark, and spares no loser", async (t) => {

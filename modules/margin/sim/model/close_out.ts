@@ -13,8 +13,9 @@ export function closeOutOf(model: Model, account: Account, next: PricesOf): Clos
   const held = account.positions.filter(({ size }) => size !== 0n);
   const lossOf = (positions: readonly Position[]): bigint =>
     sum(positions, (position) => positionValueOf(position) - positionValueOf(position, next(position.contract)));
-  const underlyings = [...new Set(held.map(({ contract }) => contract.fund))]
-    .map((fund) => held.filter(({ contract }) => contract.fund === fund))
+  const perpetualOf = ({ contract }: Position) => contract.series?.perpetual ?? contract;
+  const underlyings = [...new Set(held.map(perpetualOf))]
+    .map((perpetual) => held.filter((position) => perpetualOf(position) === perpetual))
     .sort((left, right) => descending(lossOf(left), lossOf(right)));
   const firstOf = (count: number): Position[] => underlyings.slice(0, count).flat();
   const count = 1 + underlyings.findIndex((_, index) => lossOf(firstOf(index + 1)) >= lossOf(held));
