@@ -29,14 +29,15 @@ export function missingNames(recorded: Listing, present: Listing): string[] {
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null;
 
 /** Where the JSON value `present` differs from `recorded`. Objects may have more fields; lists keep their length and order.
- *  `{ "$any": "string" }` stands for any value of that type. A module may have more queries, since they are called by name. */
+ *  `{ "$any": "string" }` stands for any value of that type. A module may have more queries, and a query more fields in its output,
+ *  since both go by name. */
 export function differences(recorded: unknown, present: unknown, path: string): string[] {
   if (isObject(recorded) && recorded.$any === typeof present) return [];
   if (!isObject(recorded) || !isObject(present) || Array.isArray(recorded) !== Array.isArray(present))
     return recorded === present ? [] : [`${path}: was ${JSON.stringify(recorded)}, is ${JSON.stringify(present)}`];
-  if (Array.isArray(recorded) && Array.isArray(present) && path.endsWith(".declaration.queries")) {
-    const namesakeOf = ({ name }): unknown => present.find((query) => query.name === name);
-    return recorded.flatMap((query) => differences(query, namesakeOf(query), `${path}.${query.name}`));
+  if (Array.isArray(recorded) && Array.isArray(present) && /\.declaration\.queries(\.\w+\.output)?$/.test(path)) {
+    const namesakeOf = ({ name }): unknown => present.find((each) => each.name === name);
+    return recorded.flatMap((each) => differences(each, namesakeOf(each), `${path}.${each.name}`));
   }
   if (Array.isArray(recorded) && recorded.length !== present.length)
     return [`${path}: had ${recorded.length} items, has ${present.length}`];

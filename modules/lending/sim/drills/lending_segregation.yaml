@@ -1,14 +1,14 @@
-# A venue whose debtors hold perpetuals switches to segregated margin. One validator misses the switch, and one loses its store on the last day.
+# Debtors hold perpetuals when their venue switches to segregated margin. One validator misses that, and one is wiped on the last day.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: lending_segregation
 seed: 3840
-protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 32 }
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16, proposeDelayMs: 100 }
 markets: { perSecond: 0 }
 modules:
   perSecond: 0
   genesis: [{ name: venue }, { name: oracles }, { name: margin }, { name: lending }]
-  # The price then rises through the makers' old quotes, and falls back, which brings every closing order within its limit.
+  # After the last day the price moves through the makers' quotes both ways, which brings every closing order within its limit.
   prices: [100, 100, 100, 100, 100, 100, 100, 100, 101, 101, 100, 99, 99, 100]
   segregateAtMs: 4s
 workload: { clients: 1, perSecond: 1 }
