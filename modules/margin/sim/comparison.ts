@@ -173,7 +173,8 @@ class ComparedRun {
     this.#later = later;
     this.#hasDelistings = hasDelistings(seed);
     this.#hasProducts = hasProducts(seed);
-    this.#raisingBlocks = versionsOf(seed) === "raised" && later?.setting?.version === undefined ? [50 + (seed % 23), 75 + (seed % 31)] : [];
+    this.#raisingBlocks =
+      versionsOf(seed) === "raised" && later?.setting?.version === undefined ? [50 + (seed % 23), 75 + (seed % 31)] : [];
     this.#amendments = hasAmendments(seed) ? createStream(seed, "margin amendments") : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     const { reached } = this.#testOracle;
