@@ -1,4 +1,4 @@
-# Debtors hold perpetuals when their venue switches to segregated margin. One validator misses that, and one is wiped on the last day.
+# Debtors hold perpetuals when their venue switches to segregated margin. One validator misses that, and one is wiped later.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: lending_segregation
