@@ -35,7 +35,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder(
         "venue",
-        "launch day-by-day venue-file operators genesis custody custody-recovery custody-exit site many-pages keys markets feeds price-sources perpetuals margin maker program-settings fee-funds wrong-index",
+        "launch day-by-day venue-file operators genesis custody custody-recovery custody-exit site many-pages keys markets feeds price-sources perpetuals margin losses maker program-settings fee-funds wrong-index",
       ),
       ...inFolder("build", "surveillance"),
       ...inFolder("venue", "fees rent settlement bridges"),
