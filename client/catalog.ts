@@ -132,8 +132,11 @@ export function catalogOf({ feeAsset, assets: listed }: AssetList, list: MarketL
 }
 
 /** X105: a dated future or an option has the terms of its perpetual. */
-export function seriesOf(terms: MarketInfo, { market, perpetual, kind, strike, expiryMs }: SeriesTerms & { market: number }): MarketInfo {
-  const series = { perpetual, kind, strike, expiryMs };
+export function seriesOf(
+  terms: MarketInfo,
+  { market, perpetual, kind, strike, expiryMs, ceiling }: SeriesTerms & { market: number },
+): MarketInfo {
+  const series = { perpetual, kind, strike, expiryMs, ...(ceiling !== undefined && { ceiling }) };
   return { ...terms, market, series, symbol: seriesSymbolOf(terms.symbol, series, trimZeros(formatPrice(terms, strike))) };
 }
 

@@ -111,6 +111,7 @@ export {
 } from "../modules/namespaces/client/index.ts";
 export type { Expiry } from "../modules/options/client/context.ts";
 export { type ChainFilter, type OptionsClient, options } from "../modules/options/client/index.ts";
+export type { CoverPreview, CoverRequest } from "../modules/options/client/orders.ts";
 export type { NewVault, PutSale, VaultHolding } from "../modules/options/client/vaults.ts";
 export type { NewSeries, SurfaceReport } from "../modules/options/client/venue.ts";
 export type {

@@ -91,6 +91,7 @@ const series = t.object({
   kind: t.enum("future", "call", "put"),
   strike: count.describe("in ticks; 0 for a future"),
   expiryMs: count,
+  ceiling: t.optional(count).describe("only under segregated margin: the highest settlement price, in ticks"),
 });
 const listedMarket = t.object({
   ...terms,

@@ -7,6 +7,8 @@ export interface SeriesTerms {
   /** In ticks; 0 for a future. */
   readonly strike: number;
   readonly expiryMs: number;
+  /** The highest settlement price, in ticks. Only a covered series has one. */
+  readonly ceiling?: number | undefined;
 }
 
 /** An expiry that is given without a time of day is at 08:00 UTC, as on the large option venues. */

@@ -19,7 +19,8 @@ export const ISOLATED_SUBACCOUNTS_FROM = 2_000;
  *  stays in use there until it is gone. */
 export function subaccountFor(purpose: Purpose | Pick<MarketInfo, "series" | "isolatedFund">, first?: readonly Product[]): number {
   if (typeof purpose === "object") {
-    if (purpose.series !== undefined) return subaccountFor("options", first);
+    // Only a covered series has a ceiling, and it never shares an account with the others.
+    if (purpose.series !== undefined) return purpose.series.ceiling === undefined ? MARGIN_SUBACCOUNT : SEGREGATED_SUBACCOUNTS.options;
     return purpose.isolatedFund === undefined ? MARGIN_SUBACCOUNT : ISOLATED_SUBACCOUNTS_FROM + purpose.isolatedFund;
   }
   if (purpose === "perpetuals" || first === undefined) return MARGIN_SUBACCOUNT;

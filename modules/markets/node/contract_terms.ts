@@ -42,7 +42,9 @@ export function orderWorkOf({ declared }: NodeCore, { owner, number }: Subaccoun
 export function seriesTermsOf({ declared }: NodeCore, market: number): SeriesTerms | undefined {
   const module = declared?.active.find(({ api }) => api.id === options.id && api.name === options.name);
   const row = module?.tables.series?.get({ market }) as SeriesTerms | undefined;
-  return row && { perpetual: row.perpetual, kind: row.kind, strike: row.strike, expiryMs: row.expiryMs };
+  if (row === undefined) return undefined;
+  const { perpetual, kind, strike, expiryMs } = row;
+  return { perpetual, kind, strike, expiryMs, ...module?.tables.ceilings?.get({ perpetual, expiryMs }) };
 }
 
 /** Undefined unless the market is a perpetual in auction. Other references lag or are estimates, so no limit should follow them. */

@@ -8,7 +8,8 @@ import type { ModuleClient, ProvableReceipt, ReadOptions, TransactionOptions } f
 import { InputError } from "../../../client/units.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { EXPIRY_RULE, parseExpiry } from "../../../types/markets/series_symbols.ts";
-import { MarginContext } from "../../margin/client/context.ts";
+import { MarginContext, type OfAnyAccount } from "../../margin/client/context.ts";
+import { subaccountFor } from "../../margin/client/subaccounts.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
 import { options as api } from "../api.ts";
 import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
@@ -23,7 +24,10 @@ export const READ = { what: "The options module could not be read" } as const;
 const CODES = {
   freeTooLow: {
     code: MARKET_CODES.freeTooLow,
-    meaning: `Equity does not cover the initial margin of this order, or the ${PORTFOLIO_UNITS_MIN} units with which a portfolio begins.`,
+    meaning: [
+      "The account cannot bear this order. Under segregated margin its cash must cover the worst payoff, which a preview or --dry-run shows.",
+      `Under portfolio margin its equity must cover the initial margin, and the ${PORTFOLIO_UNITS_MIN} units with which a portfolio begins.`,
+    ].join(" "),
     advice: "Deposit more margin, cancel orders, or trade less.",
   },
   marketClosed: {
@@ -67,14 +71,31 @@ export class OptionsContext extends MarginContext {
 
   override async position(id: MarginAccountId, market: number): ReturnType<MarginContext["position"]> {
     const portfolio = await this.portfolio(id);
+    if (portfolio === undefined && (await this.#hasEarlierSeries(id)))
+      throw inputError(
+        `Covered series cannot join those from before the switch. Deposit for them: \`sealstone perp deposit 1000 --subaccount ${id.subaccount}\`.`,
+      );
     // Margin has the message for an account that does not exist.
     if (portfolio === undefined) return super.position(id, market);
     const quote = await this.lookUp((catalog) => findTradedAsset(catalog, portfolio.asset));
     return { quote, lots: portfolio.positions.find((each) => each.market === market)?.size ?? 0 };
   }
 
+  /** Whether this is the subaccount for covered series, while `for: "options"` still means the one with series from before a switch. */
+  async #hasEarlierSeries({ owner, subaccount }: MarginAccountId): Promise<boolean> {
+    if (subaccount !== subaccountFor("options", []) || (await this.segregation()) === undefined) return false;
+    return (await this.subaccountFor("options", owner)) !== subaccount;
+  }
+
   async portfolio(id: MarginAccountId): Promise<Output<"portfolio"> | undefined> {
     return orThrow(await this.options.portfolio(id), READ).value;
+  }
+
+  /** The request with the subaccount that holds the owner's series, unless it names one. */
+  async forOptions<Request extends OfAnyAccount>(request: Request): Promise<Request> {
+    // The caller's own check has the message for what is no object.
+    if (typeof request !== "object" || request === null || request.subaccount !== undefined) return request;
+    return { ...request, subaccount: await this.subaccountFor("options", request.owner) };
   }
 
   async expiries(): Promise<Output<"expiries">["expiries"]> {

@@ -15,6 +15,7 @@ import { oracles } from "../../oracles/client/index.ts";
 import type { Governed } from "../../venue/client/govern.ts";
 import type { options as api } from "../api.ts";
 import { type Expiry, expiryMsOf, OptionsContext, READ } from "./context.ts";
+import { type CoverPreview, type CoverRequest, close, preview } from "./orders.ts";
 import * as vaults from "./vaults.ts";
 import * as venue from "./venue.ts";
 import * as views from "./views.ts";
@@ -25,8 +26,9 @@ export interface ChainFilter {
   readonly expiry?: Expiry | undefined;
 }
 
-/** A series is named by its symbol, such as "BTC-25DEC26-60000-C", or by its market's number. `subaccount` is a margin account, and
- *  defaults to 1 everywhere. `client.markets` has the books, tickers and candles of series. */
+/** A series is named by its symbol, such as "BTC-25DEC26-60000-C", or by its market's number. `subaccount` is a margin account. It
+ *  defaults to 1 under portfolio margin, and to the one that `deposit({ for: "options" })` fills under segregated margin.
+ *  `client.markets` has the books, tickers and candles of series. */
 export interface OptionsClient {
   /** All expiries with their forwards and volatilities. */
   expiries(): Promise<readonly views.ExpiryView[]>;
@@ -38,6 +40,8 @@ export interface OptionsClient {
   /** A margin account's delta, gamma, vega and theta for each underlying. */
   greeks(account?: OfAnyAccount): Promise<readonly views.UnderlyingGreeks[]>;
 
+  /** Under segregated margin: the cash that an order would tie up. It sends nothing. */
+  preview(order: CoverRequest): Promise<CoverPreview>;
   /** Places an order, and returns what became of it in its block. */
   buy(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
   sell(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
@@ -64,7 +68,7 @@ export interface OptionsClient {
 
   /** For a key of the venue: lists series at once, or announces that. `symbols` includes those that were listed before. */
   list(series: venue.NewSeries): Promise<venue.Listed>;
-  /** For the venue: closes all series of an expiry at their last marks, or announces that. */
+  /** For the venue: closes all series of an expiry, or announces that. Covered ones pay their intrinsic values, others their marks. */
   settleExpiry(expiry: venue.OfExpiry & OperationOptions): Promise<Governed>;
   /** For a reporter: sends the forward and the volatilities of expiries. `timeMs` is when they held; default: now. It has priority (CL22).
    *  More than 32 expiries take several transactions, and the receipt is that of the last. */
@@ -89,16 +93,17 @@ export const options: ClientExtension<"options", OptionsClient> = {
       series: (name) => series(context, name),
       portfolio: (account) => portfolio(context, account),
       greeks: async (account) => (await portfolio(context, account))?.greeks ?? [],
+      preview: (order) => preview(context, order),
       buy: joinable(session, "order", (order) => orders.place(context, "buy", order)),
       sell: joinable(session, "order", (order) => orders.place(context, "sell", order)),
-      close: joinable(session, "order", (order) => orders.close(context, order)),
+      close: joinable(session, "order", (order) => close(context, order)),
       quote: joinable(session, "quote", (request) => quote(context, request)),
-      cancel: (request) => cancel(context, request),
+      cancel: async (request = {}) => cancel(context, request.market === undefined ? await context.forOptions(request) : request),
       vaults: () => vaults.vaults(context),
       vault: (number, { owner } = {}) => vaults.vault(context, number, owner),
-      joinVault: (request) => vaults.joinVault(context, request),
-      leaveVault: (request) => vaults.leaveVault(context, request),
-      openVault: (request) => vaults.openVault(context, request),
+      joinVault: async (request) => vaults.joinVault(context, await context.forOptions(request)),
+      leaveVault: async (request) => vaults.leaveVault(context, await context.forOptions(request)),
+      openVault: async (request) => vaults.openVault(context, await context.forOptions(request)),
       sellPuts: (request) => vaults.sellPuts(context, request),
       list: (request) => venue.list(context, request),
       settleExpiry: (request) => venue.settleExpiry(context, request),
@@ -129,7 +134,7 @@ async function series(context: OptionsContext, name: MarketName): Promise<views.
 
 async function portfolio(context: OptionsContext, given: OfAnyAccount = {}): Promise<views.PortfolioView | undefined> {
   checkKeys(given, ["owner", "subaccount"], "portfolio({ subaccount: 2 })");
-  const id = await context.accountOf(given);
+  const id = await context.accountOf(await context.forOptions(given));
   const stored = await context.portfolio(id);
   return stored && context.lookUp((catalog) => views.portfolioViewOf(catalog, id, stored));
 }

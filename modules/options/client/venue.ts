@@ -29,6 +29,8 @@ export interface NewSeries extends OfExpiry, OperationOptions {
   readonly kinds?: "both" | "calls" | "puts" | undefined;
   /** Lists the dated future too. */
   readonly future?: boolean | undefined;
+  /** Under segregated margin: the highest settlement price of a new expiry, above all its strikes. Default: twice the index. */
+  readonly ceiling?: string | undefined;
   /** They trade in an auction every so many ms. A vault sells only such puts, from 2,000 on. Default: continuous trading. */
   readonly auctionMs?: number | undefined;
   /** Announces the listing (X64), which then needs no allowance of the key (X93). Default: list at once. */
@@ -52,9 +54,9 @@ const PRIORITY_REPORTS_MAX = 2;
 const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
 
 export async function list(context: OptionsContext, request: NewSeries): Promise<Listed> {
-  const keys = ["underlying", "expiry", "strikes", "kinds", "future", "auctionMs", "announce", ...SEND_KEYS];
+  const keys = ["underlying", "expiry", "strikes", "kinds", "future", "ceiling", "auctionMs", "announce", ...SEND_KEYS];
   checkKeys(request, keys, 'list({ underlying: "BTC", expiry: "25DEC26", strikes: ["60000", "65000"] })');
-  const { underlying, expiry, strikes: given = [], kinds = "both", future, auctionMs = 0, announce, ...how } = request;
+  const { underlying, expiry, strikes: given = [], kinds = "both", future, ceiling, auctionMs = 0, announce, ...how } = request;
   if (!Object.hasOwn(KINDS, kinds)) throw inputError(`\`kinds\` must be "both", "calls" or "puts", not ${show(kinds)}.`);
   if (!Array.isArray(given) || given.length > bounds.LISTED_STRIKES_MAX)
     throw inputError(`Give a list of at most ${bounds.LISTED_STRIKES_MAX} strikes, and list the others afterwards.`);
@@ -62,10 +64,17 @@ export async function list(context: OptionsContext, request: NewSeries): Promise
   if (given.length === 0 && !hasFuture) throw inputError("Give strikes, or ask for the future.");
   const batchMs = wholeNumberOf(auctionMs, "auctionMs", 2 ** 32);
   const perpetual = await context.perpetual(underlying);
-  const strikeOf = (text: string): number => renamed(() => parsePrice(perpetual, decimalOf(text, "strikes")));
+  const strikeOf = (text: string): number => renamed("the strike", () => parsePrice(perpetual, decimalOf(text, "strikes")));
   const strikes = [...new Set(given.map(strikeOf))].sort((a, b) => a - b);
   const terms = { perpetual: perpetual.market, expiryMs: expiryMsOf(expiry) };
-  const listing = context.options.operations.list({ ...terms, batchMs, hasFuture, kinds, strikes: bounds.encodeStrikes(strikes) });
+  const input = { ...terms, batchMs, hasFuture, kinds, strikes: bounds.encodeStrikes(strikes) };
+  const { operations } = context.options;
+  const named = ceiling === undefined ? undefined : renamed("the ceiling", () => parsePrice(perpetual, decimalOf(ceiling, "ceiling")));
+  // An announcement would fail only after its delay.
+  if (named !== undefined && (await context.segregation()) === undefined)
+    throw inputError("Only a venue with segregated margin gives its expiries a ceiling.");
+  if (named !== undefined && strikes.some((strike) => strike >= named)) throw inputError("All strikes must be below the ceiling.");
+  const listing = named === undefined ? operations.list(input) : operations.listWithCeiling({ ...input, ceiling: named });
   const all = [
     ...(hasFuture ? [{ kind: "future", strike: 0 } as const] : []),
     ...strikes.flatMap((strike) => KINDS[kinds].map((kind) => ({ kind, strike }))),
@@ -76,12 +85,12 @@ export async function list(context: OptionsContext, request: NewSeries): Promise
   return { ...receipt, announcement, symbols };
 }
 
-function renamed(parse: () => number): number {
+function renamed(name: string, parse: () => number): number {
   return asInput(() => {
     try {
       return parse();
     } catch (error) {
-      throw error instanceof InputError ? new InputError(error.message.replace("the price", "the strike")) : error;
+      throw error instanceof InputError ? new InputError(error.message.replace("the price", name)) : error;
     }
   });
 }

@@ -18,7 +18,7 @@ import { expiryNameOf, type SeriesTerms } from "../../../types/markets/series_sy
 import type { InferShape } from "../../../types/schema/index.ts";
 import { entryPriceOf, type MarginAccountId } from "../../margin/client/views.ts";
 import type { options } from "../api.ts";
-import type { BlackInput } from "../wire/black.ts";
+import { type BlackInput, price as blackPrice } from "../wire/black.ts";
 import { type Greeks, greeks, impliedVolatility } from "../wire/greeks.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
 import { yearsUntil } from "../wire/surface.ts";
@@ -27,6 +27,8 @@ export type Output<Name extends keyof typeof options.queries> = InferShape<(type
 type StoredExpiry = Output<"expiries">["expiries"][number];
 type StoredSeries = Output<"chain">["series"][number];
 type StoredPosition = Output<"portfolio">["positions"][number];
+type Stored = StoredSeries | StoredPosition;
+type Marked = Pick<StoredExpiry, "forward" | "markedMs">;
 export type StoredVault = Output<"vaults">["vaults"][number];
 
 export interface ExpiryView {
@@ -42,6 +44,8 @@ export interface ExpiryView {
   readonly status: StoredExpiry["status"];
   /** Undefined before the first marks. */
   readonly forward: string | undefined;
+  /** The highest settlement price. Undefined under portfolio margin. */
+  readonly ceiling: string | undefined;
   /** At the money. Undefined before the first marks. */
   readonly volatility: string | undefined;
   /** At each of `SURFACE_POINTS`. Empty before the first marks. */
@@ -55,6 +59,8 @@ export interface SeriesView extends Readonly<Record<"strike" | "mark" | "bid" | 
   readonly symbol: string;
   readonly kind: SeriesTerms["kind"];
   readonly expiryMs: number;
+  /** The highest settlement price, which the mark, the volatilities and the Greeks take into account. Undefined under portfolio margin. */
+  readonly ceiling: string | undefined;
   /** That of the mark, and those that the best prices imply. */
   readonly volatility: string | undefined;
   readonly bidVolatility: string | undefined;
@@ -77,6 +83,8 @@ export interface PortfolioPosition extends Readonly<Record<"symbol" | "size" | "
   readonly market: number;
   readonly kind: StoredPosition["kind"];
   readonly side: "long" | "short";
+  /** The highest settlement price. Undefined for a perpetual, and under portfolio margin. */
+  readonly ceiling: string | undefined;
   /** Of the whole position. Delta is in the underlying. */
   readonly greeks: Greeks;
 }
@@ -85,7 +93,7 @@ export interface PortfolioPosition extends Readonly<Record<"symbol" | "size" | "
 export interface UnderlyingGreeks extends Greeks {
   /** The symbol of the perpetual. */
   readonly perpetual: string;
-  /** The greatest loss in the scenarios of portfolio margin. Undefined without options. */
+  /** The greatest loss in the scenarios of portfolio margin. Undefined without options, and under segregated margin. */
   readonly worstLoss: string | undefined;
 }
 
@@ -96,6 +104,8 @@ export interface PortfolioView extends MarginAccountId {
   readonly initialMargin: string;
   readonly maintenanceMargin: string;
   readonly available: string;
+  /** Its cash if each expiry settles at its worst price. Undefined unless it holds covered series. */
+  readonly cover: string | undefined;
   /** Its number, if the account is a vault. */
   readonly vault: number | undefined;
   readonly greeks: readonly UnderlyingGreeks[];
@@ -122,7 +132,7 @@ export const GREEK_NAMES = ["delta", "gamma", "vega", "theta"] as const;
 const LINEAR: Greeks = { delta: 1, gamma: 0, vega: 0, theta: 0 };
 const SHARE_PRICE_DECIMALS = 6;
 
-const priceIn = (market: MarketInfo, ticks: number): string | undefined => (ticks === 0 ? undefined : formatPrice(market, ticks));
+const priceIn = (market: MarketInfo, ticks = 0): string | undefined => (ticks === 0 ? undefined : formatPrice(market, ticks));
 const percentOf = (fraction: number | undefined): string | undefined =>
   fraction === undefined ? undefined : `${(100 * fraction).toFixed(2)}%`;
 
@@ -134,13 +144,28 @@ function greeksBy(read: (name: keyof Greeks) => number): Greeks {
 /** In the quote asset. Undefined unless it is an option with a forward. */
 function blackInputOf(
   market: MarketInfo,
-  { kind, strike, volatilityPpm, expiryMs }: StoredSeries | StoredPosition,
-  { forward, markedMs }: Pick<StoredExpiry, "forward" | "markedMs">,
+  { kind, strike, volatilityPpm, expiryMs }: Stored,
+  { forward, markedMs }: Marked,
 ): BlackInput | undefined {
   if ((kind !== "call" && kind !== "put") || forward === 0) return undefined;
   const [forwardPrice = 0, strikePrice = 0] = [forward, strike].map((ticks) => Number(formatPrice(market, ticks)));
   const years = yearsUntil(expiryMs, markedMs);
   return { kind, forward: forwardPrice, strike: strikePrice, volatility: volatilityPpm / 1e6, years };
+}
+
+/** X444: the call at the ceiling, which a covered call or future is worth less. Undefined for any other series. */
+function ceilingCallOf(market: MarketInfo, stored: Stored, marked: Marked): BlackInput | undefined {
+  const { kind, ceiling: strike, ceilingVolatilityPpm: volatilityPpm = 0 } = stored;
+  return strike === undefined || kind === "put"
+    ? undefined
+    : blackInputOf(market, { ...stored, kind: "call", strike, volatilityPpm }, marked);
+}
+
+/** Of one unit of the underlying. */
+function greeksOf(market: MarketInfo, stored: Stored, marked: Marked): Greeks {
+  const [option, ceilingCall] = [blackInputOf(market, stored, marked), ceilingCallOf(market, stored, marked)];
+  const [whole, above] = [option === undefined ? LINEAR : greeks(option), ceilingCall && greeks(ceilingCall)];
+  return above === undefined ? whole : greeksBy((name) => whole[name] - above[name]);
 }
 
 export function expiryViewOf(catalog: Catalog, stored: StoredExpiry): ExpiryView {
@@ -155,6 +180,7 @@ export function expiryViewOf(catalog: Catalog, stored: StoredExpiry): ExpiryView
     expiryMs,
     status,
     forward: priceIn(perpetual, forward),
+    ceiling: priceIn(perpetual, stored.ceiling),
     volatility: volatilities[SURFACE_POINTS.indexOf(0)],
     volatilities,
     seriesCount,
@@ -166,8 +192,10 @@ function seriesViewOf(perpetual: MarketInfo, stored: StoredSeries, expiry: Store
   const option = blackInputOf(perpetual, stored, expiry);
   const bid = priceIn(perpetual, stored.bid);
   const ask = priceIn(perpetual, stored.ask);
+  const ceilingCall = ceilingCallOf(perpetual, stored, expiry);
+  const above = ceilingCall === undefined ? 0 : blackPrice(ceilingCall);
   const impliedBy = (price: string | undefined): string | undefined =>
-    option === undefined || price === undefined ? undefined : percentOf(impliedVolatility({ ...option, price: Number(price) }));
+    option === undefined || price === undefined ? undefined : percentOf(impliedVolatility({ ...option, price: Number(price) + above }));
   const isMarked = expiry.forward > 0;
   return {
     market,
@@ -175,13 +203,14 @@ function seriesViewOf(perpetual: MarketInfo, stored: StoredSeries, expiry: Store
     kind,
     expiryMs,
     strike: priceIn(perpetual, stored.strike),
+    ceiling: priceIn(perpetual, stored.ceiling),
     mark: isMarked ? formatPrice(perpetual, stored.mark) : undefined,
     bid,
     ask,
     volatility: percentOf(option?.volatility),
     bidVolatility: impliedBy(bid),
     askVolatility: impliedBy(ask),
-    greeks: option === undefined ? (isMarked ? LINEAR : undefined) : greeks(option),
+    greeks: isMarked ? greeksOf(perpetual, stored, expiry) : undefined,
     openInterest: formatSize(perpetual, stored.openInterest),
     auctionMs: stored.batchMs || undefined,
     isHalted,
@@ -208,14 +237,14 @@ export function chainViewOf(catalog: Catalog, { expiries, series }: Pick<Output<
 
 function positionOf(perpetual: MarketInfo, stored: StoredPosition): PortfolioPosition {
   const { market, kind, size } = stored;
-  const option = blackInputOf(perpetual, stored, stored);
-  const each = option === undefined ? LINEAR : greeks(option);
+  const each = greeksOf(perpetual, stored, stored);
   const amount = Number(formatSize(perpetual, size));
   return {
     market,
     symbol: kind === "perpetual" ? perpetual.symbol : seriesOf(perpetual, { ...stored, kind }).symbol,
     kind,
     side: size > 0 ? "long" : "short",
+    ceiling: priceIn(perpetual, stored.ceiling),
     size: formatSize(perpetual, Math.abs(size)),
     entryPrice: entryPriceOf(perpetual, stored),
     mark: formatPrice(perpetual, stored.mark),
@@ -242,6 +271,7 @@ export function portfolioViewOf(catalog: Catalog, id: MarginAccountId, stored: O
     initialMargin: money(stored.initial),
     maintenanceMargin: money(stored.maintenance),
     available: money(Math.max(0, stored.equity - stored.initial)),
+    cover: stored.cover === undefined ? undefined : money(stored.cover),
     vault: stored.vault || undefined,
     greeks: groups.map(({ sums }) => sums),
     positions: groups.flatMap(({ positions }) => positions),

@@ -3,6 +3,7 @@
 import { ACCOUNT, duration, oneOf } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { EXPIRY_RULE } from "../../../types/markets/series_symbols.ts";
@@ -11,7 +12,7 @@ import { describeCancel, ORDER, REDUCE_ONLY, reportOrder, termsOf } from "../../
 import { orderId, sizeFirst } from "../../markets/commands/options.ts";
 import { governedText } from "../../venue/commands/governed.ts";
 import { read, SERIES, send, signerOf, UNDERLYING } from "./client.ts";
-import { describeChains, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
+import { describeChains, describeCover, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
 
 const FILTER = { "[underlying]": `${UNDERLYING}; default: all`, "[expiry]": "such as 25DEC26 or 2026-12-25; default: all" } as const;
 const EXPIRY = { "<underlying>": UNDERLYING, "<expiry>": EXPIRY_RULE } as const;
@@ -24,10 +25,15 @@ const order = (side: Side, examples: readonly string[]) =>
       ...SERIES,
       ...ORDER,
       ...REDUCE_ONLY,
+      "--dry-run": "under segregated margin: show the cash that the order would tie up, and send nothing",
     },
     examples,
-    run: ({ series: market, size, reduceOnly, ...input }) =>
-      reportOrder(input, async () => (await signerOf(input))[side]({ ...termsOf(input), market, size, reduceOnly })),
+    async run({ series: market, size, reduceOnly, dryRun, ...input }) {
+      if (dryRun !== true)
+        return reportOrder(input, async () => (await signerOf(input))[side]({ ...termsOf(input), market, size, reduceOnly }));
+      const preview = await (await signerOf(input)).preview({ market, side, size, price: input.price, subaccount: input.subaccount });
+      print(input, preview, describeCover(preview));
+    },
   });
 
 export const SERIES_COMMANDS: CommandTable = {
@@ -58,7 +64,9 @@ export const SERIES_COMMANDS: CommandTable = {
     async run(client, { account: owner, subaccount }) {
       const portfolio = await client.portfolio({ owner, subaccount });
       if (portfolio !== undefined) return portfolio;
-      throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 2000`);
+      throw usageFailure(
+        `${subaccount === undefined ? "the subaccount for options" : `subaccount ${subaccount}`} holds no margin; deposit with: sealstone perp deposit 2000 --for options`,
+      );
     },
     text: describePortfolio,
   }),
@@ -89,6 +97,7 @@ export const SERIES_COMMANDS: CommandTable = {
       "[strikes...]": "up to 64 prices, separated by spaces",
       "--kinds <kinds>": oneOf("what to list at each strike: both, calls or puts; default: both", ["both", "calls", "puts"]),
       "--future": "list the dated future too",
+      "--ceiling <price>": "under segregated margin: the highest settlement price of a new expiry; default: twice the index",
       "--auction <time>": {
         about: "trade in an auction every so often, as a vault needs from 2s on; default: continuously",
         parse: duration({ plainUnit: "s", minMs: 1, maxMs: 3_600_000 }),
@@ -99,13 +108,13 @@ export const SERIES_COMMANDS: CommandTable = {
       "options list BTC 25DEC26 55000 60000 65000 --future --from 0",
       "options list BTC 25DEC26 50000 --kinds puts --auction 10s --from 0",
     ],
-    run: (client, { underlying, expiry, strikes, kinds = "both", future, auction: auctionMs, announce }) =>
-      client.list({ underlying, expiry, strikes, kinds, future, auctionMs, announce, prove: false }),
+    run: (client, { underlying, expiry, strikes, kinds = "both", future, ceiling, auction: auctionMs, announce }) =>
+      client.list({ underlying, expiry, strikes, kinds, future, ceiling, auctionMs, announce, prove: false }),
     text: ({ announcement, symbols }) => governedText({ announcement }, ["listed", "the listing of"], symbols.join(", ")),
     json: ({ announcement, symbols }) => (announcement === undefined ? { symbols } : { announcement }),
   }),
   "options settle": send({
-    about: "for the venue: close all series of an expiry at their last marks, or announce that",
+    about: "for the venue: close all series of an expiry before its time, or announce that",
     input: EXPIRY,
     examples: ["options settle BTC 25DEC26 --from 0"],
     run: (client, { underlying, expiry }) => client.settleExpiry({ underlying, expiry, prove: false }),

@@ -17,5 +17,11 @@ export function atMarks(portfolio: Output<"portfolio">, marks: Marks, { markets 
     equity += gain;
     return { ...position, mark, profit: position.profit + gain };
   });
-  return { ...portfolio, equity, positions };
+  // The cover reads no mark, so what a covered account has available stays as it is.
+  return {
+    ...portfolio,
+    equity,
+    positions,
+    ...(portfolio.cover !== undefined && { initial: portfolio.initial + equity - portfolio.equity }),
+  };
 }

@@ -73,6 +73,7 @@ function Head({ chosen, chain, expiries }: Readonly<{ chosen: Listed; chain: Cha
       <Figures
         figures={[
           ["Forward", `${orDash(chain?.forward)} ${chosen.quote.symbol}`],
+          ...(chain?.ceiling === undefined ? [] : [["Settles at most at", `${grouped(chain.ceiling)} ${chosen.quote.symbol}`] as const]),
           ["Expires", `${new Date(chosen.series.expiryMs).toISOString().slice(0, 19).replace("T", " ")} UTC`],
         ]}
       />

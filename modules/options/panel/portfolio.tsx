@@ -34,10 +34,14 @@ const EVERY_MS = 1_000;
 const readPortfolio = t.object(options.queries.portfolio.output).read;
 const greekCells = (greeks: Greeks): string[] => GREEK_NAMES.map((name) => greekText(greeks[name]));
 
+/** Without `id` it reads nothing. */
+export const usePortfolio = (node: string, id: { readonly owner: string; readonly subaccount: number } | undefined) =>
+  useQuery(node, id && `options/queries/portfolio?owner=${id.owner}&subaccount=${id.subaccount}`, readPortfolio);
+
 export function Portfolio({ node, catalog, own, subaccount, marks, cancel, closeButtonOf }: PortfolioProps) {
   const [typed, setTyped] = useState("");
   const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
-  const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
+  const stored = usePortfolio(node, owner && { owner, subaccount });
   const held = useResponse(own && `${node}/v1/accounts/${own}/subaccounts/${subaccount}`, heldOf, EVERY_MS);
   const orders = (held?.orders ?? []).flatMap(({ market: number, id, side, size, price }) => {
     const market = catalog.markets.find((each) => each.market === number);
@@ -86,9 +90,10 @@ function Holdings({ catalog, id, stored, closeButtonOf }: HoldingsProps) {
     return market === undefined ? grouped(price) : priceIn(market, price);
   }
   const sums = view.greeks.map((each) => [each.perpetual, ...greekCells(each), each.worstLoss === undefined ? "–" : money(each.worstLoss)]);
-  const positions = view.positions.map(({ market, kind, side, size, symbol, entryPrice, mark, profit, greeks }) => [
+  const positions = view.positions.map(({ market, kind, side, size, symbol, entryPrice, mark, profit, greeks, ceiling }) => [
     <a key="name" href={`#/${kind === "perpetual" ? "perpetuals" : "options"}/${market}`}>
       {capitalized(side)} {grouped(size)} {symbol}
+      {ceiling !== undefined && `, ceiling ${grouped(ceiling)}`}
     </a>,
     entryText(market, entryPrice),
     grouped(mark),
@@ -96,13 +101,16 @@ function Holdings({ catalog, id, stored, closeButtonOf }: HoldingsProps) {
     ...greekCells(greeks),
     stored.positions.filter((each) => each.market === market && each.size !== 0).map(closeButtonOf),
   ]);
+  const margins = [
+    ["Initial margin", money(view.initialMargin)],
+    ["Maintenance margin", money(view.maintenanceMargin)],
+  ] as const;
   return (
     <>
       <Figures
         figures={[
           ["Equity", `${money(view.equity)} ${view.asset}`],
-          ["Initial margin", money(view.initialMargin)],
-          ["Maintenance margin", money(view.maintenanceMargin)],
+          ...(view.cover === undefined ? margins : [["Cash at the worst settlement", money(view.cover)] as const]),
           ["Available", money(view.available)],
         ]}
       />

@@ -1,20 +1,24 @@
 /** The book and the order ticket of a series, and the trader's portfolio. */
 
-import type { MarketInfo } from "../../../client/catalog.ts";
+import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
-import { MARGIN_SUBACCOUNT } from "../../margin/client/terms.ts";
+import { subaccountFor } from "../../margin/client/subaccounts.ts";
 import { CloseButton } from "../../margin/panel/screen/closing.tsx";
+import type { Figure } from "../../margin/panel/screen/controls.tsx";
+import type { Plan } from "../../margin/panel/screen/plan.ts";
 import type { ScreenProps } from "../../margin/panel/screen/props.ts";
 import { Result, useSender } from "../../margin/panel/screen/send.tsx";
 import { Ticket, useDraft } from "../../margin/panel/screen/ticket.tsx";
 import { useOwn } from "../../margin/panel/screen/use_own.ts";
 import { useBook } from "../../margin/panel/screen/use_venue.ts";
+import { fundsIn } from "../../margin/panel/shown.tsx";
 import type { Sent } from "../../margin/panel/tasks.ts";
 import { useActivity } from "../../markets/panel/activity.tsx";
 import { Book } from "../../markets/panel/book.tsx";
 import { trader } from "../../markets/panel/trader.ts";
+import { coverNeededFor } from "../client/cover.ts";
 import type { Marks } from "./marks.ts";
-import { type CloseButtonOf, Portfolio } from "./portfolio.tsx";
+import { type CloseButtonOf, Portfolio, usePortfolio } from "./portfolio.tsx";
 
 interface TradeProps {
   readonly screen: ScreenProps;
@@ -22,8 +26,9 @@ interface TradeProps {
   readonly marks: Marks;
 }
 
-export function Trade({ screen, market, marks }: TradeProps) {
-  const { node, catalog, subaccount = MARGIN_SUBACCOUNT } = screen;
+export function Trade({ screen: given, market, marks }: TradeProps) {
+  const { node, catalog, subaccount = subaccountFor(market) } = given;
+  const screen = { ...given, subaccount };
   const who = useStore(trader);
   const sender = useSender(screen);
   const managing = useActivity<Sent>();
@@ -61,6 +66,16 @@ function Order({ screen, market, marks }: TradeProps) {
   const draft = useDraft(market);
   const { book, staleSinceMs } = useBook(screen.node, market);
   const { own, isLoggedIn } = useOwn(screen, [market.quote]);
+  const isCovered = market.series?.ceiling !== undefined;
+  const positions = usePortfolio(screen.node, isCovered ? own : undefined)?.positions ?? [];
+  function coverRowsOf({ steps: [step] = [] }: Plan): readonly Figure[] {
+    if (step?.type !== "place") return [];
+    const { side, size: lots, price: ticks } = step.order;
+    const needed = coverNeededFor({ market, side, lots, ticks }, positions);
+    if (needed === undefined) return [];
+    const { quote } = market;
+    return [[needed < 0 ? "Cover freed" : "Cover needed", `${fundsIn(quote, formatGrains(quote, Math.abs(needed)))} ${quote.symbol}`]];
+  }
   return (
     <>
       <section class="panel depths" aria-label="Order book">
@@ -76,6 +91,7 @@ function Order({ screen, market, marks }: TradeProps) {
         isLoggedIn={isLoggedIn}
         contract={undefined}
         isStale={staleSinceMs !== undefined}
+        moreRows={coverRowsOf}
       />
     </>
   );

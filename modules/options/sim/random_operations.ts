@@ -12,7 +12,7 @@ import * as amounts from "../../margin/sim/model/amounts.ts";
 import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
 import { options } from "../api.ts";
-import { encodeStrikes, encodeWords } from "../wire/series.ts";
+import { decodeWords, encodeStrikes, encodeWords } from "../wire/series.ts";
 import { hasCeiling, type Input, type Model, termsOf, type Vault } from "./model/store.ts";
 import { meetsMinimumPrice } from "./model/vaults.ts";
 
@@ -84,7 +84,9 @@ function slotsOfListing(draw: Sampler, input: Input<"list">, { mark }: Contract)
   // Only a segregated venue draws from the stream here, so that the seeds of the others stay as they are.
   if (isSegregated ? draw.stream.chance(0.3) : input.batchMs !== 4_000) return slotsOf(options, "list", input);
   const ceiling = isSegregated ? Math.floor(Number(mark) * draw.stream.pick([1, 1.002, 1.02, 1.15, 1.5, 10, 11])) : 0;
-  return slotsOf(options, "listWithCeiling", { ...input, ceiling });
+  const below = encodeWords(decodeWords(input.strikes).filter((strike) => strike < ceiling));
+  const fitting = isSegregated && rarely(draw, true, false) && { strikes: below, hasFuture: input.hasFuture || below.length === 0 };
+  return slotsOf(options, "listWithCeiling", { ...input, ...fitting, ceiling });
 }
 
 /** Pays into a subaccount for covered series, or takes out all that its cover leaves, or one base unit more. */

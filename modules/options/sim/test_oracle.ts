@@ -59,7 +59,7 @@ function modelRowsOf({ margin, own }: Model): Rows {
       return narrowed({ ...termsOf(each), perpetual: termsOf(each).perpetual.market, market, mark, longs, shorts: longs });
     }),
     ceilings: expiries.flatMap(({ perpetual, expiryMs, ceiling }) =>
-      ceiling === undefined ? [] : narrowed({ perpetual: perpetual.market, expiryMs, ceiling }),
+      ceiling === undefined ? [] : [narrowed({ perpetual: perpetual.market, expiryMs, ceiling })],
     ),
     reports: reports.map((each) => ({ ...each, volatilities: each.volatilities.join() })),
     listed: days.slice(0, 1).map((day) => ({ day, count: days.length })),

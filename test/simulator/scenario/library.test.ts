@@ -34,7 +34,8 @@ t.test("chaos scenarios: in the simulator, each comes to what it expects, and ea
     if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
     // Their modules' cluster.test.ts runs these, and also counts what happens in them.
-    if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump"].includes(name)) continue;
+    if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump", "options_covered"].includes(name))
+      continue;
     if (read.ok && findUnsimulated(read.scenario) !== undefined) continue;
     const result = runScenario(measuredBriefly(read.scenario));
     t.same([result.violation, missedFaults(result)], [undefined, []], name);

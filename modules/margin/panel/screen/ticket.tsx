@@ -17,7 +17,7 @@ import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Choice, type Figure, Figures, useRemembered } from "./controls.tsx";
 import { FirstDeposit } from "./first_deposit.tsx";
 import { holdingOf, positionOf } from "./own.ts";
-import { EMPTY_ENTRY, type Entry, largestOf, planOf, type Setting } from "./plan.ts";
+import { EMPTY_ENTRY, type Entry, largestOf, type Plan, planOf, type Setting } from "./plan.ts";
 import type { ScreenProps } from "./props.ts";
 import { Result, useSender } from "./send.tsx";
 
@@ -36,6 +36,8 @@ interface TicketProps extends Omit<Setting, "leverage"> {
   readonly isLoggedIn: boolean;
   /** Nothing is sent on stale prices. */
   readonly isStale: boolean;
+  /** Further figures of the order, below its value and fee. */
+  readonly moreRows?: (plan: Plan) => readonly Figure[];
 }
 
 type FieldsProps = Pick<Draft, "entry" | "edit"> & Pick<Setting, "market" | "contract">;
@@ -59,7 +61,7 @@ export function useDraft(market: Setting["market"]): Draft {
   return { entry, edit, clear, choosePrice };
 }
 
-export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isStale, ...known }: TicketProps) {
+export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isStale, moreRows, ...known }: TicketProps) {
   const { market, contract } = known;
   const session = useSession();
   const sender = useSender(screen);
@@ -111,7 +113,10 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
       {known.own && !isStale && (
         <FirstDeposit screen={screen} market={market} side={entry.side} own={known.own} plan={plan} activity={activity} />
       )}
-      <Figures look="estimate costs" figures={plan.rows.length > 0 ? plan.rows : names.map((name) => [name, "–"])} />
+      <Figures
+        look="estimate costs"
+        figures={plan.rows.length > 0 ? [...plan.rows, ...(moreRows?.(plan) ?? [])] : names.map((name) => [name, "–"])}
+      />
       <Notes {...fields} />
       {!isStale && dialog}
     </section>
