@@ -58,7 +58,8 @@ async function main(args: readonly string[]): Promise<number> {
   if (profit !== undefined) {
     const { tradingTarget } = await import("../modules/margin/sim/profit/target.ts");
     const { crashTarget } = await import("../modules/margin/sim/harm/target.ts");
-    const targetsAt = (revision: number) => [tradingTarget(revision), crashTarget(revision)];
+    const { lossesTarget } = await import("../modules/margin/sim/profit/losses/target.ts");
+    const targetsAt = (revision: number) => [tradingTarget(revision), crashTarget(revision), lossesTarget(revision)];
     return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, targetsAt);
   }
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };

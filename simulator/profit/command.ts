@@ -9,6 +9,7 @@ import { LATEST_REVISION } from "../../types/revisions.ts";
 import { moduleArguments } from "../modules/choice_options.ts";
 import type { SimulateOptions } from "../options.ts";
 import { processorMs } from "../speed/command.ts";
+import { INCONCLUSIVE_EXIT_CODE } from "../verdict/verdict.ts";
 import { applicationTarget } from "./application.ts";
 import { type Attempt, climb } from "./climb.ts";
 import type { ProfitOptions } from "./options.ts";
@@ -24,6 +25,8 @@ interface TargetGoal extends Goal {
 interface Tally extends TargetGoal {
   runs: number;
   readonly violatingSeeds: number[];
+  /** X486: for each of the goal's cases, the plans that have put it to the test. */
+  readonly tested: Record<string, number>;
   best: (Attempt<unknown> & { readonly seed: number }) | undefined;
 }
 
@@ -53,9 +56,12 @@ export async function runProfit(options: Options, tradingAt: (revision: number) 
 function search(known: readonly TargetGoal[], options: Options & { readonly revision: number }, say: Say): number {
   const { first, last, lastsMs, revision, profit } = options;
   const goals = profit.goals?.map((name) => goalOf(known, name)) ?? known;
-  const tallies = goals.map((goal): Tally => ({ ...goal, runs: 0, violatingSeeds: [], best: undefined }));
+  const tallies = goals.map((goal): Tally => {
+    return { ...goal, runs: 0, violatingSeeds: [], tested: Object.fromEntries((goal.cases ?? []).map((name) => [name, 0])), best: undefined };
+  });
   const steps = new Map<string, { sent: number; accepted: number }>();
-  function observe({ results }: Evaluation): void {
+  function count({ tested }: Tally, { results, cases = [] }: Evaluation): void {
+    for (const name of cases) if (name in tested) tested[name] = (tested[name] ?? 0) + 1;
     for (const { kind, isAccepted } of results) {
       const { sent, accepted } = steps.get(kind) ?? { sent: 0, accepted: 0 };
       steps.set(kind, { sent: sent + 1, accepted: accepted + Number(isAccepted) });
@@ -67,6 +73,7 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
   const open = (): Tally[] => tallies.filter(({ violatingSeeds }) => options.keepGoing || violatingSeeds.length === 0);
   for (; open().length > 0 && (lastsMs === undefined ? seed <= last : seed === first || processorMs() - startMs < lastsMs); seed++) {
     for (const tally of open()) {
+      const observe = (evaluation: Evaluation): void => count(tally, evaluation);
       const { best, runs } = climb(tally.target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
       tally.runs += runs;
       if (tally.best === undefined || isWorse(best, tally.best)) tally.best = { ...best, seed };
@@ -87,12 +94,17 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
   for (const tally of tallies) say(describeTally(tally));
   const violated = tallies.filter(({ violatingSeeds }) => violatingSeeds.length > 0).length;
   const done = `${runs} plans of seeds ${first} to ${seed - 1} in ${processorSeconds} s of processor time`;
-  say(`${tallies.length - violated} held, ${violated} violated; ${done}. The next seed is ${seed}.`);
+  const inconclusive = tallies.filter(isInconclusive).length;
+  const verdicts = `${tallies.length - violated - inconclusive} held, ${violated} violated${inconclusive > 0 ? `, ${inconclusive} inconclusive` : ""}`;
+  say(`${verdicts}; ${done}. The next seed is ${seed}.`);
   const results = tallies.map(({ target: _, ...tally }) => tally);
   const summary = { type: "profit", revision, runs, processorSeconds, nextSeed: seed, steps: Object.fromEntries(tried), goals: results };
   if (options.json) process.stdout.write(`${JSON.stringify(summary)}\n`);
-  return violated === 0 ? EXIT_CODES.ok : EXIT_CODES.safety;
+  if (violated > 0) return EXIT_CODES.safety;
+  return inconclusive > 0 ? INCONCLUSIVE_EXIT_CODE : EXIT_CODES.ok;
 }
+
+const isInconclusive = ({ violatingSeeds, tested }: Tally): boolean => violatingSeeds.length === 0 && Object.values(tested).includes(0);
 
 const isWorse = (one: Evaluation, other: Evaluation): boolean =>
   one.isViolation === other.isViolation ? one.score > other.score : one.isViolation;
@@ -108,9 +120,14 @@ function describeAttempt(target: SearchTarget, title: string, { plan, results, s
   return [`${title}: ${summary}`, ...lines].join("\n");
 }
 
-function describeTally({ name, about, runs, violatingSeeds, best }: Tally): string {
-  const result = violatingSeeds.length === 0 ? "holds" : `is violated by seed ${violatingSeeds.join(", ")}`;
-  return `${name} (${about}) ${result}\n  best of ${runs} plans, score ${best?.score.toFixed(3)} in seed ${best?.seed}: ${best?.summary}`;
+function describeTally(tally: Tally): string {
+  const { name, about, runs, violatingSeeds, tested, best } = tally;
+  const unbroken = isInconclusive(tally) ? "is inconclusive, since no plan has reached a case below; try more seeds" : "holds";
+  return [
+    `${name} (${about}) ${violatingSeeds.length === 0 ? unbroken : `is violated by seed ${violatingSeeds.join(", ")}`}`,
+    `  best of ${runs} plans, score ${best?.score.toFixed(3)} in seed ${best?.seed}: ${best?.summary}`,
+    ...Object.entries(tested).map(([what, plans]) => `  ${String(plans).padStart(6)} with ${what}`),
+  ].join("\n");
 }
 
 function readPlan(file: string): z.infer<typeof planFile> {

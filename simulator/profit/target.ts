@@ -6,6 +6,8 @@ export interface Goal {
   readonly name: string;
   /** The invariant, in one line. */
   readonly about: string;
+  /** X486: what some plan must have put to the test, or the search is inconclusive. */
+  readonly cases?: readonly string[];
 }
 
 export interface Evaluation {
@@ -16,6 +18,8 @@ export interface Evaluation {
   readonly summary: string;
   /** For each step, its kind and what became of it. */
   readonly results: readonly StepResult[];
+  /** Those of the goal's cases that the plan has put to the test. */
+  readonly cases?: readonly string[];
 }
 
 export interface StepResult {

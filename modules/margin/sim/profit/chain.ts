@@ -31,7 +31,7 @@ export interface Block {
   readonly result: ExecutionResult;
 }
 
-type ChainOptions = FixtureOptions & { readonly collateralFeed?: string };
+type ChainOptions = FixtureOptions & { readonly collateralFeed?: string; readonly windowSeconds?: number };
 
 const NO_SIGNATURE = new Uint8Array(64);
 const NEVER = Height.of(2 ** 40);
@@ -45,9 +45,9 @@ export class SearchChain {
   #isHashing = true;
   #saved: { readonly snapshot: StateSnapshot; readonly timeMs: number; readonly nonces: ReadonlyMap<string, number> } | undefined;
 
-  constructor(revision: number, traders: readonly string[], { collateralFeed = "BTC/USD", ...more }: ChainOptions = {}) {
+  constructor(revision: number, traders: readonly string[], { collateralFeed = "BTC/USD", windowSeconds = 1_800, ...more }: ChainOptions = {}) {
     const later = [
-      { state: optionsState, parameters: { windowSeconds: 1_800, restSeconds: 3_600 } },
+      { state: optionsState, parameters: { windowSeconds, restSeconds: 3_600 } },
       { state: lendingState, parameters: { collateral: `${collateralFeed}:${SPOT}:20%:1000000`, periodSeconds: 60 } },
       { state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS },
     ];
