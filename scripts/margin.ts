@@ -13,6 +13,7 @@ import { helpOf, integerOf, type OptionValues, readOptions, required } from "../
 import { createOutput, type Output } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
 import { InputError, parsePercent } from "../types/assets/units.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
 
 const OPERATIONS = 1_000_000;
 const ACCOUNTS = 10_000;
@@ -24,6 +25,8 @@ const CRASH_OPTIONS = {
   column: { type: "string", multiple: true, value: "NAME", about: "a column of prices, which gets a contract; repeat for more (all)" },
   accounts: { type: "string", value: "N", about: `accounts with positions (${ACCOUNTS})` },
   buyers: { type: "string", value: "PERCENT", about: `the share of open interest that buyers absorb in a second (${BUYERS})` },
+  hedged: { type: "string", value: "PERCENT", about: "make this share of the accounts long in one contract and short in another (0%)" },
+  revision: { type: "string", value: "N", about: `the rules of the replay (${LATEST_REVISION})` },
   from: { type: "string", value: "SECONDS", about: "start so long after the first price (0)" },
   seconds: { type: "string", value: "N", about: "replay only so many (all)" },
 } as const;
@@ -117,12 +120,16 @@ async function replay(values: Values, seed: number, output: Output): Promise<str
   const accounts = integerOf(values.accounts, { name: "--accounts", min: 1, max: 200_000, fallback: ACCOUNTS });
   const buyersShare = parsePercent(values.buyers ?? BUYERS, "--buyers") / 1e6;
   if (buyersShare > 0.1) throw usageFailure("--buyers takes up to 10%");
+  const hedgedShare = parsePercent(values.hedged ?? "0%", "--hedged") / 1e6;
+  if (hedgedShare > 1) throw usageFailure("--hedged takes up to 100%");
+  const revision = integerOf(values.revision, { name: "--revision", min: 0, max: LATEST_REVISION, fallback: LATEST_REVISION });
   const from = integerOf(values.from, { name: "--from", min: 0, max: 1e12, fallback: 0 });
   const length = integerOf(values.seconds, { name: "--seconds", min: 1, max: CRASH_SECONDS_MAX, fallback: 0 });
   const prices = await readCrashPrices(pricesPath, { columns: values.column ?? [], from, seconds: length === 0 ? undefined : length });
+  if (hedgedShare > 0 && prices.length < 2) throw usageFailure("--hedged needs two columns of prices");
   const sizes = await readCrashSizes(sizesPath);
   const onSecond = (second: number): void => output.live(`second ${second} of ${prices[0]?.length}`);
-  const summary = replayCrash({ prices, sizes, accounts, buyersShare, seed, onSecond });
+  const summary = replayCrash({ prices, sizes, accounts, buyersShare, hedgedShare, revision, seed, onSecond });
   for (const line of describeCrash(summary, prices.length)) output.say(line);
   output.event({ type: "crash", ...summary, contracts: prices.length, error: summary.error ?? null });
   return summary.error;
@@ -134,6 +141,7 @@ function describeCrash(summary: CrashSummary, contracts: number): readonly strin
     `${seconds} s with ${accounts} accounts in ${contracts} contracts, and ${openInterest} units of open interest`,
     `${liquidated} forced fills, ${takenOver} takeovers, ${bankrupt} accounts passed to a fund and lacked ${fundPaid} units`,
     `${deleveraged} positions deleveraged in ${deleveragingSeconds} s; no fund fell below ${Math.floor(100 * summary.fundShareMin)} % of its start`,
+    `funds lost ${summary.fundsLost} units, and deleveraged traders ${summary.deleveragedLost}; ${summary.hedged} accounts began with a hedge`,
     summary.error ?? "every grain is conserved, no equity was below zero, and deleveraging happened only at a fund's floor",
   ];
 }

@@ -2,8 +2,9 @@
  *  every block MC1, MC4 and MC5 must hold, and X46 may have acted only where a fund would have passed its floor.
  *
  *  The rest is assumed. Three of five positions are long, leverage is spread evenly from 1 to the limit, and every tenth account holds two
- *  contracts. A dealer takes the other side of the imbalance, and each fund starts with 2 % of open interest. Buyers bid for a fixed share
- *  of that open interest every second, 0.5 % below the index, and offer as much above it. A backstop stands by with ten seconds of theirs. */
+ *  contracts, about half of them on opposite sides. A dealer takes the other side of the imbalance, and each fund starts with 2 % of open
+ *  interest. Buyers bid for a fixed share of that open interest every second, 0.5 % below the index, and offer as much above it. A
+ *  backstop stands by with ten seconds of theirs. */
 
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
@@ -26,6 +27,10 @@ export interface CrashSetting {
   readonly accounts: number;
   /** The share of open interest that buyers absorb in a second. With 0 there is no backstop either. */
   readonly buyersShare: number;
+  /** The share of the accounts that are long in one contract and short in another, beside those that are so by chance. */
+  readonly hedgedShare?: number;
+  /** The latest unless given. */
+  readonly revision?: number;
   readonly seed: number;
   /** Also compare with the model, which scans all accounts several times a second. */
   readonly hasModel?: boolean;
@@ -37,6 +42,8 @@ export interface CrashSummary {
   readonly seconds: number;
   /** Those with a position at the start. */
   readonly accounts: number;
+  /** Those of them with a long and a short position. */
+  readonly hedged: number;
   readonly openInterest: number;
   /** Forced fills, takeovers, accounts that passed to a fund, what they lacked, and positions that X46 cut. */
   readonly liquidated: number;
@@ -45,6 +52,10 @@ export interface CrashSummary {
   readonly fundPaid: number;
   readonly deleveraged: number;
   readonly deleveragingSeconds: number;
+  /** What the funds lack at the end. One fund's gain does not offset another's loss. */
+  readonly fundsLost: number;
+  /** What deleveraged positions would have gained in the move that closed them, less what the funds paid for them. */
+  readonly deleveragedLost: number;
   /** The least that a fund ever had, as a share of the gift with which it began. */
   readonly fundShareMin: number;
   /** Describes the first violation. */
@@ -56,17 +67,20 @@ const FULL_READ_BLOCKS = 60;
 
 export function replayCrash(setting: CrashSetting): CrashSummary {
   const market = crashMarketOf(setting, createStream(setting.seed, "crash"));
-  const run = new CrashRun(market, setting.hasModel === true);
+  const run = new CrashRun(market, setting);
   const seconds = setting.prices[0]?.length ?? 0;
   const indicesAt = (second: number): readonly number[] =>
     setting.prices.map((series) => Math.max(1, Math.round((FIRST_INDEX * (series[second] as number)) / (series[0] as number))));
   let error: string | undefined;
   for (const sendings of market.opening) error ??= run.open(sendings, indicesAt(0));
   const { holdings } = run;
-  const accounts = market.traders.filter((owner) => holdings.holders.get(nameOf({ owner, subaccount: 0 }))?.positions.length).length;
+  const books = market.traders.map((owner) => holdings.holders.get(nameOf({ owner, subaccount: 0 }))?.positions ?? []);
+  const accounts = books.filter(({ length }) => length > 0).length;
+  const hedged = books.filter((book) => book.some(({ size }) => size > 0n) && book.some(({ size }) => size < 0n)).length;
   const openInterest = [...holdings.contracts.values()].reduce((total, { longs }) => total + longs, 0);
   const fundsOf = (): readonly number[] => [...holdings.contracts.values()].map((each) => Number(holdings.equityOf(holdings.fundOf(each))));
   const firstFloors = [...holdings.contracts.values()].map(({ floor }) => floor);
+  const firstFunds = fundsOf();
   let second = 0;
   let fundShareMin = 1;
   for (; second < seconds && error === undefined; second++) {
@@ -77,12 +91,16 @@ export function replayCrash(setting: CrashSetting): CrashSummary {
   }
   const { liquidated = 0, takenOver = 0, bankrupt = 0, fundPaid = 0, deleveraged = 0 } = holdings.pools[0] ?? {};
   const counts = { liquidated, takenOver, bankrupt, fundPaid: Math.round(fundPaid / UNIT), deleveraged };
-  return { seconds: second, accounts, openInterest, ...counts, deleveragingSeconds: run.deleveragingSeconds, fundShareMin, error };
+  const fundsLost = fundsOf().reduce((lost, equity, at) => lost + Math.max(0, (firstFunds[at] as number) - equity), 0);
+  const losses = { fundsLost: Math.round(fundsLost / UNIT), deleveragedLost: Math.round(run.deleveragedLost / UNIT) };
+  const { deleveragingSeconds } = run;
+  return { seconds: second, accounts, hedged, openInterest, ...counts, deleveragingSeconds, ...losses, fundShareMin, error };
 }
 
 class CrashRun {
   readonly holdings = new Holdings();
   deleveragingSeconds = 0;
+  deleveragedLost = 0;
   readonly #market: CrashMarket;
   readonly #chain: Chain;
   readonly #testOracle: MarginTestOracle | undefined;
@@ -90,9 +108,9 @@ class CrashRun {
   /** What the last block reported. */
   #indices: readonly number[] = [];
 
-  constructor(market: CrashMarket, hasModel: boolean) {
+  constructor(market: CrashMarket, { hasModel = false, revision = LATEST_REVISION }: CrashSetting) {
     this.#market = market;
-    this.#chain = new Chain({ ...market.setting, revision: LATEST_REVISION });
+    this.#chain = new Chain({ ...market.setting, revision });
     this.#testOracle = hasModel ? new MarginTestOracle((model) => this.#chain.openTwin(model), MARGIN_LIMITS) : undefined;
   }
 
@@ -118,7 +136,12 @@ class CrashRun {
     const events = eventsOf(result);
     if (readsAll) holdings.readAll(this.#module);
     else holdings.read(this.#module, this.#changedBy(result, events, before));
-    if (events.some((event) => event.name === "positionClosed" && event.why === "deleveraged")) this.deleveragingSeconds++;
+    const cuts = events.filter((event) => event.name === "positionClosed").filter(({ why }) => why === "deleveraged");
+    if (cuts.length > 0) this.deleveragingSeconds++;
+    for (const { market, side, size, price, grains } of cuts) {
+      const { mark, tickValue } = holdings.contracts.get(market) as ContractRows;
+      this.deleveragedLost += (side === "sell" ? size : -size) * (mark - price) * tickValue - grains;
+    }
     const early = before.find((each) => isDeleveragedEarly(each, holdings.contracts.get(each.contract.market) as ContractRows, events));
     return error ?? holdings.findError(this.#chain.ledger) ?? (early && `X46: the fund of market ${early.contract.market} could have paid`);
   }

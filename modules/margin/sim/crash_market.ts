@@ -38,6 +38,7 @@ interface Given {
   readonly sizes: readonly number[];
   readonly accounts: number;
   readonly buyersShare: number;
+  readonly hedgedShare?: number;
 }
 
 interface Trader {
@@ -104,14 +105,16 @@ export function crashMarketOf(given: Given, stream: Stream): CrashMarket {
   };
 }
 
-function sampleTraders({ prices, sizes, accounts }: Given, stream: Stream): readonly Trader[] {
+function sampleTraders({ prices, sizes, accounts, hedgedShare = 0 }: Given, stream: Stream): readonly Trader[] {
   const shuffled = stream.shuffled(sizes);
   return Array.from({ length: accounts }, (_, index) => {
-    const count = index % 10 === 9 ? Math.min(2, prices.length) : 1;
+    const isHedged = index >= (1 - hedgedShare) * accounts;
+    const count = isHedged || index % 10 === 9 ? Math.min(2, prices.length) : 1;
     const size = Math.max(UNITS_MIN, Math.round((shuffled[index % shuffled.length] as number) / count));
     const first = stream.below(prices.length);
     const positions = Array.from({ length: count }, (_, at) => {
-      return { market: 1 + ((first + at) % prices.length), side: stream.chance(0.6) ? "buy" : "sell", size } as const;
+      const isLong = isHedged ? at === index % 2 : stream.chance(0.6);
+      return { market: 1 + ((first + at) % prices.length), side: isLong ? "buy" : "sell", size } as const;
     });
     return { owner: personOf(`trader ${index}`), leverage: 1 + (LEVERAGE_MAX - 1) * stream.real(), positions };
   });
