@@ -56,6 +56,8 @@ export interface CrashSummary {
   readonly fundsLost: number;
   /** What deleveraged positions would have gained in the move that closed them, less what the funds paid for them. */
   readonly deleveragedLost: number;
+  /** The equity at the end of the accounts that were bankrupt at some time. */
+  readonly bankruptKept: number;
   /** The least that a fund ever had, as a share of the gift with which it began. */
   readonly fundShareMin: number;
   /** Describes the first violation. */
@@ -93,14 +95,16 @@ export function replayCrash(setting: CrashSetting): CrashSummary {
   const counts = { liquidated, takenOver, bankrupt, fundPaid: Math.round(fundPaid / UNIT), deleveraged };
   const fundsLost = fundsOf().reduce((lost, equity, at) => lost + Math.max(0, (firstFunds[at] as number) - equity), 0);
   const losses = { fundsLost: Math.round(fundsLost / UNIT), deleveragedLost: Math.round(run.deleveragedLost / UNIT) };
-  const { deleveragingSeconds } = run;
-  return { seconds: second, accounts, hedged, openInterest, ...counts, deleveragingSeconds, ...losses, fundShareMin, error };
+  const kept = sum([...run.bankrupt], (name) => holdings.equityOf(holdings.holders.get(name) as Holder));
+  const rest = { deleveragingSeconds: run.deleveragingSeconds, bankruptKept: Math.round(Number(kept) / UNIT), fundShareMin };
+  return { seconds: second, accounts, hedged, openInterest, ...counts, ...losses, ...rest, error };
 }
 
 class CrashRun {
   readonly holdings = new Holdings();
   deleveragingSeconds = 0;
   deleveragedLost = 0;
+  readonly bankrupt = new Set<string>();
   readonly #market: CrashMarket;
   readonly #chain: Chain;
   readonly #testOracle: MarginTestOracle | undefined;
@@ -136,7 +140,9 @@ class CrashRun {
     const events = eventsOf(result);
     if (readsAll) holdings.readAll(this.#module);
     else holdings.read(this.#module, this.#changedBy(result, events, before));
-    const cuts = events.filter((event) => event.name === "positionClosed").filter(({ why }) => why === "deleveraged");
+    const closings = events.filter((event) => event.name === "positionClosed");
+    for (const closing of closings) if (closing.why === "bankrupt") this.bankrupt.add(nameOf(closing));
+    const cuts = closings.filter(({ why }) => why === "deleveraged");
     if (cuts.length > 0) this.deleveragingSeconds++;
     for (const { market, side, size, price, grains } of cuts) {
       const { mark, tickValue } = holdings.contracts.get(market) as ContractRows;

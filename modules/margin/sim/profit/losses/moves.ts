@@ -102,9 +102,12 @@ class Sampler {
     act(stream.between(3, 8));
     for (let rounds = stream.pick([1, 1, 2, 3]); rounds > 0; rounds--) {
       add(0.85, "withdraw", { from: "each" });
-      add(hasSeries ? 0.4 : 0, "surface");
+      const isReportedWrongly = hasSeries && stream.chance(0.45);
+      add(isReportedWrongly ? 1 : 0, "surface");
+      // Marks follow a surface only over minutes.
+      add(isReportedWrongly ? 0.35 : 0, "wait", { waitSeconds: stream.pick([300, 700]) });
       add(0.06, "silence", { feed: stream.pick([...PERPETUALS, "none"]) });
-      add(0.9, "prices");
+      add(isReportedWrongly ? 0.6 : 0.95, "prices");
       act(stream.below(4));
       add(0.8, "wait");
       act(stream.below(3));
