@@ -76,7 +76,7 @@ class Sampler {
     const perpetuals = stream.pick([[], ["BTC"], ["BTC"], PERPETUALS, PERPETUALS, PERPETUALS, PERPETUALS] as const).map(contractOf);
     const count = stream.pick(perpetuals.length === 0 ? [1, 2, 4] : perpetuals.length === 1 ? [0, 1, 1, 3] : [0, 0, 0, 2]);
     const { expiry } = contractOf("future");
-    const series = Array.from({ length: count }, () => ({ ...contractOf(stream.pick(SERIES_KINDS)), ...(stream.chance(0.7) && { expiry }) }));
+    const series = Array.from({ length: count }, () => ({ ...contractOf(stream.pick(["future", ...SERIES_KINDS])), ...(stream.chance(0.7) && { expiry }) }));
     const known = steps.flatMap((step) => ("kind" in step ? [{ kind: step.kind, strike: step.strike, expiry: step.expiry }] : []));
     this.#contracts = [...perpetuals, ...perpetuals, ...series, ...known];
     const loans: readonly Move[] = stream.chance(0.4) ? ["post"] : [];
@@ -105,7 +105,7 @@ class Sampler {
       const isReportedWrongly = hasSeries && stream.chance(0.45);
       add(isReportedWrongly ? 1 : 0, "surface");
       // Marks follow a surface only over minutes.
-      add(isReportedWrongly ? 0.35 : 0, "wait", { waitSeconds: stream.pick([300, 700]) });
+      add(isReportedWrongly ? 0.15 : 0, "wait", { waitSeconds: 300 });
       add(0.06, "silence", { feed: stream.pick([...PERPETUALS, "none"]) });
       add(isReportedWrongly ? 0.6 : 0.95, "prices");
       act(stream.below(4));
@@ -121,9 +121,9 @@ class Sampler {
     const move = stream.pick(this.#actions);
     const crosses = this.#steps.filter((step) => step.move === "cross");
     if (move !== "cross" || crosses.length === 0 || stream.chance(0.4)) return this.draw(move);
-    const { buyer, seller, lots, kind } = stream.pick(crosses);
+    const { buyer, seller, lots, kind, strike, expiry } = stream.pick(crosses);
     const fitting = this.#contracts.filter((each) => !this.#isApart || isPerpetual(each.kind) === isPerpetual(kind));
-    const contract = fitting.length > 0 ? stream.pick(fitting) : {};
+    const contract = stream.chance(0.2) ? { kind, strike, expiry } : stream.pick(fitting);
     const sides = stream.chance(0.75) ? { buyer: seller, seller: buyer } : { buyer, seller };
     return this.draw(move, { ...contract, ...sides, ...(stream.chance(0.7) && { lots }) });
   }
@@ -138,7 +138,7 @@ class Sampler {
     // The feeds move alike, nearly alike, or each by itself.
     const eth = stream.pick([btc, btc + stream.pick([-2, 2]), Math.round(btc / 2), 0, stream.pick(PERCENTS)]);
     const deposit = move === "cross" && stream.chance(0.5) && { dollars: 0 };
-    const given: Fields = { ...contract, who, buyer: who, seller: other, target: other, btc, eth, ...deposit, ...fixed };
+    const given: Fields = { ...contract, who, buyer: who, seller: other, btc, eth, ...deposit, ...fixed };
     const fields = (FIELDS.get(move) ?? []).map((name) => [name, given[name] ?? stream.pick(VALUES[name] ?? [])]);
     return { move, ...Object.fromEntries(fields) };
   }

@@ -28,6 +28,7 @@ const IDLE_SECONDS = 8;
 /** X160: two waiting times release all profit. X42: a minute of grace follows the gap. */
 const PROFIT_SECONDS = 9 * 3_600;
 const GRACE_SECONDS = 72;
+const TAKER_DOLLARS = 200_000;
 const SAVER: Holder = { name: "saver", subaccount: 0 };
 
 export class Player {
@@ -67,6 +68,7 @@ export class Player {
       case "wait":
         return this.#pass(step.waitSeconds);
       default:
+        if (step.move === "takeOver" || step.move === "takeFromFund") this.#run({ move: "deposit", who: step.who, dollars: TAKER_DOLLARS });
         return outcomeOf(venue.send(this.#transactionsOf(step)));
     }
   }
@@ -109,18 +111,24 @@ export class Player {
   /** Afterwards the saver takes all its money out, and pays it in again. */
   #pass(seconds: number): Outcome {
     const venue = this.#venue;
-    const perpetuals = () => [...this.#checks.observer.state.perpetuals];
     for (let passed = 0; passed < seconds; ) {
-      // X281: only seconds with a block count for a far jump.
-      const isWaiting = perpetuals().some(([market, { mark, isInGrace }]) => market !== venue.silent && !isInGrace && mark !== venue.prices.get(market));
-      const step = isWaiting || passed < BUSY_SECONDS ? 1 : Math.min(IDLE_SECONDS, seconds - passed);
+      const step = passed < BUSY_SECONDS || this.#needsEverySecond() ? 1 : Math.min(IDLE_SECONDS, seconds - passed);
       venue.second(step);
       passed += step;
     }
     const grains = SAVER_DOLLARS * DOLLAR;
     if (this.#withdrawCash(SAVER, grains)) venue.send([[SAVER.name, op("deposit", { asset: USD, grains })]]);
-    const marks = perpetuals().map(([, { name, mark, isLive }]) => `${name} ${isLive ? "is" : "waits"} at ${(mark / 100).toFixed(2)}`);
+    const perpetuals = [...this.#checks.observer.state.perpetuals.values()];
+    const marks = perpetuals.map(({ name, mark, isLive }) => `${name} ${isLive ? "is" : "waits"} at ${(mark / 100).toFixed(2)}`);
     return { isAccepted: true, text: marks.join(", ") };
+  }
+
+  /** Only seconds with a block count for a far jump (X281), and move the marks of series towards a new surface. */
+  #needsEverySecond(): boolean {
+    const { silent, prices, surface, isSurfaceWrong } = this.#venue;
+    const { perpetuals, accounts } = this.#checks.observer.state;
+    if ([...perpetuals].some(([market, { mark, isInGrace }]) => market !== silent && !isInGrace && mark !== prices.get(market))) return true;
+    return isSurfaceWrong && surface.volatility !== 0 && [...accounts.values()].some(({ seriesCount }) => seriesCount > 0);
   }
 
   /** X483: all profit is released, and everybody else takes what it can. Then each account that held only cash asks for all of it. */
@@ -216,8 +224,10 @@ export class Player {
       }
       case "offer":
         return [op("setBackstop", { grains })];
-      case "takeOver":
-        return [1_000_000, 200_000].map((sharePpm) => op("takeOver", { owner: venue.chain.idOf(step.target), target: 0, sharePpm }));
+      case "takeOver": {
+        const owners = ACCOUNTS.filter((name) => name !== step.who).map((name) => venue.chain.idOf(name));
+        return owners.flatMap((owner) => [1_000_000, 200_000].map((sharePpm) => op("takeOver", { owner, target: 0, sharePpm })));
+      }
       case "takeFromFund":
         return [2 ** 30, 20_000].map((size) => op("takeFromFund", { market: venue.marketOf(step), size }));
       case "post":

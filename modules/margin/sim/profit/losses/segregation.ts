@@ -47,10 +47,9 @@ export class SegregationCheck {
     }
     if (!hasSeries) return;
     const { mark } = change.after.perpetuals.get(BTC) as Perpetual;
-    const { basis, volatility, skew } = this.#venue.surface;
     this.#firstMark ||= mark;
     if (Math.abs(mark / this.#firstMark - 1) > LARGE_MOVE) this.#verdict.cases.add("series through a large move");
-    if (!change.hasUsers && (basis !== 0 || volatility !== 60 || skew !== 0)) this.#verdict.cases.add("series under a wrong surface");
+    if (!change.hasUsers && this.#venue.isSurfaceWrong) this.#verdict.cases.add("series under a wrong surface");
   }
 
   #checkFunds({ before, after, events }: Change): void {

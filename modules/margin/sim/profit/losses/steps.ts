@@ -37,7 +37,7 @@ export const stepSchema = z.discriminatedUnion("move", [
   stepOf("order", { who, side, ...contract, lots, offset }),
   stepOf("stop", { who, side, feed: z.enum(PERPETUALS), lots }),
   stepOf("offer", { who, dollars }),
-  stepOf("takeOver", { who, target: who }),
+  stepOf("takeOver", { who }),
   stepOf("takeFromFund", { who, ...contract }),
   stepOf("post", { who, lots }),
   stepOf("release", { who }),
@@ -93,9 +93,9 @@ export function describeStep(step: Step): string {
     case "offer":
       return `${step.who} offers to take over ${figure(step.dollars)}`;
     case "takeOver":
-      return `${step.who} takes over ${step.target}`;
+      return `${step.who} deposits margin, and takes over whom it can`;
     case "takeFromFund":
-      return `${step.who} takes the fund's position in ${nameOf(step)}`;
+      return `${step.who} deposits margin, and takes the fund's position in ${nameOf(step)}`;
     case "post":
       return `${step.who} posts ${figure(step.lots)} lots of collateral`;
     case "release":

@@ -98,6 +98,10 @@ export class Venue {
     this.#observe = observe;
   }
 
+  get isSurfaceWrong(): boolean {
+    return Object.values(this.surface).join() !== Object.values(FIRST_SURFACE).join();
+  }
+
   marketOf(contract: Contract): number {
     return isPerpetual(contract.kind) ? MARKETS[contract.kind] : (this.#series.get(keyOf(this.#termsOf(contract))) ?? 0);
   }
