@@ -57,7 +57,13 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
   const { first, last, lastsMs, revision, profit } = options;
   const goals = profit.goals?.map((name) => goalOf(known, name)) ?? known;
   const tallies = goals.map((goal): Tally => {
-    return { ...goal, runs: 0, violatingSeeds: [], tested: Object.fromEntries((goal.cases ?? []).map((name) => [name, 0])), best: undefined };
+    return {
+      ...goal,
+      runs: 0,
+      violatingSeeds: [],
+      tested: Object.fromEntries((goal.cases ?? []).map((name) => [name, 0])),
+      best: undefined,
+    };
   });
   const steps = new Map<string, { sent: number; accepted: number }>();
   function count({ tested }: Tally, { results, cases = [] }: Evaluation): void {

@@ -3,6 +3,7 @@
 import t from "tap";
 import { parseSimulateOptions } from "../../../simulator/options.ts";
 import { climb } from "../../../simulator/profit/climb.ts";
+import { runProfit } from "../../../simulator/profit/command.ts";
 import type { SearchTarget } from "../../../simulator/profit/target.ts";
 
 /** Steps are drawn below 10 and vary by 3, so only climbing reaches a step of `limit`. */
@@ -37,6 +38,15 @@ t.test("X170: a seed repeats, and a climb ends at its budget or without progress
   t.same(run(600), run(600));
   t.ok(run(20).runs <= 20);
   t.ok(run(1_000_000).runs < 2_000);
+});
+
+t.test("X486: a search that has not reached one of a goal's cases is inconclusive", async (t) => {
+  const { options } = parseSimulateOptions("--profit --seed 1 --runs 4".split(" "));
+  function exitCodeWith(cases: readonly string[]): Promise<number> {
+    const evaluate = () => ({ score: 0, isViolation: false, summary: "", results: [], cases });
+    return runProfit(options, () => [{ ...targetOf(99), goals: [{ name: "calm", about: "", cases: ["a", "b"] }], evaluate }]);
+  }
+  t.same([await exitCodeWith(["a"]), await exitCodeWith(["a", "b"])], [125, 0]);
 });
 
 t.test("simulate --profit: flags that do not go together are refused", async (t) => {

@@ -45,7 +45,11 @@ export class SearchChain {
   #isHashing = true;
   #saved: { readonly snapshot: StateSnapshot; readonly timeMs: number; readonly nonces: ReadonlyMap<string, number> } | undefined;
 
-  constructor(revision: number, traders: readonly string[], { collateralFeed = "BTC/USD", windowSeconds = 1_800, ...more }: ChainOptions = {}) {
+  constructor(
+    revision: number,
+    traders: readonly string[],
+    { collateralFeed = "BTC/USD", windowSeconds = 1_800, ...more }: ChainOptions = {},
+  ) {
     const later = [
       { state: optionsState, parameters: { windowSeconds, restSeconds: 3_600 } },
       { state: lendingState, parameters: { collateral: `${collateralFeed}:${SPOT}:20%:1000000`, periodSeconds: 60 } },

@@ -3,7 +3,17 @@
 
 import { DOLLAR } from "../../fixture.ts";
 import { figure } from "../steps.ts";
-import { type Change, type Event, type Holder, type Holdings, hasOnlyPerpetuals, labelOf, type Observer, type Perpetual, worthOf } from "./observer.ts";
+import {
+  type Change,
+  type Event,
+  type Holder,
+  type Holdings,
+  hasOnlyPerpetuals,
+  labelOf,
+  type Observer,
+  type Perpetual,
+  worthOf,
+} from "./observer.ts";
 import type { Verdict } from "./verdict.ts";
 
 /** An account, or the fund of a market. */

@@ -76,7 +76,10 @@ class Sampler {
     const perpetuals = stream.pick([[], ["BTC"], ["BTC"], PERPETUALS, PERPETUALS, PERPETUALS, PERPETUALS] as const).map(contractOf);
     const count = stream.pick(perpetuals.length === 0 ? [1, 2, 4] : perpetuals.length === 1 ? [0, 1, 1, 3] : [0, 0, 0, 2]);
     const { expiry } = contractOf("future");
-    const series = Array.from({ length: count }, () => ({ ...contractOf(stream.pick(["future", ...SERIES_KINDS])), ...(stream.chance(0.7) && { expiry }) }));
+    const series = Array.from({ length: count }, () => ({
+      ...contractOf(stream.pick(["future", ...SERIES_KINDS])),
+      ...(stream.chance(0.7) && { expiry }),
+    }));
     const known = steps.flatMap((step) => ("kind" in step ? [{ kind: step.kind, strike: step.strike, expiry: step.expiry }] : []));
     this.#contracts = [...perpetuals, ...perpetuals, ...series, ...known];
     const loans: readonly Move[] = stream.chance(0.4) ? ["post"] : [];

@@ -110,7 +110,10 @@ export class Observer {
     return new Map(
       contracts.map(({ market, symbol, mark, tickValue, status, fundingSum, fund }) => {
         const value = mark * tickValue - Number(fundingSum) / 2 ** 32;
-        return [market, { name: symbol.slice(0, 3), mark, tickValue, isLive: status === "live", isInGrace: status === "grace", value, fund }];
+        return [
+          market,
+          { name: symbol.slice(0, 3), mark, tickValue, isLive: status === "live", isInGrace: status === "grace", value, fund },
+        ];
       }),
     );
   }
@@ -127,9 +130,9 @@ export class Observer {
   }
 }
 
-export function worthOf(lots: ReadonlyMap<number, number>, valueOf: (market: number) => number): number {
+export function worthOf(lots: ReadonlyMap<number, number>, lotValueOf: (market: number) => number): number {
   let worth = 0;
-  for (const [market, size] of lots) worth += size * valueOf(market);
+  for (const [market, size] of lots) worth += size * lotValueOf(market);
   return worth;
 }
 

@@ -127,7 +127,8 @@ export class Player {
   #needsEverySecond(): boolean {
     const { silent, prices, surface, isSurfaceWrong } = this.#venue;
     const { perpetuals, accounts } = this.#checks.observer.state;
-    if ([...perpetuals].some(([market, { mark, isInGrace }]) => market !== silent && !isInGrace && mark !== prices.get(market))) return true;
+    if ([...perpetuals].some(([market, { mark, isInGrace }]) => market !== silent && !isInGrace && mark !== prices.get(market)))
+      return true;
     return isSurfaceWrong && surface.volatility !== 0 && [...accounts.values()].some(({ seriesCount }) => seriesCount > 0);
   }
 
@@ -143,7 +144,10 @@ export class Player {
       ...[BTC, ETH].map((market) => op("cancelTrigger", { subaccount, market, id: market })),
     ];
     const traders = [...ACCOUNTS.map((name) => ({ name, subaccount: 0 })), ...HELPERS];
-    venue.send([...traders.map(({ name, subaccount }): Plan => [name, ...endsOf(subaccount)]), ...this.#transactionsOf({ move: "redeem" })]);
+    venue.send([
+      ...traders.map(({ name, subaccount }): Plan => [name, ...endsOf(subaccount)]),
+      ...this.#transactionsOf({ move: "redeem" }),
+    ]);
     const savings = [...observer.state.accounts].filter(([, holdings]) => hasOnlyCash(holdings) && holdings.base > 0);
     venue.second(PROFIT_SECONDS);
     const investors = holders.filter((holder) => !savings.some(([each]) => each === holder));
@@ -166,7 +170,11 @@ export class Player {
     verdict.cases.add("cash withdrawn");
     if (verdict.cases.has("seizure of collateral")) verdict.cases.add("cash withdrawn after a seizure");
     if (code === "ok") return;
-    verdict.violate("cash", grains / DOLLAR, `${labelOf(holder)} holds only ${figure(grains / DOLLAR)} of cash, and its withdrawal gets ${code}`);
+    verdict.violate(
+      "cash",
+      grains / DOLLAR,
+      `${labelOf(holder)} holds only ${figure(grains / DOLLAR)} of cash, and its withdrawal gets ${code}`,
+    );
   }
 
   /** It also asks for more than the query allows. */
@@ -250,7 +258,9 @@ export class Player {
   #markOf(market: number): number {
     const perpetual = this.#checks.observer.state.perpetuals.get(market);
     if (perpetual !== undefined) return perpetual.mark;
-    return this.#venue.chain.query(options, "chain", { perpetual: BTC, expiryMs: 0 }).series.find((each) => each.market === market)?.mark ?? 0;
+    return (
+      this.#venue.chain.query(options, "chain", { perpetual: BTC, expiryMs: 0 }).series.find((each) => each.market === market)?.mark ?? 0
+    );
   }
 
   #priceOf(step: Contract & { readonly offset: number }): number {

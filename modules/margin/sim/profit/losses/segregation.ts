@@ -61,7 +61,8 @@ export class SegregationCheck {
         const holder = this.#observer.holderOf(event) as Holder;
         const past = [...this.#pastOf(holder)].sort().join(" and ");
         const held = before.accounts.get(holder);
-        const what = held?.perpetuals.size === 0 ? past : `perpetuals ${held?.seriesCount || held?.collateralLots ? "beside" : "after"} ${past}`;
+        const what =
+          held?.perpetuals.size === 0 ? past : `perpetuals ${held?.seriesCount || held?.collateralLots ? "beside" : "after"} ${past}`;
         if (past === "") fund.isExposed = true;
         else fund.cause = ` through ${labelOf(holder)}, which holds ${what}`;
       }
@@ -74,7 +75,8 @@ export class SegregationCheck {
 
   #checkOptions({ before }: Change, event: Event): void {
     if (event.why === "settled" && event.name === "positionClosed") this.#verdict.cases.add("settlement of series");
-    const isForced = ["liquidating", "accountDisplaced"].includes(event.name) || (event.name === "positionClosed" && event.why !== "settled");
+    const isForced =
+      ["liquidating", "accountDisplaced"].includes(event.name) || (event.name === "positionClosed" && event.why !== "settled");
     const holder = isForced ? this.#observer.holderOf(event) : undefined;
     if (holder === undefined || before.accounts.get(holder)?.seriesCount === 0) return;
     this.#verdict.violate("options", 0, `${labelOf(holder)} holds series, and is closed by force (${event.why ?? event.name})`);

@@ -9,7 +9,11 @@ import { type Terms, Venue } from "./venue.ts";
 import { CASES } from "./verdict.ts";
 
 const GOALS = [
-  { name: "portfolio", about: "a bankruptcy moves only its deficit, debts stay within the pool, and cash can leave", cases: CASES.portfolio },
+  {
+    name: "portfolio",
+    about: "a bankruptcy moves only its deficit, debts stay within the pool, and cash can leave",
+    cases: CASES.portfolio,
+  },
   {
     name: "segregated",
     about: "what holds under portfolio margin, and options and loans cost no fund anything",
@@ -29,7 +33,13 @@ export function lossesTarget(revision: number): SearchTarget<Step> {
     const violations = [...verdict.violations.values()].sort((left, right) => right.dollars - left.dollars);
     const [worst] = violations;
     if (worst !== undefined)
-      return { score: 1 + worst.dollars / 1_000, isViolation: true, summary: violations.map(({ text }) => text).join("; "), results, cases };
+      return {
+        score: 1 + worst.dollars / 1_000,
+        isViolation: true,
+        summary: violations.map(({ text }) => text).join("; "),
+        results,
+        cases,
+      };
     // Nothing comes near to breaking these invariants, so the climb looks for plans that test many cases at once.
     const score = cases.length / (1 + CASES.portfolio.length + CASES.segregated.length);
     return { score, isViolation: false, summary: `all holds in ${cases.length} cases`, results, cases };

@@ -61,7 +61,10 @@ export class Venue {
   constructor({ revision, margin, isIsolated }: Terms) {
     this.hasChoices = changesOf(revision).segregatedMargin;
     const choices = this.hasChoices ? { margin, secondTerms: { isIsolated } } : {};
-    this.chain = new SearchChain(revision, [...ACCOUNTS, "maker", "backstop", "lender", "saver"], { ...choices, windowSeconds: WINDOW_SECONDS });
+    this.chain = new SearchChain(revision, [...ACCOUNTS, "maker", "backstop", "lender", "saver"], {
+      ...choices,
+      windowSeconds: WINDOW_SECONDS,
+    });
     const limitOf = (name: string, subaccount: number): Plan => {
       const limits = { owner: this.chain.idOf(name), subaccount, lossUnits: LOSS_LIMIT_DOLLARS, monitor: "0".repeat(64) };
       return [name, slotsOf(guards, "setLimits", limits)];
