@@ -53,7 +53,12 @@ for (const { name: goal, about } of mended.goals) {
     };
     const { best } = climb(mended, { goal, seed: 1, runsMax: 16, observe });
     t.equal(best.isViolation, false, [best.summary, ...best.plan.map(mended.describe)].join("; "));
-    const wanted = ["bankruptcy in perpetuals", "debt", "cash withdrawn", ...(goal === "segregated" ? ["series through a large move"] : [])];
+    const wanted = [
+      "bankruptcy in perpetuals",
+      "debt",
+      "cash withdrawn",
+      ...(goal === "segregated" ? ["series through a large move"] : []),
+    ];
     t.same(
       wanted.filter((name) => !reached.has(name)),
       [],
