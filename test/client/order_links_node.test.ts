@@ -2,15 +2,19 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
-import { cancelOrder, createClient, createRpc, gasSlot, transfer } from "../../client/index.ts";
+import { cancelOrder, createClient, createRpc, gasSlot, placeOrder, transfer } from "../../client/index.ts";
 import { accountFromSeed } from "../../client/keys.ts";
+import { createLightClient } from "../../client/light_client.ts";
 import { linkOffers } from "../../client/links/offer.ts";
 import { LINK_TIMES } from "../../client/links/order_link.ts";
+import { sealTransaction } from "../../client/seal.ts";
 import { createSender } from "../../client/sender.ts";
+import { hedgeOf } from "../../crypto/sealing/hedge.ts";
 import { perform } from "../../modules/margin/panel/signing.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
-import { toHex } from "../../types/bytes.ts";
+import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
+import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { until } from "../released/local_nodes.ts";
 import { openLink } from "../support/link_client.ts";
@@ -38,6 +42,30 @@ t.test("OL9: an action of the dashboard takes the link", async (t) => {
   for (let attempt = 0; attempt < 5 && (await counted("executed")) === 0; attempt++)
     await perform(task, { urls: [node.rpcUrl], chainId, checkpoint: "genesis" });
   t.ok((await counted("executed")) > 0);
+});
+
+t.test("C5: with a generator that gives only zeros, the trading page encrypts with a secret of its unreadable key", async (t) => {
+  const pkcs8 = concatBytes([fromHex("302e020100300506032b657004220420"), seeds[1]]);
+  const [{ id, sign }] = payers;
+  const key = { type: "agent", id, owner: id, key: await crypto.subtle.importKey("pkcs8", pkcs8, "Ed25519", false, ["sign"]) };
+  const generate = crypto.getRandomValues.bind(crypto);
+  t.capture(crypto, "getRandomValues", (bytes) => (bytes.length === 64 ? bytes : generate(bytes)));
+  const order = { market: 1, id: 1, side: "buy", price: 100, size: 5 };
+  const act = { type: "trade", groups: [[{ type: "place", order }]] };
+  await perform({ key, subaccount: 0, act }, { urls: [node.rpcUrl], chainId, checkpoint: "genesis" });
+
+  let sent: Uint8Array;
+  await until("the history has it", async () => {
+    const [newest] = (await rpc.history({ account: id, count: 1 })).value.transactions;
+    sent = newest && (await rpc.transactionBytes(newest.hash)).value;
+    return sent !== undefined && sealedEnvelopeCodec.decode(sent).ok;
+  });
+  const { nonce, gasLimit, fee, expiryHeight } = sealedEnvelopeCodec.decode(sent).value;
+  const sealingKey = await createLightClient({ rpc, chainId }).sealingKey((await rpc.sealing()).value.proof);
+  const terms = { chainId, key: sealingKey.value, nonce, gasLimit, fee, expiryHeight, operations: [placeOrder(order)] };
+  const bytesWith = (hedge) => toHex(sealTransaction({ ...terms, account: { id, sign, hedge } }).transaction.bytes);
+  t.not(toHex(sent), bytesWith(undefined), "nobody can confirm a guess of the content");
+  t.equal(toHex(sent), bytesWith(hedgeOf(sign(asciiBytes("sls/hedge-secret/1")).subarray(32))));
 });
 
 t.test("OL10: a burst that admission control refuses in part is executed over the link, each transaction once", async (t) => {
