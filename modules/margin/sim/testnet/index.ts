@@ -20,7 +20,7 @@ export const testnet: ModuleTestnet<PerpSettings> = {
     },
   },
   about: "Leveraged traders trade perpetuals through price jumps and liquidations.",
-  parameters: { contracts: "", ...DEFAULT_CONTRACT_FEES },
+  parameters: { contracts: "", ...DEFAULT_CONTRACT_FEES, margin: "portfolio" },
   plan(values) {
     const perps = perpsOf(values);
     if (perps === 0) return undefined;
