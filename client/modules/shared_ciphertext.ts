@@ -95,24 +95,34 @@ function createSignedHandler(members: readonly Member[], withdrawn: Set<number>)
     return left.length > 0;
   }
 
+  /** An order must not go without a stop that could not be stored. */
+  function store(member: Member, whole: PreparedTransaction): Promise<boolean> {
+    const { options, part, group } = member;
+    return leaveOnError(group === undefined ? [member] : held.filter((each) => each.group === group), () =>
+      options.onSigned?.({ ...whole, part }),
+    );
+  }
+
   return async (whole) => {
-    if (!isHandedOut) for (const member of held) void leaveOnError(member, () => member.options.join?.check?.());
+    if (!isHandedOut) for (const member of held) void leaveOnError([member], () => member.options.join?.check?.());
     if (withdraw()) return;
     isHandedOut = true;
     for (const member of held) member.whole = whole;
-    const failed = await Promise.all(held.map((each) => leaveOnError(each, () => each.options.onSigned?.({ ...whole, part: each.part }))));
+    const failed = await Promise.all(held.map((each) => store(each, whole)));
     if (failed.includes(true)) withdraw();
   };
 }
 
-/** Returns whether `callback` has failed. One that throws at once takes the call out at once. */
-async function leaveOnError(member: Member, callback: () => unknown): Promise<boolean> {
+/** Returns whether `callback` has failed. One that throws at once takes the calls out at once. */
+async function leaveOnError(members: readonly Member[], callback: () => unknown): Promise<boolean> {
   try {
     await callback();
     return false;
   } catch (error) {
-    member.hasLeft = true;
-    member.early.reject(error);
+    for (const member of members) {
+      member.hasLeft = true;
+      member.early.reject(error);
+    }
     return true;
   }
 }

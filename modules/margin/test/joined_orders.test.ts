@@ -162,11 +162,14 @@ async function joinByCall(t, venue, market: number): Promise<void> {
   t.equal(sealedEnvelopeCodec.decode(versions[0].bytes).value.nonce, beside.value.nonce, "the version with both calls cannot run too");
   const none = await Promise.allSettled([37, 38].map((id) => send(id, { onSigned: refuse(`no ${id}`) })));
   t.match(none, [{ reason: { message: "no 37" } }, { reason: { message: "no 38" } }]);
+  const join = { group: {} };
+  const grouped = await Promise.allSettled([send(32, { join }), send(39, { join, onSigned: refuse("no stop") }), send(40)]);
+  t.match(grouped, [{ reason: { message: "no stop" } }, { reason: { message: "no stop" } }, { value: { results: ["ok"] } }]);
   const ids = (await client.markets.orders()).map(({ id }) => id);
   t.strictSame(
     ids.filter((id) => id > 30 && id < 40),
     [34],
-    "a call whose onSigned throws is not sent, and its neighbour is",
+    "a call whose onSigned throws is not sent, nor is its group, and its neighbour is",
   );
 
   const late = new AbortController();
