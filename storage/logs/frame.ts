@@ -90,13 +90,15 @@ export function decodeFrame(bytes: Uint8Array): Frame | FrameFailure {
   return { type: head.type, previous: bytes.subarray(12, 28), checksum: bytes.subarray(28, 44), payload, bytes };
 }
 
-/** Whether `bytes` contains a complete, valid frame anywhere. That distinguishes a torn tail from damage in the middle. */
-export function containsFrame(bytes: Uint8Array): boolean {
+/** Whether `bytes` contains a complete, valid frame anywhere, of those that `counts`. That distinguishes a torn tail from damage in the
+ *  middle. */
+export function containsFrame(bytes: Uint8Array, counts: (frame: Frame) => boolean = () => true): boolean {
   for (let offset = bytes.indexOf(MAGIC[0] as number); offset >= 0; offset = bytes.indexOf(MAGIC[0] as number, offset + 1)) {
     const head = frameHead(bytes.subarray(offset, offset + FRAME_HEADER_BYTES));
     if (head === undefined) continue;
     const end = offset + FRAME_HEADER_BYTES + head.payloadLength;
-    if (end <= bytes.length && decodeFrame(bytes.subarray(offset, end)) !== "damaged") return true;
+    const frame = end <= bytes.length ? decodeFrame(bytes.subarray(offset, end)) : "damaged";
+    if (frame !== "damaged" && (typeof frame === "string" || counts(frame))) return true;
   }
   return false;
 }

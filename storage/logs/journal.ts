@@ -12,7 +12,7 @@ import { type Files, nameOf, type OpenFile, type ReadableFile, readIntoMemory, r
 import { CHECKSUM_BYTES, checksumIn, containsFrame, FRAME_TYPES, type Frame, frameHeader } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
 import { decodeJournalFrame, encodeJournalFrame, type JournalFrame, type LogPositions, POSITION_NAMES } from "./journal_codec.ts";
-import { type JournalChange, LiveState, type StoredFinality } from "./live_state.ts";
+import { isRecoverable, type JournalChange, LiveState, type StoredFinality } from "./live_state.ts";
 import { checkSegmentHeader, encodeSegmentHeader, segmentName, segmentsAmong } from "./segment_header.ts";
 import type { FrameLocation, LogPosition } from "./segmented_log.ts";
 
@@ -290,11 +290,13 @@ function checkContinuity(finalHeight: Height, { frame, name }: { readonly frame:
   }
 }
 
-/** A torn tail is an unfinished last frame that was never acknowledged. Anything else is damage, or an old copy. */
+/** A torn tail is an unfinished frame that was never acknowledged, with only unsynced frames after it. Anything else is damage, or an old
+ *  copy. */
 function validateTail(file: ReadableFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
   const name = nameOf(file.path);
   const tornBytes = file.size - scan.end;
-  if (tornBytes > 0 && containsFrame(file.read(scan.end, tornBytes))) {
+  const provesDamage = (frame: Frame): boolean => scan.sequence < scan.acknowledged || !isUnsyncedSave(frame);
+  if (tornBytes > 0 && containsFrame(file.read(scan.end, tornBytes), provesDamage)) {
     throw corruptError(`${name} is damaged at byte ${scan.end}, with valid records after it.`);
   }
   if (scan.sequence >= scan.acknowledged) {
@@ -306,6 +308,12 @@ function validateTail(file: ReadableFile, scan: JournalScan & { readonly acknowl
     );
   }
   throw rolledBackError(`${name} ends with save ${scan.sequence}, but save ${scan.acknowledged} was acknowledged.`);
+}
+
+/** V4: a power cut may keep such a frame and lose the one before it. */
+function isUnsyncedSave({ payload }: Frame): boolean {
+  const decoded = decodeJournalFrame(payload);
+  return typeof decoded !== "string" && isRecoverable(decoded.change);
 }
 
 /** R9: an old copy of the journal has forgotten what was signed. */

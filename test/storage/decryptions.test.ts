@@ -83,6 +83,25 @@ t.test("V4: a power cut after a save with decryption results, its blocks and our
   t.same(await validate({ disk: disk.crash("powerLost"), label: "after the save" }), { hasCut: true });
 });
 
+t.test("V4: a power cut loses the frame of our shares and keeps the one after it, both are cut off, but never a vote", async (t) => {
+  const disk = new FaultyDisk();
+  const store = await open(disk);
+  const name = "/data/journal-00000001.log";
+  const sizeAfter = async (...saves: readonly Durable[]) => {
+    for (const save of saves) await store.save(save);
+    return disk.image().get(name).length;
+  };
+  const from = await sizeAfter(...BEFORE);
+  const counter = disk.image().get("/data/counter").slice();
+  const to = await sizeAfter({ ...EMPTY, shares: [fixtures.sharesOf(5)] });
+  const withHole = () =>
+    new FaultyDisk(new Map(disk.image()).set("/data/counter", counter).set(name, disk.image().get(name).slice().fill(0, from, to)));
+  await store.save(SAVE);
+  t.same(await validate({ disk: withHole(), label: "with a hole" }), { hasCut: true });
+  await store.save({ ...EMPTY, records: [fixtures.votedRecord(5)] });
+  await t.rejects(open(withHole()), { code: "corrupt", message: /with valid records after it/ });
+});
+
 interface Crashed {
   readonly disk: FaultyDisk;
   readonly label: string;
