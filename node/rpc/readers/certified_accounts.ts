@@ -51,6 +51,8 @@ export interface CertifiedAccounts {
  *  a fiftieth of the time, and makes a proof two seconds old on a chain with a million accounts. */
 const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
+/** CL32: a sealed block with at most this many transactions ends the rest. Such blocks write few pages, and no other may follow. */
+const SMALL_BLOCK_TRANSACTIONS_MAX = 16;
 /** Single misses are usual, and not worth more checks. */
 const STALE_MISSES = 3;
 /** CL31: a waiting client counts for so many blocks. Its proof needs two or three. */
@@ -120,6 +122,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       for (const { blockHash, header, certificate } of blocks) {
         finalHeight = header.height;
         if (header.sealedCount > 0) sealedHeight = header.height;
+        if (header.sealedCount > 0 && header.transactionCount <= SMALL_BLOCK_TRANSACTIONS_MAX) restsUntilMs.candidates = 0;
         misses += candidates.filter(({ height }) => height < header.executedHeight).length;
         candidates = candidates.filter(({ height }) => height >= header.executedHeight);
         multiples = multiples.filter(({ height }) => height >= header.executedHeight);

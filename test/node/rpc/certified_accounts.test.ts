@@ -29,7 +29,7 @@ function nodeOf(count = 100) {
   const execute = (nowMs: number, { names = height, isOwn = true, sealedCount = 0 }: Shape = {}): void => {
     height++;
     const blockHash = `block ${height}`;
-    const header = { height, executedHeight: names, sealedCount };
+    const header = { height, executedHeight: names, sealedCount, transactionCount: sealedCount };
     const certificate = { ballot: { kind: "commit", blockHash: isOwn ? blockHash : "a later one" } };
     accounts.noteFinal([{ blockHash, header, certificate } as unknown as FinalizedBlock], nowMs);
   };
@@ -72,6 +72,19 @@ t.test("CL32: the first header that names a sealed block's state, or the next on
     const count = frozen.length;
     execute(40, { names });
     t.equal(frozen.length, count, "and then one state at a time is frozen again");
+  }
+});
+
+t.test("CL32: with a large table, the state of a small sealed block is kept during the rest, and that of a large one is not", async (t) => {
+  for (const [sealedCount, named] of [
+    [16, 2],
+    [17, 1],
+  ]) {
+    const { execute, latest } = nodeOf(1_000_000);
+    execute(0);
+    execute(60, { sealedCount });
+    execute(80);
+    t.equal(latest()[0], named);
   }
 });
 
