@@ -76,7 +76,7 @@ export class Series extends Contract {
     this.strike = terms.strike;
   }
 
-  /** X444: fees, bands and the settlement follow the forward only up to the ceiling. */
+  /** X444: fees (X97), bands and the settlement follow the forward only up to the ceiling. */
   override get forward(): number {
     return Math.min(this.price.forward, this.ceiling);
   }
