@@ -55,7 +55,7 @@ class FollowedFixture extends LendingFixture {
   }
 }
 
-/** Seeds whose tens are odd have the latest revision, and the others 0. */
+/** Seeds whose tens are odd have the latest revision, and the others 0. Seeds 90 to 99 switch to segregated margin halfway. */
 export function compareLending({ seed, steps }: { readonly seed: number; readonly steps: number }): Comparison {
   const stream = createStream(seed, "lending comparison");
   const parameters = {
@@ -66,6 +66,7 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
   // With margin's own state named, a failed handler reaches the test oracle.
   const fixture = new FollowedFixture({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
   const compared = fixture.testOracle?.compared as Map<string, number>;
+  const switches = Math.floor(seed / 10) % 16 === 9;
   const scale = stream.pick([300, 4_000, 30_000]);
   try {
     fixture.fundSpot("bob").open("bob", 10 ** 7);
@@ -77,8 +78,10 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
     for (let step = 0; step < steps; step++) {
       if (step % 50 === 10) fixture.twins.splice(0, Infinity, fixture.addTwin());
       if (step % 200 === 170) tightenTerms(fixture, stream);
+      if (switches && step === steps >> 1) compared.set("mixed", beginTransition(fixture));
       stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(fixture, stream, scale);
     }
+    if (switches) endTransition(fixture);
   } catch (error) {
     if (!(error instanceof Difference || (error instanceof Error && error.message.includes("twin")))) throw error;
     return { difference: `height ${fixture.ledger.height}: ${error.message}`, compared };
@@ -88,6 +91,23 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
 
 function check(difference: string | undefined): void {
   if (difference !== undefined) throw new Difference(difference);
+}
+
+const mixedOf = (fixture: FollowedFixture): number => fixture.query("segregation", {}).mixedAccounts;
+
+/** Returns the number of mixed accounts. */
+function beginTransition(fixture: FollowedFixture): number {
+  fixture.must(["venue", margin.op("segregateMargin", { lastDayMs: fixture.timeMs + 20_000 })]);
+  return mixedOf(fixture);
+}
+
+/** X426: with valid prices, no mixed account outlasts the notice and two rounds. */
+function endTransition(fixture: FollowedFixture): void {
+  for (let seconds = 0; mixedOf(fixture) > 0; seconds += 4) {
+    if (seconds > 740) check(`X426: ${mixedOf(fixture)} mixed accounts are left`);
+    fixture.report();
+    fixture.run([], 4_000);
+  }
 }
 
 /** X114 and X403, which chance hardly reaches: a loss beyond a small pool, while the venue has fees. */
@@ -200,6 +220,7 @@ function moveCollateral(fixture: FollowedFixture, stream: Stream): void {
   const errors = {
     indexNotValid: !listing.isLive,
     capReached: BigInt(listing.lots + lots) * max(unrestricted, BigInt(listing.lotValue)) > BigInt(listing.capUnits * DOLLAR),
+    subaccountInUse: held === 0 && holder?.positions[0] !== undefined && fixture.query("segregation", {}).margin === "segregated",
     collateralTooSmall: held === 0 && lots * listing.lotValue < 1_000 * DOLLAR,
   };
   const [error] = Object.entries(errors).find(([, isMade]) => isMade) ?? [];

@@ -25,6 +25,11 @@ t.test("X38, X39, X108 to X114: random lenders, debtors and prices give the mode
   t.same(missing, []);
 });
 
+t.test("X422, X425 to X427: the same through a switch to segregated margin, after which no mixed account is left", async (t) => {
+  const { difference, compared } = compareLending({ seed: 95, steps: 160 });
+  t.same([difference, compared.get("mixed") > 0], [undefined, true]);
+});
+
 /** Returns the violation, and the names of lending's events and of the kinds of close-outs. */
 function watch(scenario) {
   const seen = new Set<string>();
