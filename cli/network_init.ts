@@ -15,7 +15,7 @@ import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../no
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
-import { venueGenesisOf } from "../node/venue_file/genesis.ts";
+import { requireRevision, venueGenesisOf } from "../node/venue_file/genesis.ts";
 import type { Venue } from "../node/venue_file/venue.ts";
 import { writeDeployment } from "../testnet/export/deployment.ts";
 import {
@@ -140,6 +140,7 @@ async function fromTemplate(file: string | undefined, known: KnownRules): Promis
 }
 
 function fromVenue({ venue, files }: FoundedVenue, { modules, revision }: KnownRules): NewChain {
+  requireRevision(venue, revision);
   const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
   return {
     templateOf: (validators) => ({

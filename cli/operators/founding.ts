@@ -7,7 +7,7 @@ import { isHost, isLoopback } from "../../node/command/hosts.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { withLatestVersions } from "../../node/config/template_modules.ts";
 import { createGenesis } from "../../node/operator/new_genesis.ts";
-import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
+import { requireRevision, venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { type Operator, readOperators, rolesOf } from "../../node/venue_file/operator_file.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
 import type { Venue, VenueModuleEntry, VenueProgram } from "../../node/venue_file/venue.ts";
@@ -60,6 +60,7 @@ export async function assemble(files: readonly string[], options: FoundingOption
   checkValidators(operators, venue);
   checkRoles(operators, venue, unheld);
   checkPrograms(operators, venue);
+  requireRevision(venue, chosen.revision);
   const validators = operators.flatMap(({ validator }) => validator ?? []).map(({ operator: _, ...keys }) => ({ ...keys, weight: 1 }));
   const accounts = validators.map(({ ed25519PublicKey }) => ed25519PublicKey as AccountId);
   const genesis = await createGenesis({

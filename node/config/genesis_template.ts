@@ -96,11 +96,17 @@ export async function readTemplate(
   if (!parsed.success) throw failureOf(parsed.error);
   const { modules: entries = [], ...resolved } = parsed.data;
   const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules, revision) : resolved;
+  const plannable = entries.length === 0 ? [] : await plannableOf(modules);
   const { chain: template, mistakes } =
     entries.length === 0
       ? { chain: plain, mistakes: [] }
-      : withNamedModules(plain, { entries, modules: await plannableOf(modules), isLatest, revision });
+      : withNamedModules(plain, { entries, modules: plannable, isLatest, revision });
   if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });
+  const names = entries.map(({ name }) => name);
+  for (const { name, parameters } of entries) {
+    const warning = plannable.findLast(({ api }) => api.name === name)?.planForm?.warningOf?.(Object(parameters), names);
+    if (warning !== undefined) warn(`template ${path}: ${name}: ${warning}.`);
+  }
   for (const { name } of entries.filter(({ version }) => version === undefined)) {
     const latest = modules.findLast(({ api }) => api.name === name)?.api;
     const version = template.plan?.modules.find(({ id }) => id === latest?.id)?.version;

@@ -17,6 +17,8 @@ export interface PlanForm<V = Values> {
   check?(values: V, names: PlanNames): void;
   /** The names for later modules of the same plan. */
   extendNames?(values: V, names: PlanNames): PlanNames;
+  /** What founding a chain from a template warns of. `given` is the JSON of the parameters, and `modules` are those of the chain. */
+  warningOf?(given: Readonly<Record<string, unknown>>, modules: readonly string[]): string | undefined;
   /** What a draft tells the operators who activate the module. */
   readonly note?: string;
 }

@@ -5,11 +5,19 @@ import { parseUnits } from "../../types/assets/units.ts";
 import type { Genesis, GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { isModuleAccountId } from "../../types/modules/table_layout.ts";
+import { usageFailure } from "../command/failure.ts";
 import { withModules } from "../config/template_modules.ts";
 import { FUNDS_DEFAULT } from "./accounts.ts";
 import type { Venue } from "./venue.ts";
 
 export type VenueGenesis = Pick<Genesis, "parameters" | "assets" | "balances" | "markets" | "listings" | "members" | "plan">;
+
+/** An earlier revision would silently leave out what the file asks for. Undefined means the latest. Throws CommandFailure. */
+export function requireRevision({ modules }: Pick<Venue, "modules">, revision: number | undefined): void {
+  for (const { needs } of modules)
+    if (needs !== undefined && revision !== undefined && revision < needs.revision)
+      throw usageFailure(`${needs.what} needs revision ${needs.revision}; take it out of the venue file, or leave out --revision`);
+}
 
 /** `validators` are the accounts of their Ed25519 keys. Where the set can change, these pay for votes and key rotations. */
 export function venueGenesisOf({ parameters, assets, accounts, modules }: Venue, validators: readonly AccountId[]): VenueGenesis {

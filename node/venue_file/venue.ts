@@ -80,6 +80,8 @@ export interface SectionResult<Details = unknown> extends Reviewed {
   /** What the module has in a genesis beside its plan. */
   readonly genesis?: Pick<Genesis, "markets" | "listings">;
   readonly programs?: readonly VenueProgram[];
+  /** The earliest revision that has what the section asks for, which `what` names. */
+  readonly needs?: { readonly revision: number; readonly what: string } | undefined;
   /** What `network init` tells the operators to do. */
   readonly steps?: readonly string[];
 }

@@ -115,10 +115,11 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
 }
 
 /** Throws CommandFailure, and has then removed the testnet's directory (TN25). */
-async function venueOf({ name, venue, validators: given, modulePlans: plans, regions = [] }: HostPlan, modules: readonly TestnetModule[]) {
+async function venueOf(plan: HostPlan, modules: readonly TestnetModule[]) {
+  const { name, venue, validators: given, modulePlans: plans, regions = [], revision } = plan;
   if (venue === undefined) return {};
   try {
-    const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules);
+    const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules, revision);
     const validators = venue.hasValidators ? given : testnetVenue.validators;
     requireValidators(regions, validators);
     const modulePlans = [...plans, ...testnetVenue.plans.filter((own) => plans.every((each) => each.name !== own.name))];

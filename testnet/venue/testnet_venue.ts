@@ -7,7 +7,7 @@ import { createClient } from "../../client/modules/client.ts";
 import { createEd25519Signer, ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../../node/venue_file/account_names.ts";
-import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
+import { requireRevision, venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
 import type { Venue, VenueAsset } from "../../node/venue_file/venue.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -44,8 +44,9 @@ function accountOf(name: string): FundedAccount {
 }
 
 /** Throws CommandFailure. */
-export async function readTestnetVenue(file: string, modules: readonly TestnetModule[]): Promise<TestnetVenue> {
+export async function readTestnetVenue(file: string, modules: readonly TestnetModule[], revision?: number): Promise<TestnetVenue> {
   const venue = await readVenue(file, { modules, accountOf: (name) => accountOf(name).account });
+  requireRevision(venue, revision);
   const { feeAsset } = venue.parameters;
   const parts: Part[] = [];
   for (const { name } of venue.modules.map(({ api }) => api)) {

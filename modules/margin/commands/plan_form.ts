@@ -8,6 +8,7 @@ import type { Values } from "../../../types/modules/declaration.ts";
 import type { margin } from "../api.ts";
 import * as bounds from "../wire/contracts.ts";
 import { FEE_TIERS_MAX, isTierValid, parseTiers } from "../wire/fee_tiers.ts";
+import { portfolioWarningOf } from "./segregation_text.ts";
 
 const EXAMPLE = [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }];
 
@@ -33,6 +34,7 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
       format: bounds.formatContractList,
     }),
   },
+  warningOf: portfolioWarningOf,
   check({ contracts, takerPpm, makerPpm, rebatePpm }, names) {
     const [, symbol] = /(?:^|,)[^:,]+:(\d*[A-Za-z]\w*):/.exec(contracts) ?? [];
     if (symbol !== undefined)

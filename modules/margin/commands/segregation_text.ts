@@ -4,10 +4,13 @@ import type { MarginAccountView, SegregationView } from "../../../client/index.t
 import { HEALTH_WORDS } from "../client/views.ts";
 import { table, timeOf } from "./text.ts";
 
-/** X464: the most that portfolio margin can cost a fund. */
-export const PORTFOLIO_WARNING =
+const PORTFOLIO_WARNING =
   "portfolio margin is experimental. Options, and collateral beside positions, can take a perpetual's insurance fund down to its " +
-  'floor, which is a quarter of the fund in each hour. Traders who have gained pay the rest. Write "margin: segregated" to rule that out';
+  'floor, which is a quarter of the fund in each hour. Traders who have gained pay the rest. Set "margin" to "segregated" to rule that out';
+
+/** X464: for a new chain with these modules, the most that portfolio margin can cost a fund. */
+export const portfolioWarningOf = ({ margin }: { readonly margin?: unknown }, modules: readonly string[]): string | undefined =>
+  margin !== "segregated" && modules.some((name) => name === "options" || name === "lending") ? PORTFOLIO_WARNING : undefined;
 
 /** X463: what happens to whom, and when. */
 export const describeSwitch = (lastDayMs: number): readonly string[] => [

@@ -6,7 +6,7 @@ import { fittingListOf } from "../../../node/config/genesis_list.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import type { PriceStep } from "../../../node/venue_file/review.ts";
-import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
+import { defineSection, type SectionResult, type SectionScope } from "../../../node/venue_file/venue.ts";
 import { formatPercent, formatSteps, formatUnits, parseCount, parseDecimal, stepOfDecimals } from "../../../types/assets/units.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { decimalsFor, stepFor } from "../../../types/markets/price_steps.ts";
@@ -19,7 +19,7 @@ import * as bounds from "../wire/contracts.ts";
 import { FEE_TIERS_MAX, formatTiers } from "../wire/fee_tiers.ts";
 import { MARGIN_KINDS, type MarginKind } from "../wire/query_outputs.ts";
 import { makerSection } from "./maker/venue_section.ts";
-import { PORTFOLIO_WARNING } from "./segregation_text.ts";
+import { portfolioWarningOf } from "./segregation_text.ts";
 
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
@@ -166,12 +166,17 @@ perpetuals:
       ...priceStepOf(feed, tick, scope),
       initialPpm: contracts[index]?.initialPpm,
     }));
-    const isExperimental = given.margin === "portfolio" && scope.apis.some(({ name }) => name === "options" || name === "lending");
-    const warnings = isExperimental && !scope.isRunning ? [{ path: ["margin"], message: PORTFOLIO_WARNING }] : [];
+    const message = portfolioWarningOf(given, scope.apis.map(({ name }) => name));
+    const warnings = message === undefined || scope.isRunning ? [] : [{ path: ["margin"], message }];
     const { parameters } = plannedModuleOf(margin, { contracts: list, ...fees, margin: given.margin });
-    return { details, priceSteps, warnings, parameters };
+    return { details, priceSteps, warnings, parameters, needs: needsOf(details) };
   },
 });
+
+function needsOf({ margin: kind, contracts }: PerpetualsDetails): SectionResult["needs"] {
+  if (kind === "segregated") return { revision: 3, what: '"margin: segregated"' };
+  return contracts.some(({ isIsolated }) => isIsolated) ? { revision: 3, what: '"isolated: true"' } : undefined;
+}
 
 function priceStepOf(pair: string, tick: string | undefined, scope: SectionScope): PriceStep {
   const { decimals = 0, mockPrice } = scope.detailsOf(feedsSection).feeds.find(({ symbol }) => symbol === pair) ?? {};

@@ -6,6 +6,7 @@ import { FAST, openVenue } from "../../../test/integrations/ccxt/local_venue.ts"
 import { skipWithout } from "../../../test/support/peers.ts";
 import { PARAMETERS } from "../../lending/sim/fixture.ts";
 import { state as lendingState } from "../../lending/state/index.ts";
+import { unlessOlderNode } from "../client/context.ts";
 import { subaccountFor } from "../client/subaccounts.ts";
 import { isWanted } from "../commands/maker/strategy.ts";
 import { idOf, op } from "./margin_fixture.ts";
@@ -164,6 +165,16 @@ t.test("X463: an older chain gets no announcement that would fail", async (t) =>
   const { margin: perps } = openVenue(t, { revision: 2, version: 2 }).clientOf(0);
   await t.rejects(perps.segregate({ lastDayMs: 1 }), /needs revision 3 and version 3 of margin/);
   await t.rejects(perps.openContract({ feed: "BTC/USD", tick: "1", lot: "1", isolated: true }), /An isolated contract needs revision 3/);
+});
+
+t.test("X461: a node without the list of accounts has none, and other failures are not hidden", async (t) => {
+  const { clientOf, faults, configOf } = openVenue(t, LATEST);
+  const { fetch } = configOf(2).options.client;
+  const read = () => clientOf(2).margin.accounts().catch(unlessOlderNode);
+  faults.answer = (url, init) => (url.includes("ownerAccounts") ? fetch(url.replace("ownerAccounts", "unknown"), init) : undefined);
+  t.same(await read(), []);
+  faults.answer = (url) => (url.includes("ownerAccounts") ? Response.json({}) : undefined);
+  await t.rejects(read(), { type: "read" });
 });
 
 t.test("X465: a maker wants an isolated contract only if it names no other", async (t) => {

@@ -175,8 +175,9 @@ t.test("UP17: with the revision of release 0.5.0, a venue file and a template ge
   const venue = join(initProject(join(base, "revisions"), await venueProject("my-venue")).directory, "venue.yaml");
   const lines = readFileSync(new URL("../../released/templates_7a88b491.jsonl", import.meta.url), "utf8").split("\n");
   const template = fileOf(JSON.stringify(JSON.parse(lines.find((line) => line.includes('"margin"'))).template));
+  await t.rejects(init({ venue, revision: "2", validators: "1" }), /"margin: segregated" needs revision 3/);
   for (const [source, revision, version] of [
-    [{ venue }, "2", 2],
+    [{ venue: fileOf(readFileSync(venue, "utf8").replace("margin: segregated", "")) }, "2", 2],
     [{ venue }, undefined, 3],
     [{ template }, "2", 2],
   ]) {

@@ -67,3 +67,16 @@ t.test("VF21: the reference is not generated while a field has no entry", async 
   schema.properties.spot.properties.colour = { type: "string" };
   t.throws(() => venueChangesPage(JSON.stringify(schema)), /see spot\.colour$/);
 });
+
+t.test("X464: founding with portfolio margin and options or lending warns, and nothing else does", async (t) => {
+  for (const name of ["options", "lending"]) {
+    const modules = `modules: { ${name}: {} }`;
+    t.match(await warningsOf(modules), /perpetuals\.margin: portfolio margin is experimental.*a quarter of the fund in each hour/);
+    t.equal(await warningsOf(`${modules}\nperpetuals: { margin: Segregated }`), "");
+    t.equal(await warningsOf(modules, { listings: ALL_LISTED }), "", "the chain runs already");
+  }
+  t.equal(await warningsOf("perpetuals: {}"), "");
+  await t.rejects(venueOf("perpetuals: { lastDay: 2027-06-30 }"), /needs "margin: segregated"/);
+  await t.rejects(venueOf("perpetuals: { margin: segregated, lastDay: 2027-02-30 }"), /must be a day such as/);
+  await t.rejects(venueOf("perpetuals: { margin: isolated }"), /must be segregated or portfolio/);
+});
