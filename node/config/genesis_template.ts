@@ -98,9 +98,7 @@ export async function readTemplate(
   const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules, revision) : resolved;
   const plannable = entries.length === 0 ? [] : await plannableOf(modules);
   const { chain: template, mistakes } =
-    entries.length === 0
-      ? { chain: plain, mistakes: [] }
-      : withNamedModules(plain, { entries, modules: plannable, isLatest, revision });
+    entries.length === 0 ? { chain: plain, mistakes: [] } : withNamedModules(plain, { entries, modules: plannable, isLatest, revision });
   if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });
   const names = entries.map(({ name }) => name);
   for (const { name, parameters } of entries) {

@@ -10,7 +10,7 @@ import { openAccount } from "../../../client/operations.ts";
 import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { MarginContext, unlessOlderNode } from "../../margin/client/context.ts";
+import { MarginContext } from "../../margin/client/context.ts";
 import { isShownWith } from "../../margin/client/subaccounts.ts";
 import { MARGIN_SUBACCOUNT } from "../../margin/client/terms.ts";
 import { guards as api } from "../api.ts";
@@ -60,9 +60,9 @@ export class GuardsContext extends MarketsContext {
     return found.flat();
   }
 
-  /** X461: the subaccounts that products have to themselves. A node of an earlier release lists none. */
+  /** X461: the subaccounts that products have to themselves. */
   async #productsOf(owner: AccountId): Promise<readonly number[]> {
-    const owned = await new MarginContext(this.client).accountsOf(owner, { from: MARGIN_SUBACCOUNT }).catch(unlessOlderNode);
+    const owned = await new MarginContext(this.client).accountsOf(owner, { from: MARGIN_SUBACCOUNT });
     return owned.map(({ subaccount }) => subaccount).filter((subaccount) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
   }
 

@@ -211,11 +211,19 @@ export class MarginContext extends MarketsContext {
   async accountsOf(owner: AccountId, range: { readonly from: number; readonly to?: number }, how?: ReadOptions): Promise<OwnedAccount[]> {
     const all: OwnedAccount[] = [];
     for (let { from } = range; ; ) {
-      const page = orThrow(await this.module.ownerAccounts({ owner, from }, how), { what: "The margin accounts could not be read" }).value;
+      const answer = await this.module.ownerAccounts({ owner, from }, how);
+      if (!answer.ok && (await this.version({ ...how, sufficient: 3 })) < 3) return this.#firstAccountOf(owner);
+      const page = orThrow(answer, { what: "The margin accounts could not be read" }).value;
       all.push(...(page?.accounts ?? []));
       if (page === undefined || page.next <= from || page.next > (range.to ?? page.next)) return all;
       from = page.next;
     }
+  }
+
+  /** A node of release 0.5.0 cannot list accounts, and its chain has no other default subaccount. */
+  async #firstAccountOf(owner: AccountId): Promise<OwnedAccount[]> {
+    const health = await this.health({ owner, subaccount: MARGIN_SUBACCOUNT });
+    return health === undefined ? [] : [{ subaccount: MARGIN_SUBACCOUNT, health }];
   }
 
   /** The owner's accounts for the isolated contracts among `markets`. Without such a contract it reads nothing. */
@@ -258,12 +266,6 @@ export class MarginContext extends MarketsContext {
     const { quote, positions } = await this.funded(id);
     return { quote, lots: positions.find((each) => each.market === market)?.size ?? 0 };
   }
-}
-
-/** A node that lacks the query `ownerAccounts` has neither segregated margin nor isolated contracts. */
-export function unlessOlderNode(error: unknown): readonly never[] {
-  if (error instanceof ClientError && error.reason === "notFound") return [];
-  throw error;
 }
 
 const PURPOSES_TEXT = `${PURPOSES.join(", ")} or the symbol of a perpetual`;

@@ -5,7 +5,6 @@ import { succeeded } from "../../../node/cli/client.ts";
 import { ACCOUNT, oneOf, type Parse, SIGNER, TRUST } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { unlessOlderNode } from "../client/context.ts";
 import { isShownWith } from "../client/subaccounts.ts";
 import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
 import { FOR, OWN, PURPOSE, read, SUBACCOUNT, send, subaccountNumber } from "./options.ts";
@@ -25,7 +24,7 @@ type Whose = Readonly<Record<"owner" | "for", string | undefined>> & { readonly 
 async function statusOf(client: MarginClient, whose: Whose): Promise<Status> {
   const { owner } = whose;
   const isNamed = (whose.subaccount ?? whose.for) !== undefined;
-  const [asked, owned] = await Promise.all([client.health(whose), isNamed ? [] : client.accounts({ owner }).catch(unlessOlderNode)]);
+  const [asked, owned] = await Promise.all([client.health(whose), isNamed ? [] : client.accounts({ owner })]);
   const chosen = owned.filter(({ subaccount }) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
   const health = asked ?? chosen[0];
   if (health === undefined) {

@@ -166,7 +166,10 @@ perpetuals:
       ...priceStepOf(feed, tick, scope),
       initialPpm: contracts[index]?.initialPpm,
     }));
-    const message = portfolioWarningOf(given, scope.apis.map(({ name }) => name));
+    const message = portfolioWarningOf(
+      given,
+      scope.apis.map(({ name }) => name),
+    );
     const warnings = message === undefined || scope.isRunning ? [] : [{ path: ["margin"], message }];
     const { parameters } = plannedModuleOf(margin, { contracts: list, ...fees, margin: given.margin });
     return { details, priceSteps, warnings, parameters, needs: needsOf(details) };

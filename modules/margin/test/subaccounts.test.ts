@@ -2,11 +2,12 @@
 
 import t, { type Test } from "tap";
 import { lending, testnetAccount } from "../../../client/index.ts";
+import { prepare } from "../../../integrations/fix/terms.ts";
+import { connectFixVenue } from "../../../integrations/fix/venue.ts";
 import { FAST, openVenue } from "../../../test/integrations/ccxt/local_venue.ts";
 import { skipWithout } from "../../../test/support/peers.ts";
 import { PARAMETERS } from "../../lending/sim/fixture.ts";
 import { state as lendingState } from "../../lending/state/index.ts";
-import { unlessOlderNode } from "../client/context.ts";
 import { subaccountFor } from "../client/subaccounts.ts";
 import { isWanted } from "../commands/maker/strategy.ts";
 import { idOf, op } from "./margin_fixture.ts";
@@ -167,14 +168,26 @@ t.test("X463: an older chain gets no announcement that would fail", async (t) =>
   await t.rejects(perps.openContract({ feed: "BTC/USD", tick: "1", lot: "1", isolated: true }), /An isolated contract needs revision 3/);
 });
 
-t.test("X461: a node without the list of accounts has none, and other failures are not hidden", async (t) => {
-  const { clientOf, faults, configOf } = openVenue(t, LATEST);
-  const { fetch } = configOf(2).options.client;
-  const read = () => clientOf(2).margin.accounts().catch(unlessOlderNode);
-  faults.answer = (url, init) => (url.includes("ownerAccounts") ? fetch(url.replace("ownerAccounts", "unknown"), init) : undefined);
-  t.same(await read(), []);
-  faults.answer = (url) => (url.includes("ownerAccounts") ? Response.json({}) : undefined);
-  await t.rejects(read(), { type: "read" });
+t.test("X461: a node that cannot list accounts gives subaccount 1 only where no product has another", async (t) => {
+  for (const version of [2, 3]) {
+    const { clientOf, faults, configOf } = openVenue(t, { revision: version, version });
+    const { fetch } = configOf(2).options.client;
+    await clientOf(2).margin.deposit({ amount: "10", ...FAST });
+    faults.answer = (url, init) => (url.includes("ownerAccounts") ? fetch(url.replace("ownerAccounts", "unknown"), init) : undefined);
+    const listing = clientOf(2).margin.accounts();
+    await (version === 2 ? t.resolveMatch(listing, [{ subaccount: 1 }]) : t.rejects(listing, { type: "read" }));
+  }
+});
+
+t.test("X460: a FIX order without an Account takes its contract's subaccount", async (t) => {
+  const client = (await openIsolated(t)).clientOf(2);
+  const venue = await connectFixVenue(client);
+  async function subaccountOf(more) {
+    const fields = { Side: "1", OrdType: "2", Price: "99", OrderQty: "1", ...more };
+    return (await prepare(venue, { filledLots: 0 }, { data: { fields }, sentMs: 0 })).subaccount;
+  }
+  const orders = [{ Symbol: "BTC-PERP" }, { Symbol: "ETH-PERP" }, { Symbol: "ETH-PERP", Account: "5" }];
+  t.same(await Promise.all(orders.map(subaccountOf)), [1, ISOLATED, 5]);
 });
 
 t.test("X465: a maker wants an isolated contract only if it names no other", async (t) => {
