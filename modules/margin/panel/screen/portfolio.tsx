@@ -1,13 +1,14 @@
 /** The portfolio: what an account is worth, its margin, its realized profit over time, and the tables of the trading screen. */
 
 import { useState } from "preact/hooks";
-import { formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
+import { type Catalog, formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { loadOn, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { watchAudited } from "../../../../client/dashboard/watch_account.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import { cashText, signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
+import type { OwnedAccount } from "../../client/context.ts";
 import { fundingPaymentsRoute, marginFillsRoute } from "../../wire/history_routes.ts";
 import { Account } from "./account.tsx";
 import { firedTextOf } from "./checks.ts";
@@ -51,7 +52,7 @@ function Overview(props: ScreenProps) {
   const stale = staleTextOf(screen, [venue, trading]);
   return (
     <div class={stale === undefined ? "screen portfolio" : "screen portfolio stale"}>
-      <Notice text={stale ?? firedTextOf(catalog, own)} />
+      <Notice text={stale ?? firedTextOf(catalog, own) ?? elsewhereTextOf(catalog, accounts, own)} />
       <header class="panel market-bar">
         <h1>Portfolio</h1>
         <Figures
@@ -78,6 +79,14 @@ function Overview(props: ScreenProps) {
       <Holdings screen={screen} own={own} isLoggedIn={isLoggedIn} contracts={venue.contracts} isSpot={!hasMargin(screen)} />
     </div>
   );
+}
+
+/** X461: the tables show one account, so they must not be taken for all. */
+function elsewhereTextOf({ markets }: Catalog, accounts: readonly OwnedAccount[], own: Own | undefined): string | undefined {
+  const held = accounts.flatMap(({ subaccount, health }) => (subaccount === own?.subaccount ? [] : health.positions));
+  const symbols = markets.filter(({ market }) => held.some((each) => each.market === market)).map(({ symbol }) => symbol);
+  if (symbols.length === 0) return undefined;
+  return `You also have positions or orders in ${symbols.join(", ")}. To see them, choose their margin under Account.`;
 }
 
 function ProfitPanel({ screen, own, quote }: { readonly screen: ScreenProps; readonly own: Own | undefined; readonly quote: TradedAsset }) {
