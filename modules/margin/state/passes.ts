@@ -25,10 +25,10 @@ export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): 
   return VALUED_POSITION_WORK * tables.positions.count + SCANNED_WORK * units;
 }
 
-/** X426: the work of finding the mixed accounts among those with collateral or series. */
-export function scanningWorkOf({ watch }: Store): number {
-  watch.refresh();
-  return RANKED_WORK * watch.scanned.size;
+/** X426: the work of finding the mixed accounts among those with collateral. */
+export function scanningWorkOf(store: Store): number {
+  store.watch.refresh();
+  return RANKED_WORK * store.accountsAt(store.watch.scanned.slots()).filter(({ collateral }) => collateral !== undefined).length;
 }
 
 export const holdersWorkOf = ({ holders }: Contract): number => HOLDER_WORK * holders.size;
