@@ -210,6 +210,11 @@ export const CHANGES = {
     modules: ["lending"],
     without: "Losses on positions can take debts beyond the lenders' pool, so that customers who hold only cash cannot withdraw it.",
   },
+  countedPortfolios: {
+    revision: 3,
+    modules: ["options"],
+    without: "A restarted node can count slightly more or less work for portfolios, and then diverges in a block at its limit of work.",
+  },
   netBankruptcy: {
     revision: 3,
     modules: ["margin"],

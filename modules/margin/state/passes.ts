@@ -18,10 +18,15 @@ const TRIGGER_WORK = 0.25;
 const SUMMED_POSITION_WORK = 0.05;
 
 /** The work of valuing all accounts once. */
-export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): number {
+export function valuingWorkOf({ context: { tables, changes }, watch, accounts, series }: Store): number {
   watch.refresh();
+  const scanned = [...watch.scanned.slots()];
+  // An order makes or ends a portfolio without telling the watch list, so its portfolios depend on when the node has started.
+  const slots = changes.countedPortfolios
+    ? new Set([...scanned.filter((slot) => accounts[slot]?.collateral !== undefined), ...series.holders])
+    : scanned;
   let units = 0;
-  for (const account of Array.from(watch.scanned.slots(), (slot) => accounts[slot])) units += account ? valuationWorkOf(account) : 0;
+  for (const account of Array.from(slots, (slot) => accounts[slot])) units += account ? valuationWorkOf(account) : 0;
   return VALUED_POSITION_WORK * tables.positions.count + SCANNED_WORK * units;
 }
 

@@ -81,3 +81,13 @@ t.test("X67: vaults are listed in pages", async (t) => {
   t.same([first.vaults.length, first.next], [LISTED_VAULTS_MAX, LISTED_VAULTS_MAX + 1]);
   t.match(fixture.ask("vaults", { from: first.next }), { vaults: { length: 1, 0: { vault: first.next, cash: 10 * DOLLAR } }, next: 0 });
 });
+
+t.test("X143: an account with only an order in a series, a restored ledger counts the same work for it", async (t) => {
+  const chain = new OptionsFixture({ revision: 3 }).open("alice", 5_000);
+  const [future] = chain.list();
+  chain.second();
+  chain.must(["alice", order("buy", 100, 9_500, { market: future })]);
+  const twin = chain.addTwin();
+  chain.second();
+  t.same(twin.query("work"), chain.ledger.query("work"));
+});
