@@ -2,11 +2,14 @@
 
 import fc from "fast-check";
 import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { BTC, DOLLAR, op, order, START_MS, USD } from "../../margin/test/margin_fixture.ts";
+import { options } from "../api.ts";
 import { price } from "../wire/black.ts";
 import { worstPayoffOf } from "../wire/cover.ts";
 import { encodeStrikes, SURFACE_POINTS } from "../wire/series.ts";
-import { FAR_MS, listOp, NEAR_MS, OptionsFixture, optionsEventsOf, optionsOp } from "./options_fixture.ts";
+import { FAR_MS, listOp, NEAR_MS, OptionsFixture, optionsEventsOf, optionsOp, PARAMETERS } from "./options_fixture.ts";
 
 const COIN = 100;
 /** What each position ties up (X441). */
@@ -185,6 +188,14 @@ t.test("X443: a ceiling is a term of an expiry's first listing", async (t) => {
     ["badCeiling", "ok"],
   );
   t.notOk("ceiling" in portfolio.ask("expiries", {}).expiries[0]);
+});
+
+t.test("X443: version 2 cannot store a ceiling, so a segregated venue lists nothing until it has version 3", async (t) => {
+  const chain = segregated({ isPlanned: true });
+  chain.upgrade(plannedModuleOf(atVersion(options, 2), PARAMETERS));
+  t.equal(chain.send("venue", listOp()), "badExpiry");
+  chain.upgrade(plannedModuleOf(options, PARAMETERS));
+  t.equal(chain.send("venue", listOp()), "ok");
 });
 
 t.test("X444: the marks of calls and futures lack a call at the ceiling, and keep put-call parity", async (t) => {

@@ -249,7 +249,7 @@ t.test("UP6: a plan adds options beside open perpetuals, and later plans, applie
   fixture.addTwin();
   const figures = () => ({ ...fixture.portfolio("alice"), timeMs: 0 });
   const held = figures();
-  fixture.upgrade(plannedModuleOf(options, PARAMETERS));
+  for (let version = 2; version <= options.version; version++) fixture.upgrade(plannedModuleOf(atVersion(options, version), PARAMETERS));
   t.same(figures(), held, "raising the version changes no portfolio");
   fixture.upgrade(...fixture.genesis.plan.modules.filter(({ id }) => id === margin.id));
   t.same([fixture.ledger.modules.upgrades.last.isApplied, figures()], [true, held]);
