@@ -21,6 +21,8 @@ const RETURN_MAX = 2 ** 27 - 1;
 export interface Cuts {
   readonly max: number;
   left: number;
+  /** X405: set in the later rounds. */
+  sparesHedges?: boolean;
 }
 
 /** Returns whether the contract's fund had to be deleveraged. */
@@ -52,7 +54,7 @@ function deleverage(
   const sign = Math.sign(size);
   const held = sign * total;
   const choose = store.context.changes.rankedDeleveraging ? cutByRank : cutInProportion;
-  const { holders, shares } = choose(store, contract, { held, countMax: cuts.max });
+  const { holders, shares } = choose(store, contract, { held, countMax: cuts.max, sparesHedges: cuts.sparesHedges === true });
   const closed = sumOf(shares);
   cuts.left -= holders.length + (closed < total ? 1 : 0);
   store.context.work.charge(POSITION_WORK * holders.length);
@@ -76,19 +78,23 @@ function deleverage(
 }
 
 /** `held` is the part of the fund's position that closes. */
-type Cutting = { readonly held: number; readonly countMax: number };
+type Cutting = { readonly held: number; readonly countMax: number; readonly sparesHedges?: boolean };
 /** The lots that each holder closes. */
 type Cut = { readonly holders: readonly Account[]; readonly shares: ArrayLike<number> & Iterable<number> };
 
 /** X163: closes whole positions, the highest return on equity first, and of equal ones the lower slot. */
-export function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
+export function cutByRank(store: Store, contract: Contract, { held, countMax, sparesHedges }: Cutting): Cut {
   const keys: number[] = [];
-  for (const position of contract.holders)
-    if (position.size * held < 0) keys.push((RETURN_MAX - deleveragingScoreOf(position)) * SLOTS + position.account.slot);
+  const lastKeys: number[] = [];
+  for (const position of contract.holders) {
+    if (position.size * held >= 0) continue;
+    const isLast = sparesHedges && isNeededHedge(position, Math.abs(held));
+    (isLast ? lastKeys : keys).push((RETURN_MAX - deleveragingScoreOf(position)) * SLOTS + position.account.slot);
+  }
   const holders: Account[] = [];
   const shares: number[] = [];
   let missing = Math.abs(held);
-  for (const key of smallest(keys, countMax)) {
+  for (const key of [...smallest(keys, countMax), ...smallest(lastKeys, countMax)].slice(0, countMax)) {
     if (missing === 0) break;
     const account = store.accounts[key % SLOTS] as Account;
     const lots = Math.min(missing, Math.abs((account.positionIn(contract) as Position).size));
@@ -97,6 +103,13 @@ export function cutByRank(store: Store, contract: Contract, { held, countMax }: 
     missing -= lots;
   }
   return { holders, shares };
+}
+
+/** X405: whether the account is bankrupt without what so many of these lots gain. Cutting them only passes the loss to another fund. */
+function isNeededHedge(position: Position, lots: number): boolean {
+  const { account, contract, size } = position;
+  const gain = Math.max(0, positionValueOf(position, contract.watched) - positionValueOf(position, contract.price));
+  return watchedEquityOf(account) < mulDivFloor(gain, Math.min(lots, Math.abs(size)), Math.abs(size));
 }
 
 /** Profit at the new mark over the account's equity, which is the rate of profit times the leverage. A trade with a friend can raise the

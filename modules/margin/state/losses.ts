@@ -4,7 +4,7 @@
 
 import { closeOutBankrupt, closeOutOverdraft } from "./bankruptcy.ts";
 import { overdraftsOf } from "./credit.ts";
-import { deleverageIfBelowFloor } from "./deleveraging.ts";
+import { type Cuts, deleverageIfBelowFloor } from "./deleveraging.ts";
 import { smallest } from "./numbers.ts";
 import type { Account, Contract } from "./records.ts";
 import { SLOTS, type SlotSet } from "./slot_set.ts";
@@ -23,7 +23,7 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
   for (const account of dueOf(store, watch.topUps, limits.topUpsMax)) topUp(store, account);
   let left = boundedTrading ? limits.bankruptMax : Number.POSITIVE_INFINITY;
   const cutsMax = boundedTrading ? limits.deleveragedMax : Number.POSITIVE_INFINITY;
-  const cuts = { max: cutsMax, left: cutsMax };
+  const cuts: Cuts = { max: cutsMax, left: cutsMax };
   for (let round = 0; round < store.limits.roundsMax; round++) {
     watch.refresh();
     for (const account of dueOf(store, watch.negative, Math.max(0, left) + 1)) {
@@ -37,6 +37,7 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
       left -= overdraft.account.positions.length;
       left += closeOutOverdraft(store, overdraft);
     }
+    cuts.sparesHedges = context.changes.netBankruptcy && 2 * round >= limits.roundsMax;
     let isStable = true;
     for (const contract of contracts) if (deleverageIfBelowFloor(store, contract, cuts)) isStable = false;
     if (isStable) return true;

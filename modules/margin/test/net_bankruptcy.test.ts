@@ -116,6 +116,18 @@ t.test("X131: positions that stay hardly count against a block's limit on bankru
   t.same([closesOf(...jump(fixture, FALL)).length, fixture.contract().mark], [2, FALL[BTC]]);
 });
 
+t.test("X405: two opposite hedges without equity do not hold up the marks while the funds are at their floors", async (t) => {
+  const fixture = hedged({ deposit: 26_380, long: 180_000, short: 60_000, fund: 84 }).open("dave", 26_380).open("erin", RICH);
+  fixture.trade("dave", "erin", 175_000, { market: ETH });
+  fixture.trade("erin", "dave", 55_000);
+  for (let second = 0; second < 2; second++) fixture.second({ [BTC]: 7_800, [ETH]: 7_800 });
+  fixture.second({}, [["carol", ...[BTC, ETH].map((market) => op("takeFromFund", { market, size: RICH }))]]);
+  t.same([fixture.sizeOf("alice", ETH), fixture.sizeOf("dave")], [-60_000, -55_000], "both are bankrupt, and keep their hedges");
+  fixture.second({ [BTC]: 7_410, [ETH]: 7_415 });
+  t.hasStrict(fixture.contract(), { mark: 7_410, status: "live" });
+  t.same(violationsOf(fixture), []);
+});
+
 t.test("X400, X401: in random moves, others pay the deficit, at most the loss of 100 units more, and none of them gains", async (t) => {
   const stream = createStream(Number(process.env.PROPERTY_SEED ?? 1), "net bankruptcy");
   const missed = new Set<string>(BRANCHES_OF_CLOSE_OUTS);

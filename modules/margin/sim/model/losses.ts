@@ -28,6 +28,8 @@ export interface Move extends Prices {
 interface Cuts {
   readonly max: number;
   count: number;
+  /** X405: from the middle round on, the prices at which a holder's equity is tested. */
+  spareAt?: PricesOf;
 }
 
 /** Returns false if the marks have to wait for the next block. */
@@ -40,7 +42,7 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
   const low = inTurn(model, store.traders.filter(isLow), next);
   for (const account of boundedTrading ? low.slice(0, limits.topUpsMax) : low) topUp(model, account, next);
   let passed = 0;
-  const cuts = { max: boundedTrading ? limits.deleveragedMax : Number.POSITIVE_INFINITY, count: 0 };
+  const cuts: Cuts = { max: boundedTrading ? limits.deleveragedMax : Number.POSITIVE_INFINITY, count: 0 };
   for (let round = 0; round < limits.roundsMax; round++) {
     const bankrupt = store.traders.filter((account) => equityOf(account, next) < 0n);
     for (const account of inTurn(model, bankrupt, next)) {
@@ -54,6 +56,7 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
       passed -= Math.ceil((7 * kept) / 8);
     }
     if (round > 0) model.reach("X46 another round");
+    if (model.context.changes.netBankruptcy && round >= limits.roundsMax / 2) cuts.spareAt = next;
     const closed = [...moves.keys()].filter(({ fund, floor }) => atRiskOf(fund).length > 0 && equityOf(fund, next) < floor);
     for (const contract of closed) deleverageFund(model, contract, next, cuts);
     if (cuts.count > cuts.max) return false;
@@ -163,7 +166,7 @@ function deleverage(
     .map((account) => ({ account, lots: -direction * positionOf(account, contract).size }))
     .filter(({ lots }) => lots > 0n);
   const holders = model.context.changes.rankedDeleveraging
-    ? cutByRank(model, all, { contract, next, lots: abs(size), count: cuts.max })
+    ? cutByRank(model, all, { contract, next, lots: abs(size), count: cuts.max, spareAt: cuts.spareAt })
     : cutInProportion(model, all, abs(size));
   const closed = sum(holders, ({ lots }) => lots);
   cuts.count += holders.length + (closed < abs(size) ? 1 : 0);
@@ -192,18 +195,26 @@ interface Holder {
 function cutByRank(
   model: Model,
   all: readonly Holder[],
-  given: { contract: Contract; next: Prices; lots: bigint; count: number },
+  given: { contract: Contract; next: Prices; lots: bigint; count: number; spareAt: PricesOf | undefined },
 ): Holder[] {
-  const { contract, next } = given;
+  const { contract, next, spareAt } = given;
   const deleveragingScoreOf = ({ account }: Holder): bigint => {
     const { size, cost } = positionOf(account, contract);
     const value = size * next.mark * contract.tickValue;
     const profit = max(0n, value - min(size > 0n ? cost : -cost, size * contract.mark * contract.tickValue));
     return min(2n ** 27n - 1n, (65_536n * profit) / max(1n, equityOf(account)));
   };
+  const isLast = ({ account, lots }: Holder): boolean => {
+    if (spareAt === undefined) return false;
+    const position = positionOf(account, contract);
+    const gain = max(0n, positionValueOf(position, next) - positionValueOf(position));
+    return equityOf(account, spareAt) < (gain * min(lots, given.lots)) / lots;
+  };
   const cut: Holder[] = [];
   for (const { account, lots } of all
-    .toSorted((left, right) => descending(deleveragingScoreOf(left), deleveragingScoreOf(right)))
+    .toSorted(
+      (left, right) => Number(isLast(left)) - Number(isLast(right)) || descending(deleveragingScoreOf(left), deleveragingScoreOf(right)),
+    )
     .slice(0, given.count)) {
     const missing = given.lots - sum(cut, (each) => each.lots);
     if (missing > 0n) cut.push({ account, lots: min(lots, missing) });
