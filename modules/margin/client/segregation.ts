@@ -3,14 +3,13 @@
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../client/modules/interface.ts";
-import { moduleVersion } from "../../../client/modules/versions.ts";
-import { options } from "../../options/api.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { readState } from "../../venue/client/views.ts";
 import type { MarginKind } from "../wire/query_outputs.ts";
 import type { MarginContext } from "./context.ts";
 import { READ } from "./reads.ts";
-import { findLastDayError, findMissingUpgrade } from "./switch_terms.ts";
+import { findLastDayError, findMissingUpgrade, optionsVersionIn } from "./switch_terms.ts";
 
 export interface SegregationView {
   /** segregated: an account holds perpetuals, or futures and options, or collateral. portfolio: it may hold all of them. */
@@ -41,7 +40,7 @@ export function segregationClientOf(context: MarginContext): SegregationClient {
       checkKeys(request, ["lastDayMs", ...SEND_KEYS], 'segregate({ lastDayMs: Date.parse("2027-06-30") })');
       const { lastDayMs, ...how } = request;
       if (!Number.isSafeInteger(lastDayMs)) throw inputError(`\`lastDayMs\` must be a time in ms since 1970, not ${show(lastDayMs)}.`);
-      await requireUpgrades(context, "Segregated margin", await moduleVersion(context.client, options));
+      await requireUpgrades(context, "Segregated margin", optionsVersionIn(await context.client.read((_, call) => call(modulesRoute, {}))));
       const [present, { timeMs, delayMs }] = await Promise.all([context.segregation(), readState(context.client)]);
       if (present !== undefined && present.lastDayMs <= timeMs)
         throw inputError("The venue has segregated margin, and no last day lies ahead.");

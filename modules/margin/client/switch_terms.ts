@@ -1,7 +1,12 @@
 /** X463: what a switch to segregated margin needs and does, for the SDK and for the comparison of a venue file. It is pure. */
 
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+import type { ModulesResponse } from "../../../types/rpc/module_routes.ts";
 import { TRANSITION_DAYS_MAX } from "../wire/contracts.ts";
+
+/** By its name, since margin does not depend on that module. */
+export const optionsVersionIn = ({ modules }: Pick<ModulesResponse, "modules">): number =>
+  modules.find(({ name }) => name === "options")?.version ?? 0;
 
 /** A version of 0 means that the module is not active. */
 export function findMissingUpgrade(chain: Readonly<Record<"revision" | "marginVersion" | "optionsVersion", number>>): string | undefined {

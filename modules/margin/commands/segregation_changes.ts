@@ -4,10 +4,9 @@ import { succeeded } from "../../../node/cli/client.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { revision } from "../../../types/modules/revision.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { options } from "../../options/api.ts";
 import { readState } from "../../venue/client/views.ts";
 import { margin } from "../api.ts";
-import { findLastDayError, findMissingUpgrade } from "../client/switch_terms.ts";
+import { findLastDayError, findMissingUpgrade, optionsVersionIn } from "../client/switch_terms.ts";
 import { describeSwitch } from "./segregation_text.ts";
 import { timeOf } from "./text.ts";
 import type { PerpetualsDetails } from "./venue_section.ts";
@@ -39,7 +38,7 @@ export function awaitingUpgrade(chain: changes.RunningChain, optionsVersion: num
 }
 
 async function switching(chain: changes.RunningChain, lastDayMs: number | undefined): Promise<changes.Remedy> {
-  const waiting = awaitingUpgrade(chain, changes.versionOf(chain, options));
+  const waiting = awaitingUpgrade(chain, optionsVersionIn(chain.list));
   if (waiting !== undefined) return waiting;
   if (lastDayMs === undefined) return { type: "manual", why: NO_LAST_DAY };
   const announcement = announcementOf(margin, "segregateMargin", { lastDayMs });
