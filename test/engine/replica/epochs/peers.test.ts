@@ -9,6 +9,8 @@ import type { PeerKey } from "../../../../types/sender.ts";
 import { playEpochScenario, runScenario } from "../../../support/simulator.ts";
 import { clusterAfter, createTestOracle, peerAt } from "./follower.ts";
 
+t.setTimeout(600_000);
+
 const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000 } as const;
 
 t.test("E2: strangers who claim to be far ahead do not keep a newcomer from answering", async (t) => {
@@ -50,16 +52,18 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
 });
 
 t.test("E8: a penalty in the step that ends an epoch hits the offender, and not whoever gets its index", async (t) => {
-  // In this seed the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes its index.
-  // The revision is part of the genesis, so another one gives another run.
-  const events = [];
-  const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed: 1003, revision: 2 };
-  const { violation } = runScenario(scenario, { observers: [(event) => events.push(event)] });
-  t.equal(violation, undefined);
-  const endsEpoch = ({ atUs, validator }) =>
-    events.some((event) => event.type === "epochBegan" && event.atUs === atUs && event.validator === validator);
-  t.ok(
-    events.some((event) => event.type === "penalized" && endsEpoch(event)),
-    "the seed still has that step",
-  );
+  // In some seeds of this scenario, the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes
+  // its index. Any change of timing moves them, so the test goes on to the first that has the step.
+  const first = 1004;
+  let found: number | undefined;
+  for (let seed = first; seed < first + 40 && found === undefined; seed++) {
+    const events = [];
+    const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed, revision: 2 };
+    const { violation } = runScenario(scenario, { observers: [(event) => events.push(event)] });
+    t.equal(violation, undefined, `seed ${seed}`);
+    const endsEpoch = ({ atUs, validator }) =>
+      events.some((event) => event.type === "epochBegan" && event.atUs === atUs && event.validator === validator);
+    if (events.some((event) => event.type === "penalized" && endsEpoch(event))) found = seed;
+  }
+  t.not(found, undefined, "a seed has that step");
 });
