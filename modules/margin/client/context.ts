@@ -18,7 +18,15 @@ import { type Call, callForVersion } from "../earlier/wire.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
 import { PendingEntries } from "./pending_entries.ts";
-import { ISOLATED_SUBACCOUNTS_FROM, isolatedIn, PURPOSES, type Purpose, purposeOfSubaccount, subaccountFor } from "./subaccounts.ts";
+import {
+  ISOLATED_SUBACCOUNTS_FROM,
+  isolatedIn,
+  PURPOSES,
+  type Purpose,
+  purposeOfSubaccount,
+  subaccountFor,
+  subaccountsBesideFirst,
+} from "./subaccounts.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import type { MarginAccountId, Output, StoredContract } from "./views.ts";
 
@@ -227,10 +235,14 @@ export class MarginContext extends MarketsContext {
   }
 
   /** The owner's accounts for the isolated contracts among `markets`. Without such a contract it reads nothing. */
-  async isolatedAccountsOf(owner: AccountId, markets: readonly MarketInfo[], how?: ReadOptions): Promise<readonly OwnedAccount[]> {
-    const numbers = isolatedIn(markets).map((market) => subaccountFor(market));
+  isolatedAccountsOf(owner: AccountId, markets: readonly MarketInfo[], how?: ReadOptions): Promise<readonly OwnedAccount[]> {
+    return this.accountsAmong(owner, subaccountsBesideFirst(isolatedIn(markets)), how);
+  }
+
+  /** Without a number it reads nothing. */
+  async accountsAmong(owner: AccountId, numbers: readonly number[], how?: ReadOptions): Promise<readonly OwnedAccount[]> {
     if (numbers.length === 0) return [];
-    const owned = await this.accountsOf(owner, { from: ISOLATED_SUBACCOUNTS_FROM, to: Math.max(...numbers) }, how);
+    const owned = await this.accountsOf(owner, { from: Math.min(...numbers), to: Math.max(...numbers) }, how);
     return owned.filter(({ subaccount }) => numbers.includes(subaccount));
   }
 

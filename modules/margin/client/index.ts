@@ -29,7 +29,7 @@ import { type ContractsClient, contractsClientOf } from "./venue.ts";
 import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
 
 /** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1, and for an isolated
- *  contract to one of its own. `positions`, `orders`, `notices`, cancels and amendments look in all of these. */
+ *  contract to one of its own. `positions`, `orders`, `notices`, cancels and amendments look in all of these, and in that of options. */
 export interface MarginClient extends ContractsClient, SegregationClient, ProfitsClient, RepaymentsClient, FeesClient, MarginHistoryClient {
   /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
   contracts(): Promise<readonly ContractView[]>;

@@ -1,4 +1,4 @@
-/** X461: the methods that name no market, and so concern subaccount 1 and those of the isolated contracts together. */
+/** X461: the methods that name no market, and so concern subaccount 1 and those that products have to themselves. */
 
 import { findMarket } from "../../../client/catalog.ts";
 import { URGENT } from "../../../client/markets/cancel.ts";
@@ -6,7 +6,7 @@ import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/vie
 import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { MarginContext, OfAnyAccount, OfMarginAccount, OwnedAccount } from "./context.ts";
 import * as reads from "./reads.ts";
-import { purposeOfSubaccount } from "./subaccounts.ts";
+import { purposeOfSubaccount, subaccountFor, subaccountsBesideFirst } from "./subaccounts.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import { type HealthView, healthViewOf, type MarginAccountId, type PositionView } from "./views.ts";
 import { isWaiting } from "./waiting_triggers.ts";
@@ -44,7 +44,8 @@ export const orders = (context: MarginContext, given: OfAnyAccount = {}): Promis
   });
 
 export async function notices(context: MarginContext, given: OfAnyAccount = {}): Promise<readonly Located<reads.MarginNotice>[]> {
-  const others = await isolatedAccountsOf(context, given);
+  const segregated = (await context.segregation()) === undefined ? [] : [subaccountFor("collateral", []), subaccountFor("options", [])];
+  const others = await otherAccountsOf(context, given, segregated);
   const hasFirst = others.length === 0 || (await context.health(await context.accountOf(given))) !== undefined;
   const lists = others.map((id) => locate(id, reads.notices(context, id)));
   const all = await Promise.all([hasFirst ? reads.notices(context, given) : [], ...lists]);
@@ -58,7 +59,7 @@ export async function inEvery<Given extends Request, Result>(
   send: (request: Given) => Promise<Result>,
 ): Promise<Result> {
   if (request?.subaccount !== undefined || request?.market !== undefined) return send(request);
-  const sendOthers = async () => Promise.all((await ownIsolatedOf(context)).map(({ subaccount }) => send({ ...request, subaccount })));
+  const sendOthers = async () => Promise.all((await ownOthersOf(context)).map(({ subaccount }) => send({ ...request, subaccount })));
   const [first, others] = await Promise.allSettled([send(request), sendOthers()]);
   if (others.status === "rejected") throw first.status === "rejected" ? first.reason : others.reason;
   if (first.status === "fulfilled") return first.value;
@@ -88,7 +89,7 @@ export async function cancelWhereOpen<Given extends Request, Result>(
 /** The request with the subaccount that has its order or trigger. If no node lists that, it stays as it is (CL44). */
 export async function whereOpen<Given extends Request>(context: MarginContext, kind: "order" | "trigger", request: Given): Promise<Given> {
   if (request?.subaccount !== undefined || request?.market !== undefined) return request;
-  const others = await ownIsolatedOf(context);
+  const others = await ownOthersOf(context);
   if (others.length === 0) return request;
   const { account: owner } = context;
   async function has({ subaccount, health }: Pick<OwnedAccount, "subaccount"> & Partial<OwnedAccount>): Promise<boolean> {
@@ -107,17 +108,22 @@ export async function whereOpen<Given extends Request>(context: MarginContext, k
 }
 
 /** An agent owns no margin account, so it finds none. */
-async function ownIsolatedOf(context: MarginContext): Promise<readonly OwnedAccount[]> {
+async function ownOthersOf(context: MarginContext): Promise<readonly OwnedAccount[]> {
   // Without a catalog the cancel itself says best what is wrong.
   const catalog = await context.currentCatalog(URGENT).catch((error) => (error instanceof ClientError ? undefined : Promise.reject(error)));
-  return context.isolatedAccountsOf(context.account, catalog?.markets ?? [], URGENT);
+  return context.accountsAmong(context.account, subaccountsBesideFirst(catalog?.markets ?? []), URGENT);
 }
 
-async function isolatedAccountsOf(context: MarginContext, given: OfAnyAccount): Promise<readonly MarginAccountId[]> {
+/** Those of the listed markets, and `more`. */
+async function otherAccountsOf(
+  context: MarginContext,
+  given: OfAnyAccount,
+  more: readonly number[] = [],
+): Promise<readonly MarginAccountId[]> {
   const named = given?.owner ?? context.client.account;
   if (named === undefined || given.subaccount !== undefined) return [];
   const { owner } = await context.accountOf({ owner: named });
-  const owned = await context.isolatedAccountsOf(owner, (await context.currentCatalog()).markets);
+  const owned = await context.accountsAmong(owner, [...subaccountsBesideFirst((await context.currentCatalog()).markets), ...more]);
   return owned.map(({ subaccount }) => ({ owner, subaccount }));
 }
 
@@ -127,7 +133,7 @@ async function gather<Entry>(
   read: (account: OfAnyAccount) => Promise<readonly Entry[]>,
 ): Promise<readonly Located<Entry>[]> {
   const first = (await read(given)) as readonly Located<Entry>[];
-  const others = await Promise.all((await isolatedAccountsOf(context, given)).map((id) => locate(id, read(id))));
+  const others = await Promise.all((await otherAccountsOf(context, given)).map((id) => locate(id, read(id))));
   return [...first, ...others.flat()];
 }
 

@@ -30,6 +30,10 @@ export function subaccountFor(purpose: Purpose | Pick<MarketInfo, "series" | "is
 export const isolatedIn = (markets: readonly MarketInfo[]): readonly MarketInfo[] =>
   markets.filter(({ isolatedFund, series }) => isolatedFund !== undefined && series === undefined);
 
+/** X461: where else than in subaccount 1 orders in these markets lie by default. */
+export const subaccountsBesideFirst = (markets: readonly MarketInfo[]): readonly number[] =>
+  [...new Set(markets.map((market) => subaccountFor(market)))].filter((subaccount) => subaccount !== MARGIN_SUBACCOUNT);
+
 /** What `subaccountFor` keeps this subaccount for: a purpose, or the symbol of an isolated contract. */
 export const purposeOfSubaccount = (subaccount: number, markets: readonly MarketInfo[]): string | undefined =>
   PURPOSES.find((purpose) => subaccountFor(purpose, []) === subaccount) ??

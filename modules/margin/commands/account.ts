@@ -112,6 +112,7 @@ export const ACCOUNT_COMMANDS: CommandTable = {
     input: {
       ...AMOUNT,
       ...OWN,
+      "--for <product>": `choose the source by what it is for: ${PURPOSE}`,
       "--to <subaccount>": {
         about: `the receiver, which is opened if it is new: a number, ${PURPOSE}`,
         required: true,
@@ -120,8 +121,8 @@ export const ACCOUNT_COMMANDS: CommandTable = {
       ...ISOLATED,
     },
     examples: ["perp move 200 --to 2 --isolated --from 1", "perp move 500 --to options --from 1"],
-    run: (client, { subaccount, amount, to, isolated }) =>
-      client.move({ subaccount, amount, to, mode: isolated && "isolated", prove: false }),
+    run: (client, { subaccount, for: purpose, amount, to, isolated }) =>
+      client.move({ subaccount, for: purpose, amount, to, mode: isolated && "isolated", prove: false }),
     text: ({ amount }, { to }) => `moved ${amount} to ${typeof to === "number" ? "subaccount" : "the margin for"} ${to}`,
     json: ["amount"],
   }),

@@ -119,8 +119,13 @@ function noticeText(notice: MarginNotice): string {
   return `${CLOSED[type]}: ${side === "buy" ? "bought" : "sold"} ${size} ${symbol} at ${price}`;
 }
 
-export const describeNotices = (notices: readonly MarginNotice[]): string =>
-  notices.map((each) => `${each.height}  ${timeOf(each.timeMs)}  ${noticeText(each)}`).join("\n") || "no calls and no liquidations";
+export function describeNotices(notices: readonly (MarginNotice & { readonly subaccount?: number })[]): string {
+  const lines = notices.map((each) => {
+    const where = each.subaccount === undefined ? "" : ` (subaccount ${each.subaccount})`;
+    return `${each.height}  ${timeOf(each.timeMs)}  ${noticeText(each)}${where}`;
+  });
+  return lines.join("\n") || "no calls and no liquidations";
+}
 
 export function describeAccounts(accounts: readonly AccountAtRisk[]): string {
   const rows = accounts.map((each) => [

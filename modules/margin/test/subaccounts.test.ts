@@ -10,7 +10,8 @@ import { PARAMETERS } from "../../lending/sim/fixture.ts";
 import { state as lendingState } from "../../lending/state/index.ts";
 import { subaccountFor } from "../client/subaccounts.ts";
 import { isWanted } from "../commands/maker/strategy.ts";
-import { idOf, op } from "./margin_fixture.ts";
+import { describeNotices } from "../commands/text.ts";
+import { ETH as ETH_MARKET, idOf, op } from "./margin_fixture.ts";
 
 t.setTimeout(120_000);
 
@@ -145,6 +146,13 @@ t.test("X460: under segregated margin a loan becomes margin in another subaccoun
   await client.lending.repay({ amount: "all", ...FAST });
   await t.rejects(client.lending.repay({ amount: "1" }), /no debt/);
   t.match(await client.lending.release({ asset: "ETH", amount: "all", ...FAST }), { amount: /^50/ });
+});
+
+t.test("X461: notices include the subaccount of collateral", async (t) => {
+  const { client, fixture } = await openLending(t, "segregated");
+  await client.lending.borrow({ amount: "3500", ...FAST });
+  for (let second = 0; second < 3; second++) fixture.second({ [ETH_MARKET]: 9_250 });
+  t.match(describeNotices(await client.margin.notices()), /collateral call: .* \(subaccount 1002\)/);
 });
 
 t.test("X460, X462: after a switch, collateral in subaccount 1 stays in use, and its owner sees the last day", async (t) => {

@@ -11,6 +11,7 @@ import { joinable } from "../../../client/modules/turns.ts";
 import type { MarginRequest, Moved } from "../../margin/client/accounts.ts";
 import type { OfAnyAccount } from "../../margin/client/context.ts";
 import * as orders from "../../margin/client/orders.ts";
+import { cancelWhereOpen, inEvery } from "../../margin/client/owned.ts";
 import { oracles } from "../../oracles/client/index.ts";
 import type { Governed } from "../../venue/client/govern.ts";
 import type { options as api } from "../api.ts";
@@ -49,7 +50,7 @@ export interface OptionsClient {
   close(order: orders.Closing): Promise<orders.MarginOrderResult>;
   /** Replaces the bid and the ask of one layer. */
   quote(quote: QuoteRequest): Promise<QuoteResult>;
-  /** Cancels one order, those of one series, or all of the margin account, also those in perpetuals. */
+  /** Cancels one order, those of one series, or all, also those in perpetuals. */
   cancel(orders?: CancelRequest): Promise<Receipt>;
 
   vaults(): Promise<readonly views.VaultView[]>;
@@ -98,7 +99,7 @@ export const options: ClientExtension<"options", OptionsClient> = {
       sell: joinable(session, "order", (order) => orders.place(context, "sell", order)),
       close: joinable(session, "order", (order) => close(context, order)),
       quote: joinable(session, "quote", (request) => quote(context, request)),
-      cancel: async (request = {}) => cancel(context, request.market === undefined ? await context.forOptions(request) : request),
+      cancel: (request = {}) => cancelOrders(context, request),
       vaults: () => vaults.vaults(context),
       vault: (number, { owner } = {}) => vaults.vault(context, number, owner),
       joinVault: async (request) => vaults.joinVault(context, await context.forOptions(request)),
@@ -112,6 +113,13 @@ export const options: ClientExtension<"options", OptionsClient> = {
     };
   },
 };
+
+/** X461: after a switch, series lie in two subaccounts. An order that no node lists is taken to be in the default one. */
+function cancelOrders(context: OptionsContext, request: CancelRequest): Promise<Receipt> {
+  if (!("id" in Object(request))) return inEvery(context, request, (each) => cancel(context, each));
+  const send = async (each: CancelRequest) => cancel(context, each.market === undefined ? await context.forOptions(each) : each);
+  return cancelWhereOpen(context, "order", request, send);
+}
 
 async function chain(context: OptionsContext, filter: ChainFilter = {}): Promise<readonly views.ChainView[]> {
   checkKeys(filter, ["underlying", "expiry"], 'chain({ underlying: "BTC", expiry: "25DEC26" })');

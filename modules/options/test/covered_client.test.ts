@@ -26,7 +26,7 @@ async function openSeries(t: Test) {
   const [maker, trader] = [1, 2].map((index) => clientOf(index).use(options));
   await maker.margin.deposit({ amount: "50000", for: "options", ...FAST });
   const [chain] = await maker.options.chain();
-  return { maker, trader, chain };
+  return { fixture, maker, trader, chain };
 }
 
 t.test("X443, X444: the chain shows the ceiling, and Greeks and implied volatilities count it", async (t) => {
@@ -71,6 +71,24 @@ t.test("X440: orders go to the subaccount for options, previews give their cover
   t.hasStrict(await maker.options.openVault({ underlying: "BTC", amount: "500", ...FAST }), { vault: 1 });
 });
 
+t.test("X461: the list of orders, a cancel of all and the dead man's switch include covered series", async (t) => {
+  const { fixture, maker, chain } = await openSeries(t);
+  const bid = () => maker.options.buy({ market: chain.future.symbol, size: "1", price: "95", ...OPEN });
+  const bestBid = async () => (await maker.options.series(chain.future.symbol)).bid;
+  await maker.margin.deposit({ amount: "1000", ...FAST });
+  await bid();
+  t.match(await maker.margin.orders(), [{ symbol: chain.future.symbol, subaccount: OPTIONS_SUBACCOUNT }]);
+  await maker.margin.cancel(FAST);
+  t.equal(await bestBid(), undefined, "cancel");
+  await bid();
+  await maker.margin.cancelAfter({ timeMs: fixture.timeMs + 5_000, ...FAST });
+  for (let second = 0; second < 7; second++) fixture.second();
+  t.equal(await bestBid(), undefined, "cancelAfter");
+  await maker.margin.buy({ market: "BTC-PERP", size: "1", price: "95", ...OPEN });
+  await maker.options.cancel(FAST);
+  t.same(await maker.margin.orders(), [], "as under portfolio margin, that of options includes perpetuals");
+});
+
 t.test("X446: after a switch, earlier series stay in subaccount 1, and covered ones ask for a deposit of their own", async (t) => {
   const { fixture, clientOf } = openVenue(t, { revision: 3, version: 3 });
   list(fixture, FAR_MS, 0);
@@ -85,6 +103,13 @@ t.test("X446: after a switch, earlier series stay in subaccount 1, and covered o
   const { options: series, margin } = clientOf(1).use(options);
   const [, { future: covered }] = await series.chain();
   await t.rejects(series.buy({ market: covered.symbol, ...bid }), /perp deposit 1000 --subaccount 1001/);
-  await margin.deposit({ amount: "200", subaccount: OPTIONS_SUBACCOUNT, ...FAST });
+  await margin.deposit({ amount: "400", subaccount: OPTIONS_SUBACCOUNT, ...FAST });
   for (const { symbol } of [earlier, covered]) t.hasStrict(await series.buy({ market: symbol, ...bid }), { status: "open" });
+  await series.buy({ market: covered.symbol, ...bid, id: 7 });
+  await t.resolves(series.cancel({ id: 7, ...FAST }), "an id is found in either subaccount");
+  await series.cancel(FAST);
+  t.same(
+    (await series.chain()).map(({ future }) => future.bid),
+    [undefined, undefined],
+  );
 });
