@@ -6,7 +6,8 @@ import { table, timeOf } from "./text.ts";
 
 const PORTFOLIO_WARNING =
   "portfolio margin is experimental. Options, and collateral beside positions, can take a perpetual's insurance fund down to its " +
-  'floor, which is a quarter of the fund in each hour. Traders who have gained pay the rest. Set "margin" to "segregated" to rule that out';
+  "floor, which costs a quarter of the fund. The floor is set anew at each full hour, so one minute can take 43.75%, and a day nearly " +
+  'all. Traders who have gained pay the rest. Set "margin" to "segregated" to rule that out';
 
 /** X464: for a new chain with these modules, the most that portfolio margin can cost a fund. */
 export const portfolioWarningOf = ({ margin }: { readonly margin?: unknown }, modules: readonly string[]): string | undefined =>

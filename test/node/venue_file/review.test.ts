@@ -71,7 +71,10 @@ t.test("VF21: the reference is not generated while a field has no entry", async 
 t.test("X464: founding with portfolio margin and options or lending warns, and nothing else does", async (t) => {
   for (const name of ["options", "lending"]) {
     const modules = `modules: { ${name}: {} }`;
-    t.match(await warningsOf(modules), /perpetuals\.margin: portfolio margin is experimental.*a quarter of the fund in each hour/);
+    t.match(
+      await warningsOf(modules),
+      /perpetuals\.margin: portfolio margin is experimental.*a quarter of the fund.*one minute can take 43\.75%/,
+    );
     t.equal(await warningsOf(`${modules}\nperpetuals: { margin: Segregated }`), "");
     t.equal(await warningsOf(modules, { listings: ALL_LISTED }), "", "the chain runs already");
   }
