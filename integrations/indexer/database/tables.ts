@@ -1,7 +1,7 @@
 /** The tables of the index. Their SQL, the types of their rows and their reference page are derived from this file. To add a table or a
  *  column, raise SCHEMA_VERSION and give it that number as `since` (IX5). */
 
-export const SCHEMA_VERSION = 1;
+export const SCHEMA_VERSION = 2;
 
 export interface CellTypes {
   readonly integer: number;
@@ -172,6 +172,14 @@ const HISTORY = {
     },
     [],
   ),
+  ceilings: {
+    ...history(
+      "One row when a future or option is listed under segregated margin. Other series have no ceiling.",
+      { ...market, ceiling: decimal("The highest price of the underlying at which it settles. It never changes."), asset },
+      [],
+    ),
+    since: 2,
+  },
 };
 
 export const TABLES = {

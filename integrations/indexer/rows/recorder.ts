@@ -39,6 +39,7 @@ export class Recorder {
     this.#movements = observer.follow(() => journalOf(ledger)?.begin());
     this.#minute = minuteOf(ledger);
     const context = this.#beginBlock(opening);
+    noteCeilings(context);
     for (const { account, asset, creditsPosted, debitsPosted } of observer.accounts())
       balances.change("wallet", { owner: account, number: 0 }, terms.asset(asset)).balance = creditsPosted - debitsPosted;
     for (const [holder, { asset }] of allHoldingsOf(marketsOf(ledger))) balances.change("spot", holder, terms.traded(asset));
@@ -60,6 +61,7 @@ export class Recorder {
     terms.readListings();
     if (ledger.modules.upgrades.last?.plan.height === ledger.height || moduleEvents.some(({ module }) => module === symbols.id))
       noteSymbols(context);
+    noteCeilings(context);
     const movements = this.#movements.take();
     const bookings = journalOf(ledger)?.take() ?? [];
     const marketEvents = events === undefined ? [] : decodeMarketEvents(events.bytes);
@@ -94,6 +96,13 @@ export class Recorder {
 
 const minuteOf = (ledger: LedgerReader): number => Math.floor(ledger.query("timeMs") / MINUTE_MS);
 const journalOf = (ledger: LedgerReader) => activeOf(ledger, margin) && (ledger.service(margin.name) as BookingJournal);
+
+function noteCeilings({ terms, batch }: RowContext): void {
+  for (const { market, ceiling } of terms.takeCovered()) {
+    const { symbol, price, quote } = terms.market(market);
+    batch.append("ceilings", { market: symbol, market_id: market, ceiling: price(ceiling), asset: quote.symbol });
+  }
+}
 
 /** Balances and positions get an asset's new symbol. The history keeps the one of its time. */
 function noteSymbols({ terms, batch }: RowContext): void {

@@ -42,6 +42,9 @@ interface ContractTerms {
   readonly series: SeriesTerms | undefined;
 }
 
+/** A series with its expiry's ceiling, in ticks. */
+type Covered = Readonly<Record<"market" | "ceiling", number>>;
+
 export class Terms {
   readonly #ledger: LedgerReader;
   readonly #symbols = new Map<number, string>();
@@ -49,6 +52,7 @@ export class Terms {
   readonly #markets = new Map<number, MarketTerms>();
   /** The state forgets these in the block that settles a contract, and the rows of that block need them. */
   readonly #contracts = new Map<number, ContractTerms>();
+  readonly #covered: Covered[] = [];
   #marketCount = 0;
 
   constructor(ledger: LedgerReader) {
@@ -66,10 +70,18 @@ export class Terms {
       this.#marketCount = market;
       if (clearing !== margin.id) continue;
       perpetuals ??= queryMargin(ledger, "contracts")?.contracts;
-      const series = activeOf(ledger, options)?.tables.series?.get({ market }) as SeriesTerms | undefined;
+      const tables = activeOf(ledger, options)?.tables;
+      const series = tables?.series?.get({ market }) as SeriesTerms | undefined;
+      const ceiling = series && tables?.ceilings?.get({ perpetual: series.perpetual, expiryMs: series.expiryMs })?.ceiling;
+      if (typeof ceiling === "number") this.#covered.push({ market, ceiling });
       const perpetual = perpetuals?.find((each) => each.market === (series?.perpetual ?? market));
       if (perpetual !== undefined) this.#contracts.set(market, { perpetual, series });
     }
+  }
+
+  /** The covered series that were read since the last call. */
+  takeCovered(): readonly Covered[] {
+    return this.#covered.splice(0);
   }
 
   /** Reads the symbols again. Returns the assets in use whose symbol has changed. */

@@ -17,6 +17,9 @@ import {
   slotsOf,
   USD,
 } from "../../../modules/margin/sim/fixture.ts";
+import { state as optionsState } from "../../../modules/options/state/index.ts";
+import { FAR_MS, optionsOp, PARAMETERS } from "../../../modules/options/test/options_fixture.ts";
+import { encodeStrikes } from "../../../modules/options/wire/series.ts";
 import { oracles } from "../../../modules/oracles/api.ts";
 import { venue } from "../../../modules/venue/api.ts";
 import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
@@ -47,6 +50,18 @@ test("IX3: a damaged snapshot is refused, and the remedy in the message works", 
   await database.query("DELETE FROM snapshot_parts");
   await day.index(database);
   t.same(await dumpOf(database), expected);
+});
+
+test("X443: each covered series has one row with its ceiling, also after a restart", async (t, database) => {
+  const { fixture, index } = servedChain({ margin: "segregated", later: [{ state: optionsState, parameters: PARAMETERS }] });
+  const terms = { perpetual: BTC, batchMs: 0, hasFuture: true, kinds: "puts", strikes: encodeStrikes([9_000]) };
+  for (const [day, ceiling] of [15_000, 20_050].entries()) {
+    fixture.must(["venue", optionsOp("listWithCeiling", { ...terms, expiryMs: FAR_MS + day * 86_400_000, ceiling })]);
+    for (let block = 0; block < 10; block++) fixture.run();
+    await index(database);
+  }
+  const rows = await rowsOf(database, "SELECT market, ceiling FROM ceilings ORDER BY market_id");
+  t.match(rows.join(), /^BTC-\w+ 150,BTC-\w+-90-P 150,BTC-\w+ 200\.5,BTC-\w+-90-P 200\.5$/);
 });
 
 test("IX4: a trade in the block that upgrades margin has its profit", async (t, database) => {
