@@ -6,6 +6,8 @@ import { moneyOf, type Source } from "../../../modules/custody/panel/transfers/c
 import { TransfersPage } from "../../../modules/custody/panel/transfers/page.tsx";
 import { useTransferNotifications } from "../../../modules/custody/panel/transfers/use_notifications.ts";
 import { useCollateralNotifications } from "../../../modules/lending/panel/use_notifications.ts";
+import type { OwnedAccount } from "../../../modules/margin/client/context.ts";
+import { purposeOfSubaccount } from "../../../modules/margin/client/subaccounts.ts";
 import { useInbox } from "../../../modules/margin/panel/notifications/inbox.tsx";
 import { useTradeNotifications } from "../../../modules/margin/panel/notifications/use_trades.ts";
 import { holdingOf, movableOf, type Own, POCKET_NAMES } from "../../../modules/margin/panel/screen/own.ts";
@@ -13,7 +15,9 @@ import { Portfolio } from "../../../modules/margin/panel/screen/portfolio.tsx";
 import { TradingScreen } from "../../../modules/margin/panel/screen/screen.tsx";
 import { senderOf } from "../../../modules/margin/panel/screen/send.tsx";
 import { TransferButton } from "../../../modules/margin/panel/screen/transfer.tsx";
+import { useAccounts } from "../../../modules/margin/panel/screen/use_accounts.ts";
 import { useOwn } from "../../../modules/margin/panel/screen/use_own.ts";
+import { hasMargin } from "../../../modules/margin/panel/screen/use_venue.ts";
 import type { Pocket } from "../../../modules/margin/panel/tasks.ts";
 import { cashText } from "../../../modules/markets/panel/numbers.ts";
 
@@ -28,7 +32,11 @@ function Transfers(props: SitePageProps) {
   const asset = catalog.traded.find((each) => each.asset === number);
   const { own } = useOwn({ node, catalog }, []);
   const pockets = own?.health === undefined ? (["spot"] as const) : (["spot", "margin"] as const);
-  const sources = own === undefined || asset === undefined ? [] : pockets.map((from) => sourceOf(props, { own, asset, from }));
+  const accounts = useAccounts(node, hasMargin({ catalog }) ? own?.owner : undefined);
+  const sources =
+    own === undefined || asset === undefined
+      ? []
+      : [...pockets.map((from) => sourceOf(props, { own, asset, from })), ...otherSourcesOf(props, { own, asset, accounts })];
   const balanceText = (units: bigint): string =>
     asset === undefined ? moneyOf(findAsset(catalog, number), units) : cashText(asset, units / 10n ** BigInt(asset.grainDigits));
   return (
@@ -36,6 +44,19 @@ function Transfers(props: SitePageProps) {
       <TransferButton node={node} asset={asset} />
     </TransfersPage>
   );
+}
+
+/** X461: the margin accounts that products have to themselves. To withdraw from that of collateral would be to borrow. */
+function otherSourcesOf(
+  props: SitePageProps,
+  { own, asset, accounts }: Readonly<{ own: Own; asset: TradedAsset; accounts: readonly OwnedAccount[] }>,
+): readonly Source[] {
+  return accounts.flatMap(({ subaccount, health }) => {
+    if (subaccount === own.subaccount || health.asset !== asset.asset) return [];
+    const source = sourceOf(props, { own: { ...own, subaccount, health }, asset, from: "margin" });
+    const name = `Margin for ${purposeOfSubaccount(subaccount, props.venue.catalog.markets) ?? `subaccount ${subaccount}`}`;
+    return { ...source, name, available: health.products?.includes("collateral") ? 0n : source.available };
+  });
 }
 
 function sourceOf(
@@ -51,7 +72,7 @@ function sourceOf(
     available: BigInt(movableOf(own, from, asset, venue.catalog)) * grain,
     move(seed, amount) {
       // The customer has answered the prompt already.
-      const sender = senderOf({ ...session, asOwner: (_, send) => send({ type: "seed", seed }) }, { node });
+      const sender = senderOf({ ...session, asOwner: (_, send) => send({ type: "seed", seed }) }, { node, subaccount: own.subaccount });
       return sender.move({ from, to: "main", asset, grains: Number((amount + grain - 1n) / grain) });
     },
   };
