@@ -1,4 +1,4 @@
-# Two plans raise margin from version 1 to 3 while traders place and amend stops. One validator misses the second, and another restarts later.
+# Two plans raise margin from version 1 to 3 while traders amend stops. One validator misses the second, and another restarts.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: margin_amendments
