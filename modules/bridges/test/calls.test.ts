@@ -236,16 +236,19 @@ t.test("BR11: a pledge becomes collateral of its sender, or is refunded and touc
   t.equal(peer.send("bob", op("pledge", { asset: VOUCHER, amount: LOT, market: 1, subaccount: 0 })), "notHome");
 });
 
-t.test("BR11, X422: under segregated margin a pledge to an account with another product is refunded, and one to its own arrives", async (t) => {
-  const pair = openPledges({ peer: { revision: LATEST_REVISION, margin: "segregated" } });
-  const { home, peer, pledge } = pair;
-  peer.open("alice", 1_000, 1).must(["alice", order("buy", 100, 9_900, { subaccount: 1 })]);
-  t.equal(pledge(2_000n * LOT, { subaccount: 1 }), "operationFailed");
-  t.same([home.has("alice", COIN), peer.has("alice", VOUCHER)], [START, 0n]);
-  t.equal(pledge(2_000n * LOT), "delivered");
-  t.equal(peer.send("alice", withdraw(1_000)), "ok");
-  checkBacking(pair);
-});
+t.test(
+  "BR11, X422: under segregated margin a pledge to an account with another product is refunded, and one to its own arrives",
+  async (t) => {
+    const pair = openPledges({ peer: { revision: LATEST_REVISION, margin: "segregated" } });
+    const { home, peer, pledge } = pair;
+    peer.open("alice", 1_000, 1).must(["alice", order("buy", 100, 9_900, { subaccount: 1 })]);
+    t.equal(pledge(2_000n * LOT, { subaccount: 1 }), "operationFailed");
+    t.same([home.has("alice", COIN), peer.has("alice", VOUCHER)], [START, 0n]);
+    t.equal(pledge(2_000n * LOT), "delivered");
+    t.equal(peer.send("alice", withdraw(1_000)), "ok");
+    checkBacking(pair);
+  },
+);
 
 t.test("BR12: a release goes back to the source chain as far as margin allows, and a liquidation needs no packet", async (t) => {
   const pair = openPledges();
