@@ -15,6 +15,8 @@ export interface OptionsLimits {
   readonly portfoliosMax: number;
   /** X95, X102: the positions and series that one block settles. */
   readonly settledMax: number;
+  /** X448: the open interest in the series of one asset, in scaled base units, above which covered lots need a reserve. */
+  readonly unreservedMax: number;
   /** X67: on the chain. */
   readonly vaultsMax: number;
   readonly shareholdingsMax: number;
@@ -27,6 +29,7 @@ export const OPTIONS_LIMITS: OptionsLimits = {
   marketNumberMax: 65_535 - 4_096,
   portfoliosMax: 8_192,
   settledMax: 8_192,
+  unreservedMax: 2 ** 47,
   vaultsMax: 2 ** 20,
   shareholdingsMax: 2 ** 23,
 };
@@ -34,6 +37,8 @@ export const OPTIONS_LIMITS: OptionsLimits = {
 /** X96: the open interest in the series of one asset, in scaled base units: what fills may reach, and what new forwards may. */
 export const NOTIONAL_MAX = 2 ** 48;
 export const EXPOSURE_MAX = 3 * 2 ** 48;
+/** X448: the reserve of a covered lot is its value at the ceiling divided by this. */
+export const LOT_RESERVE_DIVISOR = 50;
 /** X94: how far a forward moves against the index in a second, and how far it may be from the reported one while its expiry is live. */
 export const BASIS_STEP_PPM = 500;
 export const BASIS_GAP_PPM_MAX = 20_000;

@@ -24,18 +24,23 @@ const NARROW_LIMITS: OptionsLimits = {
   marketNumberMax: 60,
   portfoliosMax: 8,
   settledMax: 2,
+  unreservedMax: OPTIONS_LIMITS.unreservedMax,
   vaultsMax: 2,
   shareholdingsMax: 4,
 };
+
+/** X448: so little that random traders pass it. */
+const LOW_UNRESERVED = { unreservedMax: 2 ** 28 };
 
 /** A venue that switches first builds up portfolios, and has its last day so much later. */
 const DRAWS_BEFORE_SWITCH = 1_000;
 const SWITCH_MS = 30_000;
 
 /** As `compareMargin`. `reached` has only the branches and results that need series. Every fourth seed has narrow limits.
- *  Of the seeds 50 to 59, 130 to 139 and so on, the even ones are founded with segregated margin, and the odd ones switch to it. */
+ *  Of the seeds 50 to 59, 130 to 139 and so on, the even ones are founded with segregated margin, and the odd ones switch to it.
+ *  The last two of each ten soon need the reserve of X448. */
 export function compareOptions(given: Omit<Parameters<typeof compareMargin>[0], "later">): Comparison {
-  const limits = given.seed % 4 === 0 ? NARROW_LIMITS : LIMITS;
+  const limits = { ...(given.seed % 4 === 0 ? NARROW_LIMITS : LIMITS), ...(given.seed % 10 >= 8 && LOW_UNRESERVED) };
   const testOracle = new OptionsTestOracle(limits);
   const surfaces = new RandomSurfaces(createStream(given.seed, "surfaces"));
   const isSegregating = Math.floor(given.seed / 10) % 8 === 5;

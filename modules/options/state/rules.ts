@@ -12,7 +12,7 @@ import * as portfolio from "../portfolio/requirements.ts";
 import type { Parts } from "./context.ts";
 import * as cover from "./cover.ts";
 import { endSecond, planMoves } from "./marks.ts";
-import { readSeries, type Series, saveSeries } from "./series.ts";
+import { assetNotionalOf, readSeries, type Series, saveSeries } from "./series.ts";
 import { vaultAllowsFill, vaultAt, vaultCoveredLots, vaultRefusalOf } from "./vaults.ts";
 
 export function createRules(parts: Parts): SeriesRules {
@@ -33,7 +33,7 @@ export function createRules(parts: Parts): SeriesRules {
     maintenanceBoundOf: portfolio.maintenanceBoundOf,
     initialOf(account, legs, orders) {
       if (account.isVault) return 0;
-      return account.isCovered ? cover.lockedOf(account, orders) : portfolio.initialOf(account, legs, orders);
+      return account.isCovered ? cover.lockedOf(parts, account, orders) : portfolio.initialOf(account, legs, orders);
     },
     coverOf: cover.coverOf,
     reserveOf,
@@ -41,11 +41,11 @@ export function createRules(parts: Parts): SeriesRules {
     refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
     coveredLots(account, contract, order) {
       if (account.isVault) return vaultCoveredLots(account, contract as Series, order);
-      return contract.isCovered ? cover.coveredLots(account, contract, order) : portfolio.coveredLots(account, contract, order);
+      return contract.isCovered ? cover.coveredLots(parts, account, contract, order) : portfolio.coveredLots(account, contract, order);
     },
     passesMarginTest(fill) {
       if (fill.account.isVault) return vaultAllowsFill(fill);
-      return fill.contract.isCovered ? cover.isFillCovered(fill) : portfolio.passesMarginTest(fill, parts.context.changes);
+      return fill.contract.isCovered ? cover.isFillCovered(parts, fill) : portfolio.passesMarginTest(fill, parts.context.changes);
     },
     capLotsOf: (series) => capLotsOf(parts, series),
     removesHedge: portfolio.removesHedge,
@@ -66,13 +66,12 @@ function refusalOf(parts: Parts, account: Account, series: Series, order: { read
 }
 
 function capLotsOf(parts: Parts, series: Contract): number {
-  const { pool, longs, notional, isCovered } = series;
+  const { longs, notional, isCovered } = series;
   // X446: the positions of an expiry from before the switch change hands, and do not grow.
   if (!isCovered && parts.store.isSegregated) return longs;
   // Covered series cost no fund anything, so only the range of exact sums bounds them.
   const ownLots = isCovered ? LOTS_MAX : lotsBelowCapOf(parts, series);
-  let assetCapacity = NOTIONAL_MAX;
-  for (const other of parts.store.series.all) if (other.longs !== 0 && other.pool === pool) assetCapacity -= other.longs * other.notional;
+  const assetCapacity = NOTIONAL_MAX - assetNotionalOf(parts, series);
   return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetCapacity / notional))));
 }
 

@@ -155,6 +155,13 @@ export class Series extends Contract {
 
 export const allSeries = ({ store }: Pick<Parts, "store">): readonly Series[] => store.series.all as readonly Series[];
 
+/** X96: the open interest in all series of one asset, in scaled base units. */
+export function assetNotionalOf(parts: Parts, { pool }: Pick<Contract, "pool">): number {
+  let notional = 0;
+  for (const series of allSeries(parts)) if (series.longs !== 0 && series.pool === pool) notional += series.longs * series.notional;
+  return notional;
+}
+
 export const expiryKeyOf = ({ perpetual, expiryMs }: Series): ExpiryKey => ({ perpetual: perpetual.market, expiryMs });
 
 export function markingOf(parts: Parts, key: ExpiryKey, record: ExpiryRecord): Marking {

@@ -201,7 +201,8 @@ function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction 
   const after = amounts.withLots(account, contract, direction * fill.size);
   if (amounts.isCovered(after)) {
     const cash = account.cash - direction * fill.size * fill.price * contract.tickValue - max(0n, fee);
-    return amounts.spareOf(amounts.withoutOrders({ ...after, cash })) >= 0n;
+    const closed = fill.size <= reducible(party) ? fill.size : 0n;
+    return rules?.coverStands({ ...after, cash }, { series: contract, longs, closed, loss: equityOf(account) - equity }) === true;
   }
   const initial = amounts.initialOf(amounts.withoutOrders(after), (each) => (each === contract ? longs : each.longs));
   const doubtful = fill.size > reducible(party) ? doubtfulLossOf(model, account) : 0n;

@@ -75,12 +75,24 @@ export interface Prices {
 /** The marks and funding sums at which an account is valued. */
 export type PricesOf = (contract: Contract) => Prices;
 
+export interface CoveredFill {
+  readonly series: Contract;
+  /** The open interest after it. */
+  readonly longs: bigint;
+  /** Its lots if it only reduces the position, else 0. */
+  readonly closed: bigint;
+  /** Against the mark, with the fee. */
+  readonly loss: bigint;
+}
+
 /** X93: what the model of the module that lists series decides. `direction` is 1 for a buyer and −1 for a seller. */
 export interface SeriesRules {
   maintenanceOf(account: Account, pricesOf: PricesOf): bigint;
   initialOf(account: Account, longsOf: (contract: Contract) => bigint): bigint;
   /** X440: of an account with covered series. */
   coverOf(account: Account): bigint;
+  /** X440, X448: whether a fill may leave the account like this. */
+  coverStands(after: Account, fill: CoveredFill): boolean;
   /** X40: whether a position keeps the margin of X36. */
   isAlone(account: Account, contract: Contract): boolean;
   findPortfolioError(account: Account): "noRoom" | "marginTooLow" | undefined;

@@ -89,9 +89,10 @@ function rulesFor(model: Model): SeriesRules {
     maintenanceOf: (account, pricesOf) => (account.isVault || isCovered(account) ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
     initialOf(account, longsOf) {
       if (account.isVault) return 0n;
-      return isCovered(account) ? cover.lockedOf(account) : portfolio.initialOf(model, account, longsOf);
+      return isCovered(account) ? cover.lockedOf(model, account) : portfolio.initialOf(model, account, longsOf);
     },
     coverOf: cover.coverOf,
+    coverStands: (after, fill) => cover.stands(model, after, fill),
     isAlone: (account, contract) => !hasCeiling(contract) && portfolio.isOutsidePortfolio(account, contract),
     findPortfolioError: (account) => findPortfolioError(model, account),
     refusalOf(account, series, order) {
