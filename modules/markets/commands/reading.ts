@@ -59,7 +59,8 @@ export const READING_COMMANDS: CommandTable = {
       const levels = answered(await rpcOf(input).book({ market, depth: input.depth }), input);
       const catalog = await catalogToShow(input, name);
       const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
-      print(input, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view));
+      const ceiling = catalog === undefined ? "" : text.describeCeilings(catalog, [{ market }]);
+      print(input, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view) + ceiling);
     },
   }),
   "spot orders": command({
@@ -107,7 +108,8 @@ async function fills({ account, count, ...options }: InputOf<typeof FILLS>): Pro
     return proven === undefined ? line : `${line}  ${proven[index]}`;
   });
   const reported = page.fills.map((fill, index) => (proven === undefined ? fill : { ...fill, proven: proven[index] }));
-  print(options, { ...page, fills: reported }, lines.join("\n") || "no trades");
+  const ceilings = catalog === undefined ? "" : text.describeCeilings(catalog, page.fills);
+  print(options, { ...page, fills: reported }, lines.join("\n") + ceilings || "no trades");
 }
 
 /** For each trade "proven", or why it is not. */

@@ -1,6 +1,6 @@
 /** The output of the market commands in symbols and decimals. */
 
-import { type Catalog, findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
+import { type Catalog, findMarket, findTradedAsset, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import type { Fill, IcebergProgress, OrderPreview, OrderResult, SubaccountAnswer } from "../../../client/index.ts";
 import * as views from "../../../client/markets/views.ts";
 import { totalHoldingsOf } from "../../../client/shards/holdings.ts";
@@ -66,6 +66,16 @@ export function describeBook({ symbol, height, timeMs, bids, asks }: views.BookV
   return `${symbol} at height ${height}${timeMs === undefined ? "" : `, ${timeOf(timeMs)}`}\n${table}`;
 }
 
+/** A further line for each covered series among these markets, since its symbol does not show its ceiling. */
+export function describeCeilings(catalog: Catalog, rows: readonly { readonly market: number }[]): string {
+  const lines = catalog.markets.flatMap((each) => {
+    const ceiling = each.series?.ceiling;
+    if (ceiling === undefined || !rows.some(({ market }) => market === each.market)) return [];
+    return `\nThe ceiling of ${each.symbol} is ${formatPrice(each, ceiling)}.`;
+  });
+  return lines.join("");
+}
+
 export function describeSubaccount(catalog: Catalog, subaccount: Pick<SubaccountAnswer, "holdings" | "shardHoldings" | "orders">): string {
   const { orders } = subaccount;
   const money = totalHoldingsOf(subaccount).map((each) => views.holdingViewOf(findTradedAsset(catalog, each.asset), each));
@@ -81,7 +91,7 @@ export function describeSubaccount(catalog: Catalog, subaccount: Pick<Subaccount
   const held = formatTable([["asset", "free", "reserved"], ...money.map(({ symbol, free, reserved }) => [symbol, free, reserved])], {
     right: [1, 2],
   });
-  return `${held}\n\n${rows.length === 0 ? "no open orders" : formatTable([["id", "market", "side", "size", "price", "placed"], ...rows], { right: [3, 4] })}`;
+  return `${held}\n\n${rows.length === 0 ? "no open orders" : formatTable([["id", "market", "side", "size", "price", "placed"], ...rows], { right: [3, 4] })}${describeCeilings(catalog, orders)}`;
 }
 
 export function describeFill(catalog: Catalog, owner: AccountId, fill: Fill): string {
