@@ -46,7 +46,7 @@ for (const [faults, goals] of [
 }
 
 for (const { name: goal, about } of mended.goals) {
-  t.test(`X480 to X486, ${goal}: ${about}`, async (t) => {
+  t.test(`X480, X481, X482, X483, X484, X485, X486, ${goal}: ${about}`, async (t) => {
     const reached = new Set<string>();
     const observe = ({ cases = [] }) => {
       for (const name of cases) reached.add(name);
