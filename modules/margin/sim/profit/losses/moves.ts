@@ -40,7 +40,8 @@ export function movesOf(stream: Stream, { apartChance }: { readonly apartChance:
     return stream.chance(0.3) ? sampler.draw(stream.pick(["prices", "surface", "wait"] as const)) : sampler.action();
   };
   return {
-    firstPlans: 32,
+    // X486: with fewer, the three default seeds would miss the rare cases.
+    firstPlans: 128,
     samplePlan: () => new Sampler(stream, apartChance, []).plan(),
     sampleStep,
     vary(plan, at) {
