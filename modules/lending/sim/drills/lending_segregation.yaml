@@ -3,7 +3,7 @@
 version: 1
 name: lending_segregation
 seed: 3840
-protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16, proposeDelayMs: 100 }
+protocol: { deltaMsMin: 100, deltaMsMax: 1000, commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16 }
 markets: { perSecond: 0 }
 modules:
   perSecond: 0
