@@ -332,5 +332,5 @@ t.test("L5: TRANSACTION_CODES: every code is produced by a row and described", a
   const produced = new Set(["senderClosed", "reportVoid", "blockFull", ...[...TRANSACTION_ROWS, ...SEALED_ROWS].map((row) => row.code)]);
   t.strictSame([...produced].sort(), Object.keys(TRANSACTION_CODES).sort());
   t.strictSame(Object.keys(TRANSACTION_CODE_DESCRIPTIONS), Object.keys(TRANSACTION_CODES));
-  t.equal(describeCode(127), "unknown code 127");
+  t.equal(describeCode(1000), "unknown code 1000");
 });
