@@ -1,5 +1,6 @@
 /** R9: the safety journal, the root of the store. One frame per save holds the save's records, finality, shares and the locations of
- *  its blocks, and the lengths that the other logs must have. Synced before `save` resolves.
+ *  its blocks, and the lengths that the other logs must have. A frame is synced before `save` resolves, unless a restart can
+ *  recover what it holds (V4).
  *
  *  The journal is one file. When it has grown, a new one with a checkpoint of everything live is written beside it, synced
  *  and renamed into its final name before the old one goes, so that at every moment one complete journal exists. */
