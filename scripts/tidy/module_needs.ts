@@ -33,9 +33,9 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // The losses of a wrong index include collateral.
   "margin/client/losses.ts": ["lending"],
   // A repair collects from margin accounts and lenders.
-  "custody/commands/repair/collection.ts": ["margin", "lending"],
-  "custody/commands/repair/unowned.ts": ["margin"],
-  "custody/commands/repair/exposure.ts": ["margin", "options", "lending", "programs", "statements"],
+  "custody/commands/earlier/collection.ts": ["margin", "lending"],
+  "custody/commands/earlier/unowned.ts": ["margin"],
+  "custody/commands/earlier/exposure.ts": ["margin", "options", "lending", "programs", "statements"],
   // Both ends of a bridge are books to compare.
   "statements/commands/agent/bridge.ts": ["bridges"],
   // These reuse the load forecast, and the reader of price files.

@@ -11,9 +11,9 @@ import type { EvmAddress } from "../wire/terms.ts";
 import { cancel, cover, exit, setExit } from "./account.ts";
 import type { CustodyTerms } from "./context.ts";
 import { retry, type WithdrawalReceipt, type WithdrawalRequest, withdraw } from "./customer.ts";
+import { applyRepair, approveRepair, type RepairOutcome } from "./earlier/repair.ts";
 import { type DepositPage, deposits, type HistoryOptions, type WithdrawalPage, withdrawals } from "./history.ts";
 import * as reads from "./reads.ts";
-import { applyRepair, approveRepair, type RepairOutcome } from "./repair.ts";
 import { quoteFee, resume, signVoid, stop } from "./safeguards.ts";
 import { type LogReport, type PostedSignature, report, sign, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
 

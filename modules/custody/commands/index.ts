@@ -2,6 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { repairCommands } from "./earlier/index.ts";
 import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
 import { FUNDS_COMMANDS } from "./evm_funds.ts";
 import { OWNER_COMMANDS } from "./evm_owner.ts";
@@ -10,7 +11,6 @@ import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
 import { find } from "./find/command.ts";
 import { planDefaults, planForm } from "./plan_form.ts";
-import { repairCommands } from "./repair/index.ts";
 import { SAFEGUARD_COMMANDS } from "./safeguards.ts";
 import { windDownCommands } from "./wind_down/index.ts";
 

@@ -28,7 +28,7 @@ import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodePrices, encodeReporters } from "../../oracles/wire/feeds.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { custody } from "../api.ts";
-import type { Price } from "../commands/repair/gains.ts";
+import type { Price } from "../commands/earlier/gains.ts";
 import { DOLLAR, FEE_ASSET, idOf } from "./chain.ts";
 import { CustodyFixture, type FixtureOptions, VENUE } from "./fixture.ts";
 

@@ -11,7 +11,7 @@ import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { type CustodyState, custody, type SignedRecord } from "../api.ts";
-import { type Draft, type DraftInput, draftRepair } from "../commands/repair/draft.ts";
+import { type Draft, type DraftInput, draftRepair } from "../commands/earlier/draft.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { positivePartOf, uncoveredOf } from "../wire/books.ts";
 import { type ContractVersion, encodeEntries, type LogEntry, type LogHead, netOf } from "../wire/log.ts";

@@ -16,7 +16,7 @@ import { PARAMETERS, ProgramsFixture, SCRIPT } from "../../programs/test/fixture
 import { TERMS as ROLLUP, Fixture as RollupFixture } from "../../rollups/test/fixture.ts";
 import { ACME, DEPOSIT, openFixture, USD } from "../../settlement/test/fixture.ts";
 import { state as statements } from "../../statements/state/index.ts";
-import { exposedAccountsOf } from "../commands/repair/exposure.ts";
+import { exposedAccountsOf } from "../commands/earlier/exposure.ts";
 import { holdingsOf } from "../commands/wind_down/holdings.ts";
 import { FEE_ASSET } from "../sim/chain.ts";
 import { ANN, fundedFixture } from "./support.ts";

@@ -9,7 +9,7 @@ import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { custody } from "../api.ts";
-import { pricesOf, unpricedOf } from "../commands/repair/prices.ts";
+import { pricesOf, unpricedOf } from "../commands/earlier/prices.ts";
 import { draftWindDown } from "../commands/wind_down/draft.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";

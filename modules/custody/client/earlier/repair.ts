@@ -1,19 +1,19 @@
 /** CU25, CU26: approves the list of a repair, carries it out, and reopens withdrawals. */
 
-import { inputError, orThrow } from "../../../client/modules/errors.ts";
-import type { OperationOptions } from "../../../client/modules/interface.ts";
-import { accountOf } from "../../../client/modules/session.ts";
-import { openAccount } from "../../../client/operations.ts";
-import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
-import type { CustodyState, RecoveryStep } from "../api.ts";
-import { linkSteps, stepHashOf } from "../crypto/hashes.ts";
-import { deficitOf, isStopped } from "../wire/books.ts";
-import type { RepairList } from "../wire/repair_list.ts";
-import { approvalSequenceOf, isSameApproval } from "../wire/votes.ts";
-import { type CustodyContext, refusal, stateOf, UNREAD } from "./context.ts";
-import { type CustodyStatus, status } from "./reads.ts";
-import { standingOf } from "./safeguards.ts";
-import { send, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
+import { inputError, orThrow } from "../../../../client/modules/errors.ts";
+import type { OperationOptions } from "../../../../client/modules/interface.ts";
+import { accountOf } from "../../../../client/modules/session.ts";
+import { openAccount } from "../../../../client/operations.ts";
+import { type AccountId, ZERO_HASH } from "../../../../types/ids.ts";
+import type { CustodyState, RecoveryStep } from "../../api.ts";
+import { linkSteps, stepHashOf } from "../../crypto/hashes.ts";
+import { deficitOf, isStopped } from "../../wire/books.ts";
+import type { RepairList } from "../../wire/repair_list.ts";
+import { approvalSequenceOf, isSameApproval } from "../../wire/votes.ts";
+import { type CustodyContext, refusal, stateOf, UNREAD } from "../context.ts";
+import { type CustodyStatus, status } from "../reads.ts";
+import { standingOf } from "../safeguards.ts";
+import { send, type WitnessOptions, type WitnessOutcome } from "../witness.ts";
 
 /** The state after a list. While `isUnderRepair` holds, the `deficit` is above what the list allows. */
 export type RepairOutcome = Pick<CustodyStatus, "isUnderRepair" | "deficit" | "owed" | "height">;
