@@ -17,10 +17,11 @@ import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.
 import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
-import { revision } from "../../types/modules/revision.ts";
+import { revisionModuleOf } from "../../types/modules/revision.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
@@ -63,9 +64,15 @@ export interface ModuleChain extends TestChain {
 /** Faster routines than the portable ones, for a test that opens many chains. A benchmark sets `audit` to undefined. */
 export type ChainRoutines = Pick<LedgerOptions, "hasher" | "backends" | "audit">;
 
+export interface ModuleChainOptions extends ChainRoutines {
+  /** The latest unless given. If the list of modules has the module `revision`, that one decides. */
+  readonly revision?: number;
+}
+
 const ACCOUNTS_MAX = 256;
 const BALANCE = 1_000_000n;
 const FEE_ASSET = 1;
+const NO_DEPOSITS = { recordDeposit: 0n, recordsMax: 0 };
 const START_MS = 1_700_000_000_000;
 const seedOf = (name: string): Uint8Array => sha256(asciiBytes(`sealstone test chain: ${name}`));
 /** The account of the first, second and later name that a test uses, from 0. For parameters, which are chosen before the chain exists. */
@@ -79,21 +86,26 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
 
 /** A test chain of the latest revision, which adds gas to an operation as the SDK does. */
 export function openApplicationChain(state: ModuleState): TestChain {
-  const states = [...revisionBeside(state.api), state];
-  const planned = states.map((each) => plannedModuleOf(each.api, each === state ? undefined : { recordDeposit: 0n, recordsMax: 0 }));
+  const states = [...revisionBeside([state.api]), state];
+  const planned = states.map((each) => plannedModuleOf(each.api, each === state ? undefined : NO_DEPOSITS));
   return chainOf(new Run(states, planned, { addsGas: true }));
 }
 
-/** Without deposits the revision module holds no funds. An application with its id or name replaces it. */
-const revisionBeside = ({ id, name }: ModuleApi): readonly ModuleState[] =>
-  id === revision.id || name === revision.name ? [] : [implement(revision, () => ({}))];
+/** Without deposits the revision module holds no funds. A module with its id or name replaces it. */
+function revisionBeside(others: readonly ModuleApi[], revision = LATEST_REVISION): readonly ModuleState[] {
+  if (revision === 0) return [];
+  const api = revisionModuleOf(revision);
+  return others.some(({ id, name }) => id === api.id || name === api.name) ? [] : [implement(api, () => ({}))];
+}
 
 /** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. The markets
  *  begin in their latest version, with the first account that the test names as their venue, unless `parameters` say otherwise. */
 export function openModuleChain(
-  modules: readonly { readonly state: ModuleState; readonly parameters?: Values; readonly version?: number }[],
-  routines?: ChainRoutines,
+  listed: readonly { readonly state: ModuleState; readonly parameters?: Values; readonly version?: number }[],
+  { revision, ...routines }: ModuleChainOptions = {},
 ): ModuleChain {
+  const apis = listed.map(({ state }) => state.api);
+  const modules: typeof listed = [...revisionBeside(apis, revision).map((state) => ({ state, parameters: NO_DEPOSITS })), ...listed];
   const planned = modules.map(({ state: { api }, parameters, version = api.version }) =>
     api.legacy?.field === "markets"
       ? plannedMarketsOf({ venue: accountAt(0), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES, ...parameters })
@@ -224,7 +236,7 @@ class Run {
     if (!isApplication(next) || next.previous === undefined || !bytesEqual(next.previous.bytes, api.bytes)) {
       throw new TypeError(`upgrade takes an application whose previous is version ${api.version} of "${api.name}"`);
     }
-    this.ledger = this.#open([...revisionBeside(next), ...statesOf(next)]);
+    this.ledger = this.#open([...revisionBeside([next]), ...statesOf(next)]);
     for (const block of this.#blocks) this.ledger.execute(block);
     this.#activate(next);
   }

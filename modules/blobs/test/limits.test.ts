@@ -35,6 +35,7 @@ function openFixture(implementation, version = blobs.version) {
   });
   const own = { state: { ...implementation, create } };
   const fixture = new MarginFixture({
+    revision: 0,
     later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionStateOf(1) }],
   });
   fixture.upgrade(plannedModuleOf(atVersion(blobs, version), PARAMETERS));

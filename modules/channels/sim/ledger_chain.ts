@@ -1,8 +1,9 @@
 /** The chain of a channel's parties on the real ledger in this process, for tests and benchmarks. Each move is a block of its own. */
 
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
-import { type ChainRoutines, type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { type ModuleChain, type ModuleChainOptions, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { state as rekey } from "../../rekey/state/index.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 import type { ChannelChain, ChannelMove } from "../client/ports.ts";
@@ -12,8 +13,9 @@ export const TERMS = { asset0: 2, asset1: 3, periodMs: 10_000 } as const;
 export const [FUNDS, RECORD_DEPOSIT] = [1_000_000n, 50n];
 
 /** "client" and "provider" have FUNDS of both assets. */
-export function openLedger(routines?: ChainRoutines): ModuleChain {
-  const ledger = openModuleChain([{ state, parameters: { deposit: RECORD_DEPOSIT, periodMsMin: TERMS.periodMs } }], routines);
+export function openLedger(options?: ModuleChainOptions): ModuleChain {
+  const parameters = { deposit: RECORD_DEPOSIT, periodMsMin: TERMS.periodMs };
+  const ledger = openModuleChain([{ state: rekey }, { state, parameters }], options);
   const fundingOf = (asset: number, account: string) => [openAccount({ account, asset }), transfer({ to: account, asset, amount: FUNDS })];
   const funding = [TERMS.asset0, TERMS.asset1].flatMap((asset) => [
     registerAsset({ asset, decimals: 2 }),

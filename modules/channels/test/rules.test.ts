@@ -8,7 +8,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { channels } from "../api.ts";
 import { advance } from "../client/dispute.ts";
 import { createTower } from "../client/tower.ts";
@@ -160,8 +160,7 @@ t.test("CH6: an overdrawn state pays at most the total, and a closed account hol
 });
 
 t.test("CH11: a false state counts its signatures, so a transaction of many pays for each", async (t) => {
-  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
-  const chain = openModuleChain([revision, { state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
+  const chain = openModuleChain([{ state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
   const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1 };
   chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });
   chain.as("provider").channelJoin({ ...ONE, amount0: 1n, amount1: 1n });
@@ -174,10 +173,8 @@ t.test("CH11: a false state counts its signatures, so a transaction of many pays
 });
 
 t.test("CH12: from revision 1 a state has priority if it would win within the period, and ranks by its version", async (t) => {
-  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
-  for (const isRevised of [true, false]) {
-    const modules = [...(isRevised ? [revision] : []), { state, parameters: { deposit: 1n, periodMsMin: 1 } }];
-    const chain = openModuleChain(modules, NATIVE_ROUTINES);
+  for (const revision of REVISIONS) {
+    const chain = openModuleChain([{ state, parameters: { deposit: 1n, periodMsMin: 1 } }], { ...NATIVE_ROUTINES, revision });
     const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1_000 };
     chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });
     chain.as("provider").channelJoin({ ...ONE, amount0: 1n, amount1: 1n });
@@ -199,14 +196,13 @@ t.test("CH12: from revision 1 a state has priority if it would win within the pe
     ranks.push(rankOf("tower", signed(6)));
     t.same(
       ranks.map((rank) => rank ?? 0),
-      isRevised ? [0, 1, 0, 0, 6, 0, 0, 0] : new Array(8).fill(0),
+      revision > 0 ? [0, 1, 0, 0, 6, 0, 0, 0] : new Array(8).fill(0),
     );
   }
 });
 
 t.test("CH12, MK20: many states in one transaction are ordinary, and only the first has its signatures checked", async (t) => {
-  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
-  const chain = openModuleChain([revision, { state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
+  const chain = openModuleChain([{ state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
   const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1_000 };
   const quotes = [1, 2, 3].map((channel) => {
     chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });

@@ -1,4 +1,4 @@
-/** What tests and planted bugs share: margin's fixture with the hidden module, an auction pool, a margin pool, and four holders of a
+/** What tests and planted bugs share: margin's fixture with hidden and rekey, an auction pool, a margin pool, and four holders of a
  *  sealing key, who answer when a test says so. The model follows every block. */
 
 import { verifyEd25519 as verifyPlanSignature } from "../../../crypto/ed25519_noble.ts";
@@ -10,9 +10,11 @@ import { createFastBls } from "../../../simulator/cluster/fast_signatures.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import type { ExecutableBlock, ParsedTransaction } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex } from "../../../types/bytes.ts";
-import type { Values } from "../../../types/modules/declaration.ts";
+import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { localErrorOf } from "../../../types/modules/result_codes.ts";
 import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
+import { usableVersionsOf } from "../../../types/modules/versions.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { KeyHolder, KeySharing } from "../../../types/sealing/key_holder.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import {
@@ -29,8 +31,9 @@ import {
   signedPlanOf,
   USD,
 } from "../../margin/sim/fixture.ts";
+import { state as rekeyState } from "../../rekey/state/index.ts";
 import { revisionStateOf } from "../../revision/state/index.ts";
-import { hidden, hiddenV1 } from "../api.ts";
+import { hidden } from "../api.ts";
 import { encodeScalar, innerProduct, powersOf, scalarFromBytes } from "../crypto/scalars.ts";
 import { publicGroup } from "../crypto/shares.ts";
 import { formatPoolList } from "../wire/pool_list.ts";
@@ -69,10 +72,10 @@ export interface HiddenOptions {
   /** Null: genesis does not activate the module. */
   readonly parameters?: Values | null;
   readonly traders?: readonly string[];
-  /** 0 unless given. */
+  /** The latest unless given. */
   readonly revision?: number;
-  /** The module's version in genesis; 2 unless given. */
-  readonly version?: 1 | 2;
+  /** The module's version in genesis; the latest unless given. */
+  readonly version?: number;
   /** False for wallets that encrypt their notes, which the model cannot read. */
   readonly isFollowed?: boolean;
   /** Further modules. */
@@ -96,16 +99,21 @@ export class HiddenFixture {
     state,
     parameters = PARAMETERS,
     traders = [],
-    revision = 0,
-    version = 2,
+    revision = LATEST_REVISION,
+    version = hidden.version,
     isFollowed = true,
     others = [],
   }: HiddenOptions = {}) {
     const latest = state ?? stateWithTokens;
-    const first = { state: version === 1 ? { ...latest, api: hiddenV1 } : latest, ...(parameters && { parameters }) };
-    const later = [first, ...(version === 1 ? [{ state: latest }] : []), ...others];
+    const isLatest = version === hidden.version;
+    const first = {
+      state: isLatest ? latest : { ...latest, api: usableVersionsOf(hidden).find((api) => api.version === version) as ModuleApi },
+      ...(parameters && { parameters }),
+    };
+    const later = [first, ...(isLatest ? [] : [{ state: latest }]), { state: rekeyState, parameters: {} }, ...others];
     this.#isFollowed = isFollowed;
     this.chain = new MarginFixture({
+      revision,
       later:
         revision === 0 ? later : [...later, { state: revisionStateOf(revision), parameters: { recordDeposit: 1_000n, recordsMax: 0 } }],
       jump: "50%",

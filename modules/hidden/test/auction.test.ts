@@ -125,7 +125,9 @@ t.test("HO1: a pool takes 64 accounts, and HO5: empty orders of 62 do not keep t
   const orders = traders
     .slice(0, 64)
     .map((name, at) => [name, slotsOfAction(["order", fixture.owner(name, pool).order(lotsAt(limits[at] ?? {}))])]);
-  t.same([...fixture.run(orders.slice(0, 32)), ...fixture.run(orders.slice(32), { afterMs: 15_000 })], Array(64).fill("ok"));
+  // GW8 limits the proofs of a block, and HO9 those of 15 s.
+  const results = [0, 16, 32, 48].flatMap((from) => fixture.run(orders.slice(from, from + 16), { afterMs: from === 32 ? 15_000 : 1 }));
+  t.same(results, Array(64).fill("ok"));
   fixture.run([], { afterMs: 5_000 });
   fixture.open();
   t.match(lastResult(fixture), { outcome: "settled", orders: 64, volume: 1 });

@@ -26,7 +26,10 @@ const deal = (fixture) => ["deal", fixture.owner("bob", MARGIN_POOL).deal(fixtur
 /** The first attacker takes all above the reserve, and then each of them takes its turn. */
 function flood(fixture, attackers, afterMs = 1) {
   const plans = [...Array(130).fill(falseProof(fixture, attackers[0])), ...attackers.slice(1).map((name) => falseProof(fixture, name))];
-  return fixture.run(plans, { afterMs }).filter((code) => code === "badProof").length;
+  const codes = [];
+  // GW8 limits the proofs of a block.
+  while (plans.length > 0) codes.push(...fixture.run(plans.splice(0, 16), { afterMs: codes.length === 0 ? afterMs : 1 }));
+  return codes.filter((code) => code === "badProof").length;
 }
 
 t.test("HO9: one account's flood leaves the reserve, where each account has one proof in 30 s, true or false", async (t) => {

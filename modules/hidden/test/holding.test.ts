@@ -11,7 +11,7 @@ import { takeoverPriceOf } from "../wire/terms.ts";
 
 /** Each deal is [buyer, seller, lots, rate], at a dollar a lot. */
 function open(deposits, deals, options = {}) {
-  const fixture = new HiddenFixture({ revision: 1, ...options });
+  const fixture = new HiddenFixture({ ...options });
   const of = (name) => fixture.owner(name, pool);
   const must = (name, action) => equal(fixture.send(name, action), "ok", `${name}: ${action[0]}`);
   const inLedger = (name) => Number(balanceOf(fixture.ledger, { account: idOf(name), asset: USD }) - 10n ** 18n) / DOLLAR;

@@ -70,11 +70,20 @@ t.test("PM2: both edges are proved to the scaled base unit, around the present v
   t.equal(withdraw("alice", DOLLAR + 1, 10), "badProof", "long");
   t.equal(withdraw("bob", 80 * DOLLAR + 1, 20), "badProof", "short");
   t.equal(fixture.send("bob", ["withdraw", owner("bob").withdraw("cash", 80 * DOLLAR, 20)]), "ok");
-  const renewal = owner("alice").renew(10);
-  for (const change of [{ rate: 5 }, { centre: DOLLAR + 10_001 }, { lotValue: DOLLAR - 10_001 }]) {
-    t.equal(fixture.send("alice", ["renew", { ...renewal, ...change }]), "badBand");
-  }
   t.equal(fixture.send("carol", ["renew", owner("carol").renew(10)]), "noBand");
+});
+
+t.test("PM2, HO28: a band that is too narrow, or too far from the present v, is refused", async (t) => {
+  for (const [revision, tolerance] of [
+    [0, 10_000],
+    [undefined, 50_000],
+  ]) {
+    const { fixture, owner } = dealt({ revision });
+    const renewal = owner("alice").renew(10);
+    for (const change of [{ rate: 5 }, { centre: DOLLAR + tolerance + 1 }, { lotValue: DOLLAR - tolerance - 1 }]) {
+      t.equal(fixture.send("alice", ["renew", { ...renewal, ...change }]), "badBand");
+    }
+  }
 });
 
 t.test("PM3: a renewal withdraws the request, and a size of zero just loses its band", async (t) => {

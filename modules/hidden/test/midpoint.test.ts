@@ -13,7 +13,7 @@ const LOT = 10_000;
 const ORDERS = { alice: [10, 0], bob: [30, 0], carol: [0, 12], dave: [0, 18] };
 
 function funded() {
-  const fixture = new HiddenFixture({ revision: 1, parameters: WITH_MIDPOINT });
+  const fixture = new HiddenFixture({ parameters: WITH_MIDPOINT });
   for (const [asset, grains] of Object.entries({ cash: 3_000 * DOLLAR, size: 3_000 * LOT }))
     fixture.run(Object.keys(ORDERS).map((name) => [name, slotsOfAction(["deposit", fixture.owner(name, pool).deposit(asset, grains)])]));
   return fixture;

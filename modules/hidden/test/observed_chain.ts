@@ -32,7 +32,7 @@ const viewKeyOf = (name) => sha256(asciiBytes(`view key of ${name}`));
 
 export class ObservedChain {
   /** Other tests verify proofs. An observer sees the same bytes either way. */
-  fixture = new HiddenFixture({ state: { ...state, verifyProof: () => true }, parameters: WITH_MIDPOINT, revision: 1, isFollowed: false });
+  fixture = new HiddenFixture({ state: { ...state, verifyProof: () => true }, parameters: WITH_MIDPOINT, isFollowed: false });
   /** The offers that the counterparty has made or received. */
   offers = [];
   #blocks = [];

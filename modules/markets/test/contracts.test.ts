@@ -29,7 +29,7 @@ const SLOTS = { alice: 2, bob: 3 };
 const FORCED_SALE = ORDER_OPTIONS.sell | ORDER_FLAGS.reduceOnly;
 
 /** Two contract markets with a mark of 100 and a band of 5 %. */
-function open(limits = {}) {
+function open(limits = {}, revision = undefined) {
   const fills = [];
   const answers = {
     accept: (_subaccount, _market, _flags, _price, size) => size,
@@ -60,7 +60,7 @@ function open(limits = {}) {
       endOrders: decoded(context, "endOrders", ({ slot }) => context.markets.endOrders(slot, 1, GONE_REASONS.money) ?? "ok"),
     },
   }));
-  const chain = openModuleChain([{ state: marketsWithLimits({ ...MARKET_LIMITS, ...limits }) }, { state }]);
+  const chain = openModuleChain([{ state: marketsWithLimits({ ...MARKET_LIMITS, ...limits }) }, { state }], { revision });
   const send = (name, ...operations) => chain.send(name, operations.map(encodeMarketOperation));
   send("venue", { type: "assetAdmit", asset: 1, grainDigits: 0, unit: 10 });
   for (const [name, slot] of Object.entries(SLOTS)) {
@@ -95,8 +95,8 @@ t.test("X77, X54: a contract's limits are cut to its clearing's band, and its tr
   t.equal(send("alice", order(2, "buy", 100, 10, { mode: "fillOrKill" })), "optionUnknown");
 });
 
-t.test("X74: forced orders have trades of their own, and a side that the clearing refuses is cancelled", async (t) => {
-  const { send, force, fills, answers, ordersOf } = open({ forcedTradesMax: 2, tradesMax: 0 });
+t.test("X74: at revision 0, forced orders have trades of their own, and a side that the clearing refuses is cancelled", async (t) => {
+  const { send, force, fills, answers, ordersOf } = open({ forcedTradesMax: 2, tradesMax: 0 }, 0);
   send("alice", rests(1, "buy", 101, 9), ...[2, 3, 4].map((id) => rests(id, "buy", 100, 3)));
   answers.mayFill = ({ price, size }) => (price === 101 ? CANCEL.buyer : size);
   force(1, 50);
@@ -175,8 +175,8 @@ t.test("X76: a cancel that only marks does not fail with a linked operation of t
   t.strictSame(ordersOf("alice"), []);
 });
 
-t.test("X81: balanced contract orders are evicted from a crowded chain, the worst prices first", async (t) => {
-  const { send, chain, reader } = open({ ordersCrowded: 8 });
+t.test("X81: at revision 0, balanced contract orders are evicted from a crowded chain, the worst prices first", async (t) => {
+  const { send, chain, reader } = open({ ordersCrowded: 8 }, 0);
   send("alice", ...[1, 2, 3, 4, 5, 6].flatMap((step) => [rests(step, "buy", 100 - step, 5), rests(10 + step, "sell", 100 + step, 5)]));
   chain.advance(1);
   const { bids, asks } = reader.book({ market: 1, depth: 10 });

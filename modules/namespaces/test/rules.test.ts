@@ -10,7 +10,6 @@ import { declarationFromJson, declarationToJson } from "../../../types/modules/d
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { t as schema } from "../../../types/schema/index.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { model, modelParts } from "../sim/model.ts";
 import { state } from "../state/index.ts";
@@ -114,9 +113,8 @@ t.test("MK26: a payload ends with its trailing field, which only an operation ma
 });
 
 t.test("SQ9: a sequence counts its bytes, and the largest ones fit their gas", async (t) => {
-  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
   for (const implementation of [state, model]) {
-    const chain = openModuleChain([revision, { state: implementation, parameters: { deposit: 1n } }]);
+    const chain = openModuleChain([{ state: implementation, parameters: { deposit: 1n } }]);
     chain.as("ada").open({ name: "a", writer: ANYBODY });
     for (const size of [0, 400, DATA_BYTES_MAX / 16]) {
       const parts = encodeParts(new Array(16).fill(part("a", size)));

@@ -5,7 +5,7 @@ import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.t
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { encodeDeployers, programs } from "../api.ts";
 import { programsModel } from "../sim/model.ts";
 import { creationOf, installOf, uploadsOf } from "../sim/operations.ts";
@@ -14,12 +14,11 @@ import { assemble } from "../vm/assembler.ts";
 import { CODES_MAX, RESERVED_PLACES, UPLOADS_MAX } from "../wire/limits.ts";
 
 const PARAMETERS = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: encodeDeployers([accountAt(0)]) };
-const REVISION = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
 const codeOf = (number) => assemble(`func run export\n i32.const ${number}; drop\n end_func`);
 const idOf = (number) => toHex(new Uint8Array(new Uint32Array(8).fill(number + 1).buffer));
 
 /** `fill` writes to the module's tables when it is activated. "listed" is the plan's deployer. */
-function openChain({ implementation = state, hasRevision = true, fill = () => {} } = {}) {
+function openChain({ implementation = state, revision, fill = () => {} } = {}) {
   function create(context) {
     const handlers = implementation.create(context);
     function activate() {
@@ -30,7 +29,7 @@ function openChain({ implementation = state, hasRevision = true, fill = () => {}
     return { ...handlers, activate, rebuild: undefined };
   }
   const own = { state: { ...implementation, create }, parameters: PARAMETERS };
-  const chain = openModuleChain([...(hasRevision ? [REVISION] : []), own], NATIVE_ROUTINES);
+  const chain = openModuleChain([own], { ...NATIVE_ROUTINES, revision });
   chain.account("listed");
   return chain;
 }
@@ -49,14 +48,14 @@ t.test("VM15, RW7: the last places for codes and for uploads are for listed acco
     for (let at = 1; at < UPLOADS_MAX - RESERVED_PLACES; at++) uploads.put({ owner: idOf(at) }, row);
   };
   for (const implementation of [state, programsModel])
-    for (const hasRevision of [false, true]) {
-      const refusal = hasRevision ? "notDeployer" : "ok";
-      const codes = openChain({ implementation, hasRevision, fill: fillCodes });
+    for (const revision of [0, LATEST_REVISION]) {
+      const refusal = revision > 0 ? "notDeployer" : "ok";
+      const codes = openChain({ implementation, revision, fill: fillCodes });
       t.same(
         ["a", "b", "listed"].map((name, at) => deploy(codes, name, codeOf(at))),
         ["ok", refusal, "ok"],
       );
-      const uploads = openChain({ implementation, hasRevision, fill: fillUploads });
+      const uploads = openChain({ implementation, revision, fill: fillUploads });
       t.same(
         ["a", "b", "listed", "a"].map((name) => uploads.send(name, uploadsOf(codeOf(0))[0])),
         ["ok", refusal, "ok", "ok"],

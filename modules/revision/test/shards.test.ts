@@ -6,10 +6,9 @@ import { changesOf } from "../../../types/revisions.ts";
 import { ShardBooks } from "../../markets/state/shards/shard_books.ts";
 import { openFixture, sell } from "../../shards/test/fixture.ts";
 import { revisionModuleOf } from "../api.ts";
-import { revisionStateOf } from "../state/index.ts";
 
 t.test("RV2: a shard runs and matches each block under the hub's revision, also after a snapshot", async (t) => {
-  const fixture = openFixture({ later: [{ state: revisionStateOf(1) }], hasTwin: true });
+  const fixture = openFixture({ revision: 0, hasTwin: true });
   fixture.moveNow(1, 1);
   fixture.fund(1);
   const raisedAt = fixture.ledger.height + 2;

@@ -23,7 +23,7 @@ import { Replica } from "../replica/replica.ts";
 import { falseRoots } from "../sim/false_roots.ts";
 import { state } from "../state/index.ts";
 import { type InboxEntry, signCall } from "../wire/entries.ts";
-import { BATCH_ENTRIES_MAX, ROLLUP_DEFAULTS } from "../wire/terms.ts";
+import { BATCH_ENTRIES_MAX, FREE_LEAVES, ROLLUP_DEFAULTS } from "../wire/terms.ts";
 
 export interface RollupsBenchReport {
   readonly steps: number;
@@ -105,7 +105,13 @@ function openRollup(): { readonly chain: ModuleChain; readonly replica: Replica 
   ]);
   const terms = { ...ROLLUP_DEFAULTS, code, sequencer: chain.account("sequencer"), bond: 1_600n, fuelPerSecond: 400_000_000 };
   send(chain, "funder", "create", { ...terms, fuel: FUEL, input: NOTHING });
-  const replica = new Replica({ chainId: chain.ledger.chainId, rollup: 1, program: prepared.program, verifyEd25519 });
+  const replica = new Replica({
+    chainId: chain.ledger.chainId,
+    rollup: 1,
+    program: prepared.program,
+    freeLeaves: FREE_LEAVES,
+    verifyEd25519,
+  });
   replica.apply({ timeMs: chain.timeMs, inbox: inboxOf(chain, 0, 1), calls: NOTHING });
   return { chain, replica };
 }

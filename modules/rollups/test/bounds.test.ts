@@ -7,8 +7,6 @@ import { proveFreeLeaves } from "../client/bounds.ts";
 import { FREE_LEAVES } from "../wire/terms.ts";
 import { Fixture, FUEL, NOTHING, TERMS } from "./fixture.ts";
 
-const revision = { recordDeposit: 1n, recordsMax: 0 };
-
 /** A client whose node proves the ledger's present state, except for the table `withheld`. */
 function clientOf({ ledger }, withheld) {
   const light = { verifyStateRoot: async () => ({ ok: true, value: ledger.root, header: { executedHeight: ledger.height } }) };
@@ -28,8 +26,8 @@ const boundsOf = async (chain, rollup) => [chain.queries.boundOf({ rollup }).fre
 
 t.test("OR15: a rollup of version 1 keeps its bound, or none, and one of version 2 has it in a row of its own", async (t) => {
   for (const [options, leaves] of [
-    [{ revision }, FREE_LEAVES],
-    [{}, 0],
+    [{}, FREE_LEAVES],
+    [{ revision: 0 }, 0],
   ]) {
     const fixture = new Fixture({ ...options, version: 1 });
     const { chain } = fixture;
@@ -42,5 +40,5 @@ t.test("OR15: a rollup of version 1 keeps its bound, or none, and one of version
 });
 
 t.test("OR15: a node that withholds the row cannot make a replica run without the bound", async (t) => {
-  await t.rejects(proveFreeLeaves(clientOf(new Fixture({ revision }).chain, "bounds"), 1), { reason: "malformedProof" });
+  await t.rejects(proveFreeLeaves(clientOf(new Fixture().chain, "bounds"), 1), { reason: "malformedProof" });
 });

@@ -1,4 +1,4 @@
-/** One rollup of the bank program on the real ledger. A replica and the models follow every block. */
+/** One rollup of the bank program on the real ledger, beside rekey. A replica and the models follow every block. */
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
@@ -6,10 +6,12 @@ import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { programs } from "../../programs/api.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { state as rekey } from "../../rekey/state/index.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { rollups } from "../api.ts";
 import { nonceOf, proveExit } from "../crypto/keys.ts";
 import { nextClaim, nextMoves } from "../replica/moves.ts";
@@ -35,19 +37,20 @@ export function signer(name) {
 }
 
 export class Fixture {
-  /** `revision` has the parameters of the latest revision. Left out: the chain has revision 0. */
-  constructor({ revision, deployment, terms, version } = {}) {
+  /** Rows lock no deposit unless `recordDeposit` is given. */
+  constructor({ revision = LATEST_REVISION, recordDeposit = 0n, deployment, terms, version } = {}) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING, ...deployment };
     this.chain = openModuleChain(
       [
-        ...(revision === undefined ? [] : [{ state: revisionState, parameters: revision }]),
+        ...(revision === 0 ? [] : [{ state: revisionStateOf(revision), parameters: { recordDeposit, recordsMax: 0 } }]),
+        { state: rekey },
         { state: programsState, parameters: open },
         { state, parameters: PRICES, version },
       ],
-      NATIVE_ROUTINES,
+      { ...NATIVE_ROUTINES, revision },
     );
     const { chain } = this;
-    const freeLeaves = revision === undefined ? 0 : FREE_LEAVES;
+    const freeLeaves = revision === 0 ? 0 : FREE_LEAVES;
     this.replica = new Replica({ chainId: chain.ledger.chainId, rollup: 1, program: PROGRAM, freeLeaves, verifyEd25519 });
     this.#follow();
     chain.send("creator", slotsOf(programs, "upload", { offset: 0, bytes: CODE }));

@@ -15,19 +15,19 @@ import { state } from "../state/index.ts";
 import { CALL_FUEL_MAX, FREE_LEAVES, ROLLUP_RECORDS_MAX } from "../wire/terms.ts";
 import { ASSET, Fixture, FUEL, NOTHING, signer, TERMS } from "./fixture.ts";
 
-const revision = { recordDeposit: 1n, recordsMax: 0 };
+const recordDeposit = 1n;
 const lockedBy = ({ chain }, name) =>
   chain.ledger.modules.active.find(({ api }) => api.name === "revision").tables.depositors.get({ account: chain.account(name) })?.amount ??
   0n;
 const creationOf = ({ chain }, fields) => ({ ...TERMS, sequencer: chain.account("sequencer"), fuel: FUEL, input: NOTHING, ...fields });
 
 t.test("OR15: only a rollup of revision 1 has a bound, and its claims, proofs and exits work", async (t) => {
-  const fixture = new Fixture({ revision });
+  const fixture = new Fixture({ recordDeposit });
   fixture.send("user", "deposit", { amount: 100n });
   fixture.send("user", "withdraw", { input: bankInput(40) });
   t.equal(fixture.post({ calls: fixture.calls(signer("other"), 3) }), "ok");
   t.same(
-    [fixture, new Fixture()].map(({ chain }) => chain.queries.boundOf({ rollup: 1 }).freeLeaves),
+    [fixture, new Fixture({ revision: 0 })].map(({ chain }) => chain.queries.boundOf({ rollup: 1 }).freeLeaves),
     [FREE_LEAVES, 0],
   );
   const claim = fixture.claim("claimant");
@@ -56,13 +56,13 @@ t.test("OR16: where deployment is closed, a stranger creates a rollup only befor
   const deployment = { isOpen: false, deployers: encodeDeployers([accountAt(0)]) };
   const resultIn = (fixture) => fixture.do("stranger", "create", creationOf(fixture));
   t.same(
-    [{ deployment }, { deployment, revision }, { revision }].map((options) => resultIn(new Fixture(options))),
+    [{ deployment, revision: 0 }, { deployment }, {}].map((options) => resultIn(new Fixture(options))),
     ["ok", "vetoed", "ok"],
   );
 });
 
 t.test("OR16: rows lock deposits, which come back when they are freed, and rise with one rollup's unfreed records", async (t) => {
-  const fixture = new Fixture({ revision });
+  const fixture = new Fixture({ recordDeposit });
   fixture.send("user", "deposit", { amount: 5n });
   fixture.post();
   t.same([lockedBy(fixture, "user"), lockedBy(fixture, "sequencer")], [3n + 1n, 2n], "an inbox entry and an escrow; a batch");
@@ -77,7 +77,7 @@ t.test("OR16: rows lock deposits, which come back when they are freed, and rise 
 });
 
 t.test("OR17: freeing stops at the hooks' work, and goes on in the next block", async (t) => {
-  const fixture = new Fixture({ revision, terms: { fuelPerSecond: 10 ** 8 } });
+  const fixture = new Fixture({ recordDeposit, terms: { fuelPerSecond: 10 ** 8 } });
   const entry = slotsOf(rollups, "send", { rollup: 1, asset: ASSET, amount: 0n, fuel: FUEL, method: "none", input: NOTHING });
   for (let round = 0; round < 8; round++) {
     t.equal(fixture.chain.send("user", new Array(192).fill(entry).flat()), "ok");
@@ -91,7 +91,7 @@ t.test("OR17: freeing stops at the hooks' work, and goes on in the next block", 
 });
 
 t.test("OR17: the gas of `prove` covers a step that spends all its fuel on signatures", async (t) => {
-  const fixture = new Fixture({ revision });
+  const fixture = new Fixture({ recordDeposit });
   const code = assemble(`
     import ed25519Verify
     func init export

@@ -22,6 +22,7 @@ import { Verifier } from "../node/offchain/verifier.ts";
 import { state } from "../state/index.ts";
 import { decodeBatch } from "../wire/batch_bytes.ts";
 import { signCall } from "../wire/entries.ts";
+import { FREE_LEAVES } from "../wire/terms.ts";
 
 export const NOTHING = new Uint8Array();
 export const [FUEL, SHARES] = [150_000, 1_000_000n];
@@ -64,7 +65,8 @@ export class Venue {
     for (const slots of [...uploadsOf(code), installOf(code)]) chain.send("creator", slots);
     const sequencer = chain.account("operator");
     this.must("creator", "create", { ...TERMS, ...terms, code: toHex(sha256(code)), sequencer, fuel: FUEL, input: NOTHING });
-    this.machine = { chainId: ledger.chainId, rollup: 1, program: code === CODE ? PROGRAM : prepare(code).program, verifyEd25519 };
+    const program = code === CODE ? PROGRAM : prepare(code).program;
+    this.machine = { chainId: ledger.chainId, rollup: 1, program, freeLeaves: FREE_LEAVES, verifyEd25519 };
   }
 
   get view() {

@@ -369,7 +369,7 @@ t.test("OR10: a backlog of records is freed over several blocks, and queries pag
   }
   fixture.finalize();
   t.same([fixture.view.freedBatches, chain.tables.inbox.count > 0], [12, true]);
-  chain.advance(1);
+  for (let blocks = 0; blocks < 2; blocks++) chain.advance(1);
   t.same([fixture.view.freedInbox, chain.tables.inbox.count], [2_113, 0]);
 
   fixture.post({ calls: fixture.calls(USER, 1) });

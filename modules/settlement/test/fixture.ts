@@ -29,7 +29,7 @@ export function openFixture({ limits = {}, earlier = [], hasTwin = false, parame
   const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
   const revised = revision === 0 ? [] : [{ state: revisionStateOf(revision) }];
   const modules = [{ state: marketsState }, ...revised, ...earlier, { state, parameters: { ...PARAMETERS, ...parameters } }];
-  const chain = openModuleChain(modules, { hasher: pairHasher });
+  const chain = openModuleChain(modules, { hasher: pairHasher, revision });
   const { ledger, account } = chain;
   const testOracle = createTestOracle({ ledger, feeAsset: FEE }, ["venue", "issuer", ...PEOPLE].map(account));
   const fixture = { chain, account, events: [], isModelled: true };

@@ -5,6 +5,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { shards } from "../api.ts";
 
@@ -48,7 +49,7 @@ function sampleTransfer({ stream, assets, shardCount }: Setting): Operation {
 
 /** Around a price of 100, with few prices, so that orders queue. */
 export function sampleOrder(
-  { stream, height, timeMs, revision = 0 }: Pick<Setting, "stream" | "height" | "timeMs" | "revision">,
+  { stream, height, timeMs, revision = LATEST_REVISION }: Pick<Setting, "stream" | "height" | "timeMs" | "revision">,
   market: number,
 ): MarketOperation {
   const named = { subaccount: stream.below(2), market };

@@ -1,4 +1,4 @@
-/** A ledger with the markets and shards. After every block the model checks it. With `hasTwin`, a second ledger is restored from a snapshot
+/** A ledger with the markets, shards and rekey. After every block the model checks it. With `hasTwin`, a second ledger is restored from a snapshot
  *  before each block, runs its shards only when the hub waits for them, as a slow thread would, and must give the same result. */
 
 import { strict as assert } from "node:assert";
@@ -16,10 +16,13 @@ import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
 import { marketsOf, marketsWithLimits } from "../../markets/state/index.ts";
 import { createShardServer } from "../../markets/state/shards/server.ts";
+import { state as rekey } from "../../rekey/state/index.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { shards } from "../api.ts";
 import { createTestOracle, eventsOf } from "../sim/test_oracle.ts";
 import { shardsWithLimits } from "../state/index.ts";
@@ -30,7 +33,8 @@ export const PEOPLE = ["ann", "bob", "cat"];
 const NAMES = ["venue", "planner", "issuer", "agent", ...PEOPLE];
 export const account = (name) => accountAt(NAMES.indexOf(name));
 export const GRAINS = 10 ** 9;
-export const PARAMETERS = { count: 3, planner: account("planner"), noticeMs: 10_000, gapMs: 60_000 };
+/** A test jumps over these times in one block, so they are shorter than a halt. */
+export const PARAMETERS = { count: 3, planner: account("planner"), noticeMs: 10_000, gapMs: 20_000 };
 const VALIDATOR_SEED = sha256(asciiBytes("sealstone test chain: validator"));
 
 export const send = (from, to, asset, grains, more = {}) =>
@@ -74,11 +78,12 @@ export function openFixture({
   parameters = {},
   markets = {},
   hasTwin = false,
+  revision = LATEST_REVISION,
 } = {}) {
   const own = { state: shardsWithLimits({ moveOrdersMax }), parameters: { ...PARAMETERS, ...parameters } };
   const first = { state: marketsWithLimits({ ...MARKET_LIMITS, ...limits }), parameters: markets };
-  const chain = openModuleChain([first, ...others, ...(parameters === null ? [] : [own])]);
-  const modules = [first, ...others, ...later, own].map(({ state }) => state);
+  const chain = openModuleChain([{ state: rekey }, first, ...others, ...(parameters === null ? [] : [own])], { revision });
+  const modules = [...new Set([...REVISION_STATES, rekey, ...[first, ...others, ...later, own].map(({ state }) => state)])];
   const open = (more = {}) => createLedger({ genesis: chain.genesis, chainId: chain.ledger.chainId, modules, ...more });
   const ledger = open({ audit: strictAudit });
   const twin = hasTwin ? open({ shardThreads: lazyThreads() }) : undefined;

@@ -4,7 +4,7 @@ import t from "tap";
 import { setMarketState } from "../../../client/market_operations.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { sampleOrder, sampleTransaction } from "../sim/operations.ts";
 import { ASSETS, GRAINS, move, openFixture, PEOPLE, send } from "./fixture.ts";
 
@@ -13,15 +13,14 @@ const sampleState = (stream, market) =>
 
 t.test("SH3, SH5, SH10: random trades, transfers and moves keep the invariants, and a restored twin has the same roots", async (t) => {
   const tight = { blockScansMax: 4, expiriesMax: 2, subaccountOrdersMax: 10 };
-  for (const [seed, limits] of [
-    [1, {}],
-    [2, tight],
-  ]) {
+  for (const revision of REVISIONS) {
+    const [seed, limits] = [revision + 1, revision % 2 === 0 ? {} : tight];
     const stream = createStream(seed, "shards");
-    const fixture = openFixture({ limits, parameters: { noticeMs: 100, gapMs: 200 }, hasTwin: true });
+    const fixture = openFixture({ limits, parameters: { noticeMs: 100, gapMs: 200 }, hasTwin: true, revision });
     const seen = { codes: new Set(), moved: 0, ended: 0, fillsAway: 0 };
     for (let left = 70; left > 0; left--) {
-      const setting = { stream, markets: [1, 2], assets: ASSETS, shardCount: 3, height: fixture.ledger.height, timeMs: fixture.timeMs };
+      const { ledger, timeMs } = fixture;
+      const setting = { stream, markets: [1, 2], assets: ASSETS, shardCount: 3, height: ledger.height, timeMs, revision };
       const transactions = Array.from({ length: 16 }, () => [stream.pick(PEOPLE), sampleTransaction(setting)]);
       transactions.push(["planner", move(stream.between(1, 2), stream.below(3))]);
       if (stream.chance(0.2)) transactions.splice(8, 0, ["venue", sampleState(stream, stream.between(1, 2))]);
@@ -40,8 +39,7 @@ t.test("SH2: with enough money everywhere and distinct ids, codes and events are
   const stream = createStream(3, "shards");
   // SH1: fee levels count for each shard, so there is only one.
   const markets = { feeLevels: [{ fromUnits: 0, takerPpm: 450, makerPpm: -10 }] };
-  const others = [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 2 ** 25 } }];
-  const [sharded, plain] = [{ noticeMs: 100, gapMs: 400 }, { count: 1 }].map((parameters) => openFixture({ parameters, markets, others }));
+  const [sharded, plain] = [{ noticeMs: 100, gapMs: 400 }, { count: 1 }].map((parameters) => openFixture({ parameters, markets }));
   const spread = [0, 1].flatMap((subaccount) =>
     [1, 2].flatMap((to) => ASSETS.map((asset) => send(0, to, asset, GRAINS / 4, { subaccount }))),
   );
@@ -51,7 +49,7 @@ t.test("SH2: with enough money everywhere and distinct ids, codes and events are
   let [fills, size] = [0, 20];
   for (let left = 60; left > 0; left--) {
     const draw = (market) => {
-      const order = sampleOrder({ stream, height: plain.ledger.height, timeMs: plain.timeMs + 100, revision: 1 }, market);
+      const order = sampleOrder({ stream, height: plain.ledger.height, timeMs: plain.timeMs + 100 }, market);
       size += 2;
       const sizes = order.type === "quote" ? { bidSize: size, askSize: size + 1 } : { size };
       return encodeMarketOperation({ ...order, ...sizes, id: 2 * (order.id ?? 0) + market });

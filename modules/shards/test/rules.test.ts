@@ -205,16 +205,22 @@ t.test("SH14: only the busiest shard's gas counts for prices, and the load is by
     ...Object.fromEntries(Object.keys(feesState.api.parameters.fields).map((name) => [name, 0])),
     weights: "markets.place=4",
   };
-  const fixture = openSplit({ others: [{ state: feesState, parameters }] });
-  fixture.must(["ann", sell(1, 1), sell(1, 2), sell(2, 1), send(0, 1, USD, 1)]);
-  t.equal(fixture.ledger.query("tariff").use.paid.gas, 8_000);
-  t.strictSame(fixture.markets().sharding.lastLoad(), {
-    shards: [5, 8, 0],
-    markets: [
-      { market: 1, gas: 8 },
-      { market: 2, gas: 4 },
-    ],
-  });
+  // A transfer between shards runs on the hub, and has 16 gas from revision 1.
+  for (const [revision, hub, paid] of [
+    [0, 5, 8_000],
+    [undefined, 20, 20_000],
+  ]) {
+    const fixture = openSplit({ others: [{ state: feesState, parameters }], revision });
+    fixture.must(["ann", sell(1, 1), sell(1, 2), sell(2, 1), send(0, 1, USD, 1)]);
+    t.equal(fixture.ledger.query("tariff").use.paid.gas, paid);
+    t.strictSame(fixture.markets().sharding.lastLoad(), {
+      shards: [hub, 8, 0],
+      markets: [
+        { market: 1, gas: 8 },
+        { market: 2, gas: 4 },
+      ],
+    });
+  }
 });
 
 t.test("SH11, SH12, MK34: a cancel on a shard has priority, and a damaged snapshot is refused without keeping its threads", async (t) => {
@@ -329,7 +335,7 @@ t.test("SH12: a client verifies orders and holdings on any shard, and takes no s
 t.test("X134: once a shard has many holdings, new ones open their like on the hub, where they have a fee", async (t) => {
   for (const revision of REVISIONS) {
     const others = revision === 0 ? [] : [{ state: revisionStateOf(revision), parameters: { recordDeposit: 50n, recordsMax: 0 } }];
-    const fixture = openFixture({ limits: { freeHoldingsMax: 9 }, others, hasTwin: true });
+    const fixture = openFixture({ limits: { freeHoldingsMax: 9 }, others, hasTwin: true, revision });
     const onHub = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "holdings").count;
     /** What the operation adds on the hub, and what it costs more than the same operation a second time. */
     const effectOf = (operation) => {

@@ -5,14 +5,10 @@ import { cancelAfter, cancelOrder } from "../../../client/market_operations.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { marketsOf } from "../../markets/state/index.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
 import { buy, openFixture, sell } from "./fixture.ts";
 
 function openSplit() {
-  const fixture = openFixture({
-    hasTwin: true,
-    others: [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 2 ** 25 } }],
-  });
+  const fixture = openFixture({ hasTwin: true });
   fixture.moveNow(1, 1);
   fixture.fund(1);
   return fixture;

@@ -11,6 +11,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { statements } from "../api.ts";
 import { createTestOracle } from "../sim/test_oracle.ts";
 import { state } from "../state/index.ts";
@@ -26,7 +27,7 @@ function open() {
   const chain = openModuleChain(modules);
   const { ledger, genesis } = chain;
   for (const name of ["ann", "bob"]) chain.account(name);
-  const twin = createLedger({ genesis, chainId: ledger.chainId, modules: modules.map((each) => each.state) });
+  const twin = createLedger({ genesis, chainId: ledger.chainId, modules: [revisionState, ...modules.map((each) => each.state)] });
   const [testOracle, execute] = [createTestOracle({ ledger }), ledger.execute];
   ledger.execute = (block) => {
     if (ledger.height > 0) assert.ok(twin.restore(ledger.snapshot()));

@@ -1,8 +1,7 @@
-/** A rollup on the real ledger, with tokens for proofs. The model follows every block. */
+/** A rollup on the real ledger, beside rekey, with tokens for proofs. The model follows every block. */
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
-import { withRevision } from "../../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
@@ -13,9 +12,11 @@ import { toHex } from "../../../types/bytes.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
+import { state as rekey } from "../../rekey/state/index.ts";
 import { REVISION_STATES } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";
@@ -44,7 +45,7 @@ export function openFixture({
   verifyProof = verifyToken,
   isModelled = shape === "small",
   others = [],
-  revision = 0,
+  revision = LATEST_REVISION,
   version = validity.version,
   parameters = PARAMETERS,
 } = {}) {
@@ -52,10 +53,10 @@ export function openFixture({
   const signers = { keys: encodeKeys([operator.account]), threshold: 1, guardian: operator.account, delayMs: 0 };
   const versions = [firstState, state].map((each) => ({ ...each, verifyProof }));
   const first = { state: versions[version === 1 ? 0 : 1], parameters, version };
-  const planned = [{ state: markets }, { state: venue, parameters: signers }, first];
-  const base = openModuleChain([...planned, ...others.map((state) => ({ state }))]).genesis;
+  const planned = [{ state: rekey }, { state: markets }, { state: venue, parameters: signers }, first];
+  const base = openModuleChain([...planned, ...others.map((state) => ({ state }))], { revision }).genesis;
   const genesis = {
-    ...withRevision(base, revision),
+    ...base,
     validators: [{ ...base.validators[0], ed25519PublicKey: operator.account }],
     assets: [...base.assets, { asset: ASSET, decimals: 0, issuer: accountAt(999) }],
     balances: [operator, ...people].flatMap(({ account }) => [1, ASSET].map((asset) => ({ account, asset, amount: FUNDS }))),
@@ -66,7 +67,7 @@ export function openFixture({
       audit,
       genesis,
       chainId,
-      modules: [markets, venue, ...own, ...others, ...REVISION_STATES],
+      modules: [rekey, markets, venue, ...own, ...others, ...REVISION_STATES],
       backends: { verifyEd25519 },
     });
   const ledger = openLedger(versions, strictAudit);

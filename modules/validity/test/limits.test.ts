@@ -1,4 +1,4 @@
-/** Who gets a rollup's ids, and how many proofs a block verifies, at revision 1. The model follows every block. */
+/** Who gets a rollup's ids, and how many proofs a block verifies, from revision 1. The model follows every block. */
 
 import t from "tap";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
@@ -11,7 +11,7 @@ const admissionOf = (tag: string) => ({ rollup: 1, tag, keyNonce: 2n ** 128n - 1
 const openingOf = ({ key }) => ({ tag: tagOf(key), keyNonce: 0n });
 
 t.test("ZK14: once half of the ids are used, only an account that the operator has admitted opens, and once", async (t) => {
-  const { operator, people, send, sendSlots, ownerOf, rollup } = openFixture({ opened: 0, revision: 1 });
+  const { operator, people, send, sendSlots, ownerOf, rollup } = openFixture({ opened: 0 });
   const [ann, bob, cat] = people;
   const admissionsFrom = (first) =>
     Array.from({ length: Math.min(512, PUBLIC_IDS - first) }, (_, at) => (first + at).toString(16).padStart(64, "0"));
@@ -32,7 +32,7 @@ t.test("ZK14: once half of the ids are used, only an account that the operator h
 });
 
 t.test("ZK14: at revision 0 that operation opens the operator's own account", async (t) => {
-  const { operator, send, ownerOf } = openFixture({ opened: 0 });
+  const { operator, send, ownerOf } = openFixture({ opened: 0, revision: 0 });
   t.same([send(operator, "open", admissionOf(tagOf(1n))), ownerOf(operator).id], ["ok", 1]);
 });
 

@@ -26,7 +26,7 @@ export async function openStage(t, { version, people = 10 }) {
     const job = decodeJob(bytes);
     return isSatisfied(job, { inputs: job.inputs, secrets: secrets.get(idOf(job.proof)) });
   }
-  const fixture = openFixture({ people, opened: 0, version, verifyProof, isModelled: false, revision: 1 });
+  const fixture = openFixture({ people, opened: 0, version, verifyProof, isModelled: false });
   const stage = {
     fixture,
     transactions: [],

@@ -117,7 +117,7 @@ t.test("MK51: invariants are not in the declaration, and a ledger without an aud
   const checked = counter({ invariants: { counts: () => ++calls > 0 }, liabilities: () => [{ amount: BigInt(++calls * 0) }] });
   t.same(checked.bytes, counter({}).bytes);
   const modules = [applicationState(checked, checked.handlers)];
-  const chain = openModuleChain([{ state: modules[0] }]);
+  const chain = openModuleChain([{ state: modules[0] }], { revision: 0 });
   const ledger = createLedger({ genesis: chain.genesis, chainId: chainIdOf(chain.genesis), modules });
   ledger.execute({ height: 1, timeMs: chain.timeMs + 1, rules: LATEST_RULES, transactions: [], opened: [] });
   t.equal(calls, 0);
