@@ -4,6 +4,7 @@
 import { bytesEqual, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import type { StateRoot } from "../types/ids.ts";
 import type { ModuleApi, TableApi, Values } from "../types/modules/declaration.ts";
+import { FIRST_TABLES_MAX, FURTHER_DEPTH } from "../types/modules/limits.ts";
 import { compareTableKeys, ENTRY_STATUS, tableLayoutOf } from "../types/modules/table_layout.ts";
 import {
   META_FIELD,
@@ -55,10 +56,15 @@ export function verifyTableProof(options: {
   const table = declaration === api ? options.table : declaration?.tables[options.table.name];
   if (table === undefined) return { ok: false, reason: "wrongDeclaration" };
   const { treeDepth } = tableLayoutOf(table);
-  if (proof.records.some(({ slot, siblings }) => siblings.length !== treeDepth || slot >= proof.count))
+  const isFurther = table.number >= FIRST_TABLES_MAX;
+  if (proof.records.some(({ slot, siblings }) => siblings.length !== treeDepth + (isFurther ? FURTHER_DEPTH : 0) || slot >= proof.count))
     return { ok: false, reason: "malformed" };
-  const tableRoot = proof.moduleLeaves[MODULE_LEAVES.tables + table.number] as Uint8Array;
-  if (!proof.records.every((record) => bytesEqual(tableRootOf(record, proof.count), tableRoot))) return { ok: false, reason: "wrongRoot" };
+  const leaf = proof.moduleLeaves[isFurther ? MODULE_LEAVES.events : MODULE_LEAVES.tables + table.number] as Uint8Array;
+  const leafOf = ({ siblings, ...record }: TableRecord): Uint8Array => {
+    const tableRoot = tableRootOf({ ...record, siblings: siblings.slice(0, treeDepth) }, proof.count);
+    return climb(tableRoot, table.number - FIRST_TABLES_MAX + 1, siblings.slice(treeDepth));
+  };
+  if (!proof.records.every((record) => bytesEqual(leafOf(record), leaf))) return { ok: false, reason: "wrongRoot" };
   return readEntry(table, options.key, proof.records);
 }
 

@@ -220,6 +220,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A bankrupt account with several positions can cost funds and winners far more than its deficit, and loses those that gain.",
   },
+  repairsSpareModules: {
+    revision: 3,
+    modules: ["custody"],
+    without: "A repair of custody's version 2 vetoes disputes and renewals, so a false deposit of 5 USD can cost a rollup its escrow.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -17,7 +17,7 @@ import {
   type Values,
 } from "../../types/modules/declaration.ts";
 import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts";
-import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import { FIRST_TABLES_MAX, MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import type { Maturity } from "../../types/modules/maturity.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
@@ -161,7 +161,7 @@ export function defineApplication<
   const { invariants = {}, liabilities, ...sections } = rest;
   const declaration = { ...sections, id, version };
   const mistakes = [
-    ...findMistakes(declaration, KEYS),
+    ...findMistakes(declaration, KEYS, FIRST_TABLES_MAX),
     ...findHandlerMistakes({ declared: sections.operations, section: "operations", handlers: execute, place: "execute" }),
     ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),

@@ -3,6 +3,7 @@
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import { ssz } from "../../types/codec.ts";
+import { FIRST_TABLES_MAX, FURTHER_DEPTH } from "../../types/modules/limits.ts";
 import { MODULE_LEAVES, MODULES_DEPTH, MODULES_TAG } from "../../types/modules/table_proof.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { HashPair } from "../proofs/state_root.ts";
@@ -24,8 +25,20 @@ export const settingsLeafOf = (settings: ModuleSettings): Uint8Array =>
   sha256(concatBytes([fromHex(settings.planned.declaration), settingsHashOf(settings)]));
 
 /** The 16 leaves of a module. `roots` are its settings leaf, the root of its event history, and the roots of its tables. */
-export const moduleLeavesOf = (roots: readonly Uint8Array[]): Uint8Array[] =>
-  Array.from({ length: MODULE_LEAVES.count }, (_, index) => roots[index] ?? ZERO);
+export function moduleLeavesOf(roots: readonly Uint8Array[], hashPair: HashPair): Uint8Array[] {
+  const leaves = Array.from({ length: MODULE_LEAVES.count }, (_, index) => roots[index] ?? ZERO);
+  if (roots.length > MODULE_LEAVES.count) leaves[MODULE_LEAVES.events] = nodeOf(furtherTreeOf(roots, hashPair), FURTHER_DEPTH, 0);
+  return leaves;
+}
+
+/** From the root of a table up to the module's leaf. Only a further table has any. */
+export const furtherSiblingsOf = (roots: readonly Uint8Array[], table: number, hashPair: HashPair): Uint8Array[] =>
+  table < FIRST_TABLES_MAX ? [] : siblingsOf(furtherTreeOf(roots, hashPair), table - FIRST_TABLES_MAX + 1);
+
+function furtherTreeOf(roots: readonly Uint8Array[], hashPair: HashPair): SparseTree {
+  const leaves = [roots[MODULE_LEAVES.events] as Uint8Array, ...roots.slice(MODULE_LEAVES.count)];
+  return sparseTreeOf(new Map(leaves.entries()), FURTHER_DEPTH, hashPair);
+}
 
 /** A tree of which few leaves are not zero: for each level, from the leaves up, the nodes that are not the root of zeros. */
 export type SparseTree = readonly ReadonlyMap<number, Uint8Array>[];
@@ -52,12 +65,15 @@ export function modulesTreeOf(
 ): SparseTree {
   const depth = Math.log2(MODULE_LEAVES.count);
   const leaves = new Map([[0, recordHash]]);
-  for (const { id, roots } of modules) leaves.set(id, nodeOf(sparseTreeOf(new Map(roots.entries()), depth, hashPair), depth, 0));
+  for (const { id, roots } of modules) {
+    const used = moduleLeavesOf(roots, hashPair).slice(0, roots.length);
+    leaves.set(id, nodeOf(sparseTreeOf(new Map(used.entries()), depth, hashPair), depth, 0));
+  }
   return sparseTreeOf(leaves, MODULES_DEPTH, hashPair);
 }
 
-export const moduleSiblingsOf = (tree: SparseTree, id: number): Uint8Array[] =>
-  Array.from({ length: MODULES_DEPTH }, (_, level) => nodeOf(tree, level, (id >>> level) ^ 1));
+export const siblingsOf = (tree: SparseTree, leaf: number): Uint8Array[] =>
+  Array.from({ length: tree.length - 1 }, (_, level) => nodeOf(tree, level, (leaf >>> level) ^ 1));
 
 /** `tree` undefined: the chain has had no plan, and the field is the root of the meta record as in earlier releases. */
 export function metaFieldOf(metaRoot: Uint8Array, tree: SparseTree | undefined, hashPair: HashPair): Uint8Array {

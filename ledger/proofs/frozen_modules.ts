@@ -9,7 +9,7 @@ import { tableProofCodec } from "../../types/modules/table_proof.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { EntryStore } from "../modules/entry_store.ts";
 import { LayoutWords } from "../modules/layout_words.ts";
-import { moduleLeavesOf, moduleSiblingsOf, settingsHashOf } from "../modules/module_root.ts";
+import { furtherSiblingsOf, moduleLeavesOf, settingsHashOf, siblingsOf } from "../modules/module_root.ts";
 import { rootsOf } from "../modules/module_tree.ts";
 import type { FrozenModules } from "../modules/reader.ts";
 import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
@@ -39,12 +39,13 @@ export function freezeModules(state: LedgerState): FrozenModules | undefined {
       const table = module.tables[number] as FrozenTable;
       const found = findRecords(stored.stores[number] as EntryStore, table, key);
       if (found === undefined) return undefined;
+      const further = furtherSiblingsOf(roots, number, hashPair);
       const proof = tableProofCodec.encode({
-        records: found.records,
+        records: found.records.map((each) => ({ ...each, siblings: [...each.siblings, ...further] })),
         count: table.count,
         settings: settingsHashOf(stored),
-        moduleLeaves: moduleLeavesOf(roots),
-        moduleSiblings: moduleSiblingsOf(tree, stored.api.id),
+        moduleLeaves: moduleLeavesOf(roots, hashPair),
+        moduleSiblings: siblingsOf(tree, stored.api.id),
         metaRoot,
         stateSiblings,
       });

@@ -20,6 +20,7 @@ import {
   status,
   terms,
   withdrawal,
+  withheld,
 } from "./wire/fields.ts";
 import { ENTRY_BYTES } from "./wire/log.ts";
 import * as limits from "./wire/terms.ts";
@@ -28,8 +29,14 @@ import * as limits from "./wire/terms.ts";
 export const custody = defineModule({
   id: 26,
   name: "custody",
-  version: 2,
+  version: 3,
   added: {
+    3: {
+      tables: ["withheld", "withheldSum"],
+      operations: ["reimburse"],
+      events: ["withheld", "reimbursed"],
+      errors: ["inDeficit", "noLists", "nothingWithheld"],
+    },
     2: {
       parameters: ["token", "withdrawalFeeMax"],
       tables: ["controls", "journal", "held", "voids", "ballots", "exits", "undone"],
@@ -106,6 +113,7 @@ export const custody = defineModule({
     reopen: 256,
     repay: 32,
     confirm: 32,
+    reimburse: 48,
   },
   /** CU13: a plan whose `repair` is one above `repairs` takes the log back to `repairCount`, where its hash is `repairHash`. */
   parameters: { ...terms, repair: t.u32, repairCount: t.u64, repairHash: t.hash, ...moreTerms },
@@ -156,6 +164,9 @@ export const custody = defineModule({
     /** CU25: the hash before each entry that the last repair has undone. While the log has one of them, that entry can become true.
      *  CU23: money may then be false since the block `height`. */
     undone: { key: { logHash: t.hash }, value: { height: t.u64 }, depth: 20 },
+    /** CU101: what was withheld of each deposit, until it is reimbursed. */
+    withheld: { key: { entry: t.u64 }, value: withheld, ordered: true },
+    withheldSum: { key: {}, value: { withheld: t.u128 }, depth: 4 },
   },
   rows: {
     votes: "operator",
@@ -169,6 +180,7 @@ export const custody = defineModule({
     ballots: "operator",
     exits: { deposit: true },
     undone: "operator",
+    withheld: { stake: 5 },
   },
   operations: {
     /** The entries that follow the contract's log at `count`, where its hash is `logHash`: `encodeEntries`. */
@@ -190,6 +202,7 @@ export const custody = defineModule({
     cover: { amount: t.u128 },
     /** Mints for the fee account what has been covered or collected beyond the deficit. */
     reclaim: {},
+    /** Only version 2 takes `approve`, `recover` and `confirm`. */
     approve: approval,
     /** A step of the approved list. `refund` uses `id`, and all others `amount`. `run` also uses `slots`, and `burnFund` uses `fund`. */
     recover: {
@@ -207,9 +220,11 @@ export const custody = defineModule({
     repay: {},
     /** The fee account puts into force the list that a quorum has approved. */
     confirm: approval,
+    /** Pays what was withheld of this deposit to its account, from the sender's balance. */
+    reimburse: { entry: t.u64 },
   },
   events: {
-    /** `repaid` of the amount went to what the account owed. A `credited` follows unless the rest waits or is 0. */
+    /** `repaid` of the amount went to what the account owed. A `withheld` may follow, and a `credited` unless the rest waits or is 0. */
     deposited: { account, entry: t.indexed(t.u64), amount: t.u128, repaid: t.u128 },
     /** The account's balance has risen by `amount` − `openingCost`, and nothing waits for it any more. */
     credited: { account, amount: t.u128, openingCost: t.u128 },
@@ -239,6 +254,9 @@ export const custody = defineModule({
     collected: { account, amount: t.u128 },
     reopened: { repair: t.u32, deficit: t.u128 },
     released: { account, id },
+    /** CU101: this much of the deposit has replaced forged payments, and was not credited. */
+    withheld: { account, entry: t.indexed(t.u64), amount: t.u128 },
+    reimbursed: { account, entry: t.indexed(t.u64), amount: t.u128, by: t.account },
   },
   queries: {
     status: { input: {}, output: status },
@@ -258,12 +276,19 @@ export const custody = defineModule({
         version: t.u16,
         feeAsset: t.u32,
         heldCount: t.u32,
+        /** The sum of the table `withheld`. Nodes of earlier releases leave it out. */
+        withheld: t.optional(t.u128),
       },
     },
     /** Unpaid withdrawals from an id on that are cancelled, or whose void a witness has signed. */
     voiding: {
       input: { from: t.hash },
       output: { round: t.u32, voids: t.list(t.object(signedVoid), limits.OPEN_LISTED_MAX), next: t.nullable(t.hash) },
+    },
+    /** The withheld deposits that are not reimbursed, from an entry on. */
+    withholdings: {
+      input: { from: t.u64 },
+      output: { deposits: t.list(t.object({ entry: t.u64, ...withheld }), limits.OPEN_LISTED_MAX), next: t.nullable(t.u64) },
     },
   },
   errors: {
@@ -292,9 +317,12 @@ export const custody = defineModule({
     noRepair: "No repair is under way. An upgrade plan begins one.",
     staleList: "The list does not fit the present state of the repair. Draft it again.",
     wrongStep: "Have a quorum of witnesses approve a list. Then confirm it, send its steps in order, and `reopen` last.",
-    deficitLeft: "The deficit is above what the approved list allows. Cover it, or draft another list.",
+    deficitLeft: "A deficit is left, or in version 2 more than the approved list allows. Cover it.",
     nothingOwed: "This account owes nothing, or has no balance to repay it from.",
     reportEarly: "These entries would displace others that a repair may still have to undo. Report them again in a few minutes.",
+    inDeficit: "The contract lacks money. Yours stays in your account; withdraw when the venue has covered the deficit.",
+    noLists: "A repair has no list since version 3. Cover the deficit, and reopen.",
+    nothingWithheld: "Nothing of this entry is left to reimburse, or its account cannot be credited.",
   },
 });
 

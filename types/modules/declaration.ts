@@ -10,7 +10,7 @@ import { type CostDeclaration, type Costs, costsOf } from "./costs.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
 import type { LegacyPlacement } from "./legacy.ts";
-import { ERROR_CODE_FIRST, TABLE_DEPTH_DEFAULT } from "./limits.ts";
+import { ERROR_CODE_FIRST, FIRST_TABLES_MAX, TABLE_DEPTH_DEFAULT } from "./limits.ts";
 import type { Maturity } from "./maturity.ts";
 
 export { DeclarationError } from "./declaration_check.ts";
@@ -111,7 +111,8 @@ export interface ModuleApi {
   readonly earlier?: readonly ModuleApi[];
   /** CL14: earlier versions with declarations and handlers of their own, which a client with this declaration can use too. */
   readonly includes?: readonly ModuleApi[];
-  /** What validators must agree on, for the declaration's hash. Queries, maturity and the wording of errors are not part of it. */
+  /** What validators must agree on, for the declaration's hash. Queries, maturity, the wording of errors and further tables
+   *  (MK15) are not part of it. */
   readonly bytes: Uint8Array;
 }
 
@@ -197,6 +198,12 @@ function canonicalBytes(api: Omit<ModuleApi, "bytes">): Uint8Array {
     ordered,
   ]);
   const head = ["sealstone/declaration/1", api.id, api.name, api.version, api.needs.map(({ id }) => id)];
-  const sections = [fieldsOf(api.parameters), tables, layoutsOf(api.operations), layoutsOf(api.events), Object.keys(api.errors)];
+  const sections = [
+    fieldsOf(api.parameters),
+    tables.slice(0, FIRST_TABLES_MAX),
+    layoutsOf(api.operations),
+    layoutsOf(api.events),
+    Object.keys(api.errors),
+  ];
   return encodeUtf8(JSON.stringify([...head, ...sections]));
 }

@@ -56,7 +56,11 @@ const isField = (value: unknown): boolean => isSchema(value) && "encode" in valu
 const isSchema = (value: unknown): value is Unchecked => isRecord(value) && typeof value.match === "function";
 
 /** `keys`: the keys that the declaration may have. */
-export function findMistakes(declaration: unknown, keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added"]): string[] {
+export function findMistakes(
+  declaration: unknown,
+  keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added"],
+  tablesMax = limits.TABLES_MAX,
+): string[] {
   if (!isRecord(declaration)) return ["expected an object such as { name, tables, operations }"];
   const mistakes: string[] = [];
   const report: Report = (place, message) => void mistakes.push(`${place}: ${message}`);
@@ -70,7 +74,8 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
   checkFields(declaration.parameters ?? {}, limits.PARAMETERS_BYTES_MAX, "parameters", report);
   const section = (name: string, countMax: number, reserved: readonly string[] = []) =>
     entriesOf(declaration[name] ?? {}, countMax, reserved, name, report);
-  for (const [place, table] of section("tables", limits.TABLES_MAX, MODULE_CLIENT_NAMES)) checkTable(table, place, report);
+  for (const [number, [place, table]] of section("tables", tablesMax, MODULE_CLIENT_NAMES).entries())
+    checkTable(table, place, report, limits.TABLE_DEPTH_MAX - (number < limits.FIRST_TABLES_MAX ? 0 : limits.FURTHER_DEPTH));
   for (const [place, fields] of section("operations", limits.OPERATIONS_MAX, MODULE_CLIENT_NAMES))
     checkFields(fields, limits.OPERATION_BYTES_MAX, place, report, { isOperation: true });
   for (const [place, fields] of section("events", limits.EVENTS_MAX)) checkFields(fields, limits.EVENT_BYTES_MAX, place, report);
@@ -156,7 +161,7 @@ function whyNoField(value: unknown): string {
   return "is not a field; use t.bool, t.u8, t.u16, t.u32, t.u64, t.u128, t.account, t.hash, t.text(n), t.bytes(n) or t.enum(…)";
 }
 
-function checkTable(table: unknown, place: string, report: Report): void {
+function checkTable(table: unknown, place: string, report: Report, depthMax: number): void {
   if (!isRecord(table)) {
     report(place, "expected { key: { … }, value: { … } }");
     return;
@@ -165,7 +170,7 @@ function checkTable(table: unknown, place: string, report: Report): void {
   checkFields(table.key, limits.KEY_BYTES_MAX, `${place}.key`, report);
   checkFields(table.value, limits.VALUE_BYTES_MAX, `${place}.value`, report);
   checkDistinct(table, ["key", "value"], `${place}.`, report);
-  if (table.depth !== undefined) checkInteger(table.depth, limits.TABLE_DEPTH_MIN, limits.TABLE_DEPTH_MAX, `${place}.depth`, report);
+  if (table.depth !== undefined) checkInteger(table.depth, limits.TABLE_DEPTH_MIN, depthMax, `${place}.depth`, report);
   if (table.ordered !== undefined && typeof table.ordered !== "boolean") report(`${place}.ordered`, "expected true or false");
 }
 

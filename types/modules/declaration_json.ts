@@ -3,7 +3,7 @@
 
 import { type Field, fieldOfKind, type Infer, Mismatch, type Schema, t } from "../schema/index.ts";
 import { DeclarationError, defineModule, type Layout, type ModuleApi, type ModuleDeclaration, type Named } from "./declaration.ts";
-import { ERRORS_MAX, EVENTS_MAX, FIELDS_MAX, MODULE_ID_MAX, OPERATIONS_MAX, QUERIES_MAX, TABLES_MAX } from "./limits.ts";
+import { ERRORS_MAX, EVENTS_MAX, FIELDS_MAX, FIRST_TABLES_MAX, MODULE_ID_MAX, OPERATIONS_MAX, QUERIES_MAX, TABLES_MAX } from "./limits.ts";
 import { isMaturity } from "./maturity.ts";
 
 const field = t.object({
@@ -15,6 +15,7 @@ const field = t.object({
 });
 const fields = t.list(field, FIELDS_MAX);
 const layout = t.object({ name: t.string, fields });
+const table = t.object({ name: t.string, key: fields, value: fields, depth: t.u8, ordered: t.bool });
 
 export const declarationSchema = t
   .object({
@@ -24,7 +25,8 @@ export const declarationSchema = t
     maturity: t.optional(t.string).describe("One of stable, beta and experimental. An application may have none."),
     needs: t.list(t.object({ id: t.u8, name: t.string, version: t.u16 }), MODULE_ID_MAX),
     parameters: fields,
-    tables: t.list(t.object({ name: t.string, key: fields, value: fields, depth: t.u8, ordered: t.bool }), TABLES_MAX),
+    tables: t.list(table, FIRST_TABLES_MAX),
+    furtherTables: t.optional(t.list(table, TABLES_MAX - FIRST_TABLES_MAX)),
     operations: t.list(layout, OPERATIONS_MAX),
     events: t.list(layout, EVENTS_MAX),
     errors: t.list(t.object({ name: t.string, advice: t.string }), ERRORS_MAX),
@@ -37,6 +39,13 @@ type FieldJson = Infer<typeof field>;
 
 export function declarationToJson(api: ModuleApi): DeclarationJson {
   const layoutsOf = (layouts: Named<Layout>) => Object.values(layouts).map(({ name, fields }) => ({ name, fields: fieldsToJson(fields) }));
+  const tables = Object.values(api.tables).map(({ name, key, value, depth, ordered }) => ({
+    name,
+    key: fieldsToJson(key.fields),
+    value: fieldsToJson(value.fields),
+    depth,
+    ordered,
+  }));
   return {
     id: api.id,
     name: api.name,
@@ -45,13 +54,9 @@ export function declarationToJson(api: ModuleApi): DeclarationJson {
     // A later version that only appends is not needed, so this is the first one (MK70).
     needs: api.needs.map(({ id, name, version, earlier }) => ({ id, name, version: earlier?.[0]?.version ?? version })),
     parameters: fieldsToJson(api.parameters.fields),
-    tables: Object.values(api.tables).map(({ name, key, value, depth, ordered }) => ({
-      name,
-      key: fieldsToJson(key.fields),
-      value: fieldsToJson(value.fields),
-      depth,
-      ordered,
-    })),
+    tables: tables.slice(0, FIRST_TABLES_MAX),
+    // MK15: released clients refuse a longer list, and with it all modules of the chain.
+    ...(tables.length > FIRST_TABLES_MAX && { furtherTables: tables.slice(FIRST_TABLES_MAX) }),
     operations: layoutsOf(api.operations),
     events: layoutsOf(api.events),
     errors: Object.values(api.errors).map(({ name, advice }) => ({ name, advice })),
@@ -84,7 +89,12 @@ export function declarationFromJson(json: unknown): { readonly api: ModuleApi } 
       maturity: isMaturity(read.maturity) ? read.maturity : undefined,
       needs: read.needs.map(defineModule),
       parameters: fieldsOf(read.parameters),
-      tables: byName(read.tables, ({ key, value, depth, ordered }) => ({ key: fieldsOf(key), value: fieldsOf(value), depth, ordered })),
+      tables: byName([...read.tables, ...(read.furtherTables ?? [])], ({ key, value, depth, ordered }) => ({
+        key: fieldsOf(key),
+        value: fieldsOf(value),
+        depth,
+        ordered,
+      })),
       operations: byName(read.operations, ({ fields }) => fieldsOf(fields)),
       events: byName(read.events, ({ fields }) => fieldsOf(fields)),
       errors: byName(read.errors, ({ advice }) => advice),

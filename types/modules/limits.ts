@@ -5,8 +5,11 @@ export const MODULE_ID_MAX = 255;
 /** Markets, members and builders have the ids up to this one. */
 export const LEGACY_ID_MAX = 3;
 export const MODULE_VERSION_MAX = 65_535;
-/** A module has 16 roots, and two of them are for its parameters and its events. */
-export const TABLES_MAX = 14;
+/** A module has 16 roots, and two of them are for its parameters and its events. An application has only these tables. */
+export const FIRST_TABLES_MAX = 14;
+/** MK15: further tables share the root of the events, in a tree of this depth. */
+export const FURTHER_DEPTH = 4;
+export const TABLES_MAX = FIRST_TABLES_MAX + 2 ** FURTHER_DEPTH - 1;
 /** The number of an operation or an event is one byte. */
 export const OPERATIONS_MAX = 256;
 export const EVENTS_MAX = 256;

@@ -8,7 +8,7 @@ import { TABLE_DEPTH_MAX } from "./limits.ts";
 export const MODULES_TAG: Uint8Array = asciiBytes("sealstone module tree 0000000001");
 export const META_FIELD = 4;
 export const MODULES_DEPTH = 8;
-/** The leaves of a module's tree. Table n has leaf `tables + n`. */
+/** The leaves of a module's tree. Table n has leaf `tables + n`, or lies below the leaf `events` if that is beyond `count`. */
 export const MODULE_LEAVES = { settings: 0, events: 1, tables: 2, count: 16 } as const;
 
 const STATE_DEPTH = 3;
@@ -18,7 +18,8 @@ export interface TableRecord {
   readonly slot: number;
   /** 128 bytes. */
   readonly record: Uint8Array;
-  /** From the record up to the root of the table's records, one for each level of the tree. */
+  /** From the record up to the root of the table's records, one for each level of the tree. For a further table (MK15) those up to the
+   *  module's leaf follow. */
   readonly siblings: readonly Uint8Array[];
 }
 

@@ -51,6 +51,9 @@ export interface FixtureOptions extends Partial<ChainOptions> {
   readonly others?: readonly PlannedModule[];
 }
 
+/** The last version with lists, at the last revision at which its repair vetoes the operations of other modules. */
+export const CLAWBACK = { version: 2, revision: 2 } as const;
+
 /** What the operators choose in a repair. */
 export type Choices = Partial<Omit<DraftInput, "now">>;
 
@@ -253,14 +256,14 @@ export class CustodyFixture {
     return this.state.heldCount > 0 ? this.reopen() : result;
   }
 
-  /** A whole repair. The venue covers what it does not take back. */
+  /** A whole repair. The venue covers the deficit, after the list of version 2. */
   repair(): void {
     this.beginRepair();
     if (this.version === 1) this.#madeAt.clear();
-    else {
+    else if (this.version === 2) {
       this.separateLogs();
       this.apply(this.draft().list);
-    }
+    } else this.catchUp();
     this.cover();
     if (this.state.isUnderRepair) assert(this.reopen() === "ok", "CU26: a repair ends once its deficit is covered");
   }
@@ -290,7 +293,8 @@ export class CustodyFixture {
       .filter(({ kind, amount, subject }) => amount < 2n ** 96n && !(kind === "payment" && /^0{24}/.test(subject)));
     assert(deposited === sumOf(applied, "deposit") && paid === sumOf(applied, "payment"), "CU3: each entry is applied once");
     const held = log.slice(count).reduce((rest, entry) => rest - netOf(entry), balance);
-    assert(held >= supply + waiting + unpaid, `CU14: the contract's ${held} cover ${supply} + ${waiting} + ${unpaid}`);
+    const deficit = this.version < 3 ? 0n : uncoveredOf(this.state);
+    assert(held + deficit >= supply + waiting + unpaid, `CU14: the contract's ${held} cover ${supply} + ${waiting} + ${unpaid}`);
   }
 
   #planned(settings: CustodySettings): PlannedModule {

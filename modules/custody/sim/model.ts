@@ -6,13 +6,14 @@ import { idText } from "../../../ledger/tables/record_layout.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { custody } from "../api.ts";
-import { type Context, chunksOf, hash, type Input, ModelBooks, word } from "./model_books.ts";
+import { type Context, chunksOf, hash, type Input, ModelBooks, word, ZERO } from "./model_books.ts";
 import { activate, freeReport, report } from "./model_log.ts";
 import * as repairs from "./model_repair.ts";
 
 type Result = "ok" | keyof typeof custody.errors;
 
 const nothing = (): undefined => undefined;
+const noLists = (): Result => "noLists";
 
 export const model: ModuleState = {
   ...implement(custody, (context: Context) => {
@@ -21,13 +22,13 @@ export const model: ModuleState = {
     return {
       work: { operation: 8_192, admit: 64 },
       activate: () => activate(books),
-      migrate: () => books.set({ chainId: context.chainId }),
-      ...(context.parameters.repair > 0 && { admit: (operation: PendingOperation) => repairs.admit(books, operation) }),
+      migrate: () => books.set({ chainId: context.chainId, isRestricted: false }),
+      ...(context.parameters.repair > 0 && !books.isBounded && { admit: (operation: PendingOperation) => repairs.admit(books, operation) }),
       operations: operationsOf(books),
       free: freeOf(books),
       // Execution asks only which operations have this hook, for their fee.
       urgent: { report: nothing, sign: nothing, stop: nothing },
-      queries: { status: nothing, withdrawal: nothing, open: nothing, overview: nothing, voiding: nothing },
+      queries: { status: nothing, withdrawal: nothing, open: nothing, overview: nothing, voiding: nothing, withholdings: nothing },
       callbacks: {
         keyChanges: {
           onKeyChange(account: AccountId) {
@@ -64,11 +65,12 @@ function operationsOf(books: ModelBooks): Handlers<typeof custody>["operations"]
     resume: by("resume", repairs.resume),
     cover: by("cover", repairs.cover),
     reclaim: by("reclaim", repairs.reclaim),
-    approve: by("approve", repairs.approve),
-    confirm: by("confirm", repairs.confirm),
-    recover: by("recover", repairs.recover),
+    approve: by("approve", books.hasLists ? repairs.approve : noLists),
+    confirm: by("confirm", books.hasLists ? repairs.confirm : noLists),
+    recover: by("recover", books.hasLists ? repairs.recover : noLists),
     reopen: by("reopen", repairs.reopen),
     repay: by("repay", () => repairs.collect(books, context.sender.id)),
+    reimburse: by("reimburse", reimburse),
   };
 }
 
@@ -91,7 +93,8 @@ function freeOf(books: ModelBooks): NonNullable<Handlers<typeof custody>["free"]
     stop: () => (repairs.hasStopLeft(books) && repairs.stopError(books) === undefined ? first + 8 * books.log.round + 2 : undefined),
     resume: () => ((books.controls.stoppingWitnesses & repairs.bitOf(books)) > 0 ? first + 8 * books.log.round + 6 : undefined),
     approve(input) {
-      const isFirst = repairs.approvalError(books, input) === undefined && repairs.ballotOf(books).progress < input.progress;
+      const isFirst =
+        books.hasLists && repairs.approvalError(books, input) === undefined && repairs.ballotOf(books).progress < input.progress;
       return isFirst ? first + 4 * input.progress + 3 : undefined;
     },
   };
@@ -106,6 +109,7 @@ function withdraw(books: ModelBooks, { to, amount, feeMax }: Input<"withdrawWith
   if (isBadAddress(books, to)) return "badAddress";
   if (amount < 1n || amount > parameters.withdrawalMax) return "badAmount";
   if (books.isClosed) return "underRepair";
+  if (books.isBounded && books.uncovered > 0n) return "inDeficit";
   if (!isFirstVersion && books.due(sender.id) < 0n) return "accountOwes";
   if (feeMax < fee) return "feeAboveMax";
   bank.take({ asset: parameters.asset, amount: amount + fee });
@@ -124,6 +128,18 @@ function retry(books: ModelBooks, { account }: Input<"retry">): Result {
   if (books.due(account) <= 0n) return "nothingWaiting";
   books.credit(account, 0n);
   return books.due(account) === 0n ? "ok" : "stillWaiting";
+}
+
+function reimburse(books: ModelBooks, { entry }: Input<"reimburse">): Result {
+  const { bank, parameters, sender, emit } = books.context;
+  const account = books.tables.withheld.get({ entry })?.account ?? ZERO;
+  if (account === ZERO || account === bank.account) return "nothingWithheld";
+  const amount = books.setWithheld(entry);
+  bank.take({ asset: parameters.asset, amount });
+  books.add({ issued: -amount });
+  emit.reimbursed({ account, entry, amount, by: sender.id });
+  books.credit(account, amount);
+  return "ok";
 }
 
 function signatureKey({ position, tables, log }: ModelBooks, { id, round, signature }: Input<"sign">) {

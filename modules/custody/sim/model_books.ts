@@ -23,6 +23,9 @@ export class ModelBooks {
   readonly tables: Context["tables"];
   readonly witnesses: readonly AccountId[];
   readonly isFirstVersion: boolean;
+  /** Version 2. */
+  readonly hasLists: boolean;
+  readonly isBounded: boolean;
   /** The height at which each withdrawal was made, by id. */
   readonly madeAt = new Map<string, number>();
 
@@ -31,6 +34,8 @@ export class ModelBooks {
     this.tables = context.tables;
     this.witnesses = chunksOf(context.parameters.witnesses, 52).map((each) => each.slice(0, 64) as AccountId);
     this.isFirstVersion = context.api.version === 1;
+    this.hasLists = context.api.version === 2;
+    this.isBounded = context.api.version > 2;
   }
 
   get log(): CustodyLog {
@@ -50,6 +55,12 @@ export class ModelBooks {
     const { owed, unmatched } = this.log;
     const { unbacked, forgiven, reclaimed, charged, covered, burnt } = this.controls;
     return owed + unmatched + unbacked + forgiven + reclaimed - (charged + covered + burnt);
+  }
+
+  /** The deficit without the money in the module's account. */
+  get uncovered(): bigint {
+    const { bank, parameters } = this.context;
+    return this.deficit + bank.supplyOf(parameters.asset) - this.log.issued;
   }
 
   get isStopped(): boolean {
@@ -113,6 +124,17 @@ export class ModelBooks {
     if (openingCost === undefined) return;
     this.add({ issued: amount });
     emit.credited({ account: to, amount, openingCost });
+  }
+
+  /** Stores a row of `withheld`, or deletes it. Returns the amount that it had. */
+  setWithheld(entry: number, row?: ValuesOf<typeof custody.tables.withheld.value>): bigint {
+    const { withheld, withheldSum } = this.tables;
+    const before = withheld.get({ entry })?.amount ?? 0n;
+    if (row !== undefined) withheld.put({ entry }, row);
+    else if (before === 0n) return 0n;
+    else withheld.delete({ entry });
+    withheldSum.put({}, { withheld: (withheldSum.get({})?.withheld ?? 0n) - before + (row?.amount ?? 0n) });
+    return before;
   }
 
   endRecord(id: string, { number, amount }: WithdrawalRecord): void {

@@ -117,17 +117,16 @@ function sumsOf(effect: Effect, amount: bigint): Sums {
 
 function apply(books: ModelBooks, { entry, hex, logHash }: ReturnType<typeof hashed>[number]): void {
   const { emit, block } = books.context;
-  const { entries, journal, credits } = books.tables;
+  const { entries, journal } = books.tables;
   const subject = hex.slice(2, 66) as AccountId;
   const { effect, amount, record = NONE } = interpret(books, hex);
   books.set({ count: entry, logHash, canVoid: Number(hex[1]) > 2, alarms: books.log.alarms + Number(ALARMS.includes(effect)) });
   books.add(sumsOf(effect, amount));
   const returned = books.isFirstVersion ? undefined : books.tables.undone.get({ logHash });
   if (returned !== undefined && books.controls.isUnderRepair && books.controls.sinceHeight > 1) books.set({ sinceHeight: returned.height });
-  if (effect === "deposit") {
-    const owed = credits.get({ account: subject })?.owed ?? 0n;
-    emit.deposited({ account: subject, entry, amount, repaid: owed > amount ? amount : owed });
-    books.credit(subject, amount);
+  if (effect === "deposit" || effect === "badAccount") {
+    const from = fromHex(Number(hex[1]) > 2 ? hex.slice(66, 106) : "");
+    deposit(books, { entry, account: subject, amount, from, isCredited: effect === "deposit" });
   } else if (effect === "payment") {
     books.endRecord(subject, record);
     emit.paid({ account: record.account, id: subject, entry, amount });
@@ -143,6 +142,32 @@ function apply(books: ModelBooks, { entry, hex, logHash }: ReturnType<typeof has
   const listed = effect === "forgedPayment" ? "unmatchedPayment" : effect;
   if (listed !== "deposit" && listed !== "payment") emit.alarm({ entry, reason: listed, subject, amount });
   entries.put({ entry }, { ...record, effect: listed, subject, amount, logHash });
+}
+
+interface Deposit {
+  readonly entry: number;
+  readonly account: AccountId;
+  readonly amount: bigint;
+  readonly from: Uint8Array;
+  readonly isCredited: boolean;
+}
+
+const least = (...amounts: bigint[]): bigint => amounts.toSorted((left, right) => Number(left - right))[0] as bigint;
+
+function deposit(books: ModelBooks, { entry, account, amount, from, isCredited }: Deposit): void {
+  const { emit, block, parameters } = books.context;
+  const { unmatched, owed } = books.log;
+  const mayWithhold = books.isBounded && unmatched > 0n;
+  const missing = mayWithhold ? least(unmatched, books.uncovered - (books.controls.isUnderRepair ? owed : 0n)) : 0n;
+  const withheld = missing > parameters.withdrawalMax ? least(amount, missing - parameters.withdrawalMax) : 0n;
+  const repaid = least(books.tables.credits.get({ account })?.owed ?? 0n, amount - withheld);
+  if (isCredited) emit.deposited({ account, entry, amount, repaid });
+  if (withheld > 0n) {
+    books.add({ burnt: withheld });
+    books.setWithheld(entry, { account, amount: withheld, from, timeMs: block.timeMs });
+    emit.withheld({ account, entry, amount: withheld });
+  }
+  if (isCredited) books.credit(account, amount - withheld);
 }
 
 function forget({ tables }: ModelBooks, entry: number): void {
@@ -180,14 +205,16 @@ function repair(books: ModelBooks): void {
     forget(books, entry);
     books.add(sumsOf(effect, entryAmount), -1n);
     books.set({ alarms: books.log.alarms - Number(ALARMS.includes(effect)) });
-    if (effect === "deposit") books.setDue(subject as AccountId, books.due(subject as AccountId) - entryAmount);
+    const withheld = books.setWithheld(entry);
+    if (withheld > 0n) books.add({ burnt: -withheld });
+    if (effect === "deposit") books.setDue(subject as AccountId, books.due(subject as AccountId) + withheld - entryAmount);
     if (kept.number === 0) continue;
     if (effect !== "payment") books.setDue(account, books.due(account) - amount);
     setAside(subject, kept);
     books.add({ unpaid: amount });
   }
   emit.repaired({ repair: parameters.repair, ...head, undone: log.count - head.count });
-  books.set({ ...head, repairs: parameters.repair, isUnderRepair: true, isRestricted: true });
+  books.set({ ...head, repairs: parameters.repair, isUnderRepair: true, isRestricted: books.hasLists });
   books.set({ chainId, sinceHeight: controls.chainId === chainId ? sinceHeight : 1 });
 }
 

@@ -145,8 +145,8 @@ export function reopen(books: ModelBooks) {
   const { count, logHash, repairs } = books.log;
   if (!isUnderRepair && held.count === 0) return "noRepair";
   if (books.isStopped) return "creditsStopped";
-  if (isUnderRepair && !(isApproved && nextStep === ZERO)) return "wrongStep";
-  if (isUnderRepair && books.deficit > deficitMax) return "deficitLeft";
+  if (isUnderRepair && books.hasLists && !(isApproved && nextStep === ZERO)) return "wrongStep";
+  if (books.hasLists ? isUnderRepair && books.deficit > deficitMax : books.uncovered > 0n) return "deficitLeft";
   if (isUnderRepair) emit.reopened({ repair: repairs, deficit: books.deficit < 0n ? 0n : books.deficit });
   books.set({ isUnderRepair: false });
   for (const record of rowsOf(held).slice(0, 32)) {
@@ -198,6 +198,8 @@ export function reclaim(books: ModelBooks) {
 
 export function admit(books: ModelBooks, operation: PendingOperation): boolean {
   const { issuing, sender } = books.context;
+  const isPayment = (["transfer", "pend", "closeAccount"] as const).some((name) => OPERATION_KINDS[name] === operation.kind);
+  if (books.context.changes.repairsSpareModules && !isPayment) return true;
   const { isRestricted, isUnderRepair } = books.controls;
   const { name, isUrgent } = issuing.describe(operation);
   if (name === "margin.takeOver" || name === "rollups.dispute") return !isRestricted || issuing.isRunningAs || books.due(sender.id) >= 0n;

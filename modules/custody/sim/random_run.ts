@@ -1,6 +1,7 @@
 /** A seeded run of customers, witnesses and failures on both chains. CU14 and the model are checked after every step. In the end the
  *  failures stop, and every deposit must be applied and every withdrawal paid. */
 
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -13,13 +14,23 @@ import { custody } from "../api.ts";
 import type { LogEntry } from "../wire/log.ts";
 import { addressBytesOf, NOBODY } from "../wire/terms.ts";
 import { DOLLAR, FEE_ASSET, idOf, RENT } from "./chain.ts";
-import { addressNamed, CustodyFixture, type FixtureOptions, SETTINGS, VENUE, witnessNamed } from "./fixture.ts";
+import { signatureOf } from "./contract.ts";
+import { addressNamed, CLAWBACK, CustodyFixture, type FixtureOptions, SETTINGS, VENUE, witnessNamed } from "./fixture.ts";
 import { reportOf } from "./witness.ts";
 
 export const STEPS_OF_SEED = 200;
 
-/** A chain in version 1 is raised at a random step of its second half. */
-const STARTS: readonly FixtureOptions[] = [{ contractVersion: 1 }, { version: 1 }, { settings: { withdrawalFeeMax: 3n * DOLLAR } }];
+const QUOTED = { withdrawalFeeMax: 3n * DOLLAR };
+/** A limit that a few forged payments exceed. */
+const LIMIT = { withdrawalMax: 300n * DOLLAR };
+/** A chain in an earlier version is raised at random steps of its second half. */
+const STARTS: readonly FixtureOptions[] = [
+  { version: 2, contractVersion: 1 },
+  { version: 1 },
+  { ...CLAWBACK, settings: QUOTED },
+  { settings: { ...LIMIT, ...QUOTED } },
+  { settings: LIMIT, contractVersion: 1 },
+];
 const CUSTOMERS = ["ann", "bob", "cat", "dan"].map(idOf);
 const ODD_ACCOUNTS = [NOBODY, moduleAccountOf(custody.id), FEE_ACCOUNT, "f".repeat(64)];
 
@@ -27,7 +38,8 @@ const ODD_ACCOUNTS = [NOBODY, moduleAccountOf(custody.id), FEE_ACCOUNT, "f".repe
 export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string> {
   const run = new Run(createStream(seed, "custody run"), STARTS[seed % STARTS.length] as FixtureOptions);
   const { fixture, stream } = run;
-  const drawn = Object.entries(WEIGHTS).flatMap(([name, weight]) => new Array<keyof typeof WEIGHTS>(weight).fill(name as never));
+  const weights = { ...WEIGHTS, ...(fixture.version === custody.version && DEFICIT_WEIGHTS) };
+  const drawn = Object.entries(weights).flatMap(([name, weight]) => new Array<keyof typeof weights>(weight).fill(name as never));
   const { seen } = fixture.chain;
   // No reorganisation reverts this one, so the venue can always pay for a plan.
   fixture.deposit(VENUE, 1_000n * DOLLAR);
@@ -60,6 +72,8 @@ const WEIGHTS = {
   safeguard: 8,
   move: 1,
 } as const;
+
+const DEFICIT_WEIGHTS = { forge: 5, makeGood: 6, takeOver: 3 } as const;
 
 class Run {
   readonly fixture: CustodyFixture;
@@ -179,10 +193,41 @@ class Run {
 
   raise(): void {
     const { fixture } = this;
-    if (fixture.version > 1) return;
+    if (fixture.version === custody.version) return;
     this.repair();
-    fixture.version = custody.version;
+    fixture.version++;
     fixture.plan({});
+  }
+
+  /** A quorum's keys pay a withdrawal that nobody has made. */
+  forge(): void {
+    const { stream, fixture } = this;
+    const { contract, settings } = fixture;
+    const amount = stream.pick([settings.withdrawalMax, BigInt(stream.between(1, 300)) * DOLLAR]);
+    const head = { count: contract.log.length, logHash: contract.hashes.at(-1) as string };
+    const record = { id: idOf(`forged ${stream.uint32()}`), to: addressNamed("thief"), amount, ...head };
+    const signatures = settings.witnesses.map(({ address }) => signatureOf(address, record));
+    if (contract.request(record, signatures) === "ok") contract.pay(record.id);
+  }
+
+  /** Covers, reimbursements and repayments, also by those who cannot afford them. */
+  makeGood(): void {
+    const { stream, fixture } = this;
+    const sender = stream.pick([VENUE, ...CUSTOMERS]);
+    const entries = [1, ...rowsOf(fixture.chain.ledger, custody, "withheld").map(({ entry }) => entry)];
+    stream.pick([
+      () => entries.map((entry) => fixture.send(stream.pick(CUSTOMERS), "reimburse", { entry })),
+      () => fixture.send(sender, "repay", {}),
+      () => fixture.hasDiverged || fixture.cover(stream.pick([0n, 0n, 1n])),
+    ])();
+  }
+
+  /** Stolen keys of plans begin a repair, approve a list that allows any deficit, and try to reopen. */
+  takeOver(): void {
+    const { fixture } = this;
+    fixture.beginRepair();
+    const list = { chainId: NOBODY, progress: fixture.state.progress, deficitMax: 2n ** 100n, unbacked: 0n, openings: [], steps: [] };
+    fixture.apply(list);
   }
 
   move(): void {
@@ -213,7 +258,8 @@ class Run {
   }
 
   repair(): void {
-    if (this.fixture.hasDiverged) this.fixture.repair();
+    const { fixture } = this;
+    if (fixture.hasDiverged || fixture.state.isUnderRepair) fixture.repair();
   }
 
   settle(): void {
@@ -224,6 +270,7 @@ class Run {
     for (const { account } of fixture.settings.witnesses) this.#fund(account);
     this.repair();
     fixture.catchUp();
+    if (fixture.version === custody.version) fixture.cover();
     fixture.relay();
     fixture.check();
     assert(fixture.state.count === contract.log.length && !fixture.hasDiverged, "CU4: the log never stalls");

@@ -31,7 +31,8 @@ function findBooksError(ledger: Ledger): string | undefined {
   const open = rowsOf(ledger, custody, "withdrawals");
   const withdrawals = [...open, ...rowsOf(ledger, custody, "held")];
   const entries = rowsOf(ledger, custody, "entries");
-  const lost = total(entries.map(({ effect, amount }) => (effect === "badAccount" ? amount : 0n)));
+  const withheld = new Map(rowsOf(ledger, custody, "withheld").map(({ entry, amount }) => [entry, amount]));
+  const lost = total(entries.map(({ effect, entry, amount }) => (effect === "badAccount" ? amount - (withheld.get(entry) ?? 0n) : 0n)));
   const { deposited, paid, issued, supply, waiting, unpaid, owed, covered, unbacked } = state;
   const numbers = new Set(withdrawals.map(({ number }) => number));
   const next = withdrawalIdOf(ledger.chainId, state.lastWithdrawal + 1, state.version === 1 ? undefined : state.logHash);
@@ -41,6 +42,8 @@ function findBooksError(ledger: Ledger): string | undefined {
     "nobody but the module has minted (CU5)": supply <= issued,
     "the sums of credits are those of their table (CU4)":
       waiting === total(credits.map((row) => row.waiting)) && owed === total(credits.map((row) => row.owed)),
+    "the withheld sum is that of its table (CU101)": state.withheld === total([...withheld.values()]),
+    "nothing is withheld of an undone entry (CU13)": [...withheld.keys()].every((entry) => entry <= state.count),
     "the unpaid sum is that of the records (CU6)": unpaid === total(withdrawals.map(({ amount }) => amount)),
     "each record has a number of its own (CU6)": numbers.size === withdrawals.length && withdrawals.every(({ id }) => id !== next),
     "no signature outlives its record (CU9)": rowsOf(ledger, custody, "signatures").every(({ number }) => numbers.has(number)),

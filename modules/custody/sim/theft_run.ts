@@ -5,11 +5,10 @@ import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
-import { custody } from "../api.ts";
 import { positivePartOf, smallerOf, uncoveredOf } from "../wire/books.ts";
 import { DOLLAR } from "./chain.ts";
 import { COIN, COIN_PRICE, Exchange, GUARDIAN } from "./exchange.ts";
-import { addressesOf, addressNamed, VENUE, witnessNamed } from "./fixture.ts";
+import { addressesOf, addressNamed, CLAWBACK, VENUE, witnessNamed } from "./fixture.ts";
 import { Actors, BLACKLISTED, HONEST, STAKE, THIEF, THIEVES } from "./theft_actors.ts";
 
 const CAUSES = ["lyingProvider", "reorganisation", "stolenKeys"] as const;
@@ -45,8 +44,8 @@ class Theft {
     this.#cause = CAUSES[seed % CAUSES.length] as TheftOutcome["cause"];
     // A chain that begins in version 1 has the first contract.
     this.#exchange = new Exchange([...HONEST, ...THIEVES], {
-      version: seed % 4 === 0 ? 1 : custody.version,
-      revision: stream.pick(REVISIONS),
+      version: seed % 4 === 0 ? 1 : CLAWBACK.version,
+      revision: Math.min(stream.pick(REVISIONS), CLAWBACK.revision),
     });
     this.#exchange.contract.blacklist.add(BLACKLISTED);
     this.#actors = new Actors(this.#exchange, stream);
@@ -55,7 +54,7 @@ class Theft {
   run(): TheftOutcome {
     const exchange = this.#exchange;
     for (let step = 0; step < 8; step++) this.#actors.honestStep();
-    exchange.version = custody.version;
+    exchange.version = CLAWBACK.version;
     exchange.plan({});
     exchange.catchUp();
     this.#actors.gains.clear();

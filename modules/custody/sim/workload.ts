@@ -75,7 +75,9 @@ class Participants {
       const { approval, linked } = this.#repair;
       const recoveries = linked.flatMap((step) => slotsOf(custody, "recover", step));
       const slots = [...slotsOf(custody, "confirm", approval), ...recoveries, ...slotsOf(custody, "reopen", {})];
-      if (stateOf(ledger)?.isUnderRepair && rowsOf(ledger, custody, "ballots").length >= quorumOf(witnesses.length))
+      const { isUnderRepair, version } = stateOf(ledger) ?? {};
+      if (isUnderRepair && version !== 2) this.#send(venue, { slots: slotsOf(custody, "reopen", {}), nonce: undefined }, atUs);
+      else if (isUnderRepair && rowsOf(ledger, custody, "ballots").length >= quorumOf(witnesses.length))
         this.#send(venue, { slots, nonce: undefined }, atUs);
     });
     this.#repeat((ledger) => this.#evmBlock(ledger, customers));
@@ -125,7 +127,7 @@ class Participants {
     const contract = this.#contractOf(ledger);
     const { approval } = this.#repair;
     const hasVoted = rowsOf(ledger, custody, "ballots").some(({ witness }) => witness === actor.account);
-    if (stateOf(ledger)?.isUnderRepair && !stateOf(ledger)?.isApproved && !hasVoted)
+    if (stateOf(ledger)?.version === 2 && stateOf(ledger)?.isUnderRepair && !stateOf(ledger)?.isApproved && !hasVoted)
       return this.#send(
         actor,
         { slots: slotsOf(custody, "approve", approval), nonce: FREE_NONCE_MIN + approvalSequenceOf(approval.progress) },

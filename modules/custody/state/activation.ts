@@ -10,7 +10,7 @@ import { firstLogHashOf } from "../crypto/hashes.ts";
 import { renewFalseRecords } from "../earlier/version_1.ts";
 import { type LogHead, moveIdOf } from "../wire/log.ts";
 import { addressOf, ENTRIES_KEPT, NOBODY } from "../wire/terms.ts";
-import { type Books, booksOf, type CustodyContext, isVersion1, store } from "./context.ts";
+import { type Books, booksOf, type CustodyContext, isBounded, isVersion1, needsRepair, store } from "./context.ts";
 import { undoEntry } from "./entries.ts";
 import { appliedAt } from "./journal.ts";
 
@@ -35,6 +35,13 @@ export function activate(context: CustodyContext): void {
   if (isMove || isRepair || !bytesEqual(witnesses, parameters.witnesses)) beginRound(context, books);
   store(context, { ...books, token: parameters.token, withdrawalFeeMax: parameters.withdrawalFeeMax });
   tables.terms.put({}, parameters);
+}
+
+/** CU105: a list of version 2 may be half applied, and version 3 could not finish it. */
+export function migrate(context: CustodyContext): void {
+  const books = booksOf(context);
+  if (isBounded(context) && needsRepair(context, books)) throw new TypeError("custody is under repair; reopen it before the raise");
+  store(context, books);
 }
 
 /** Nothing that the witnesses have said so far counts any more. */
@@ -71,7 +78,9 @@ function repair(context: CustodyContext, books: Books, { isMove }: { readonly is
   // Stolen keys can repeat the move's entry just before its plan runs, so a repair may go back to the true one.
   if (head.count < books.movedAt && (isMove || moveEntryAt(context, head.count) === undefined))
     throw new TypeError(`a repair cannot undo the move to this contract, at entry ${books.movedAt}`);
-  const known = head.count === 0 ? emptyHashOf(context) : appliedAt(context, head.count)?.entryHash;
+  const known = knownHashAt(context, books, head.count);
+  if (known === undefined && isBounded(context))
+    throw new TypeError(`entry ${head.count} is no longer kept, so a repair cannot undo all later ones; wind the venue down`);
   if (known !== undefined && known !== head.logHash)
     throw new TypeError(`the log has another hash at ${head.count}; name the last count at which it agrees with the contract`);
   if (isVersion1(context)) renewFalseRecords(tables, head);
@@ -82,6 +91,13 @@ function repair(context: CustodyContext, books: Books, { isMove }: { readonly is
   for (let entry = books.count; entry > Math.max(head.count, books.count - ENTRIES_KEPT); entry--) undoEntry(context, books, entry, head);
   emit.repaired({ repair: parameters.repair, ...head, undone: books.count - head.count });
   Object.assign(books, head, { repairs: parameters.repair });
+}
+
+/** CU103: version 3 knows a hash only if it also keeps all later entries. */
+function knownHashAt(context: CustodyContext, books: Books, count: number): string | undefined {
+  if (isBounded(context) && count === books.count) return books.logHash;
+  if (isBounded(context) && appliedAt(context, count + 1) === undefined) return undefined;
+  return count === 0 ? emptyHashOf(context) : appliedAt(context, count)?.entryHash;
 }
 
 /** CU25: keeps the hash before each entry that is undone. A second plan during a repair adds to those of the first. */

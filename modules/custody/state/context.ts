@@ -5,7 +5,7 @@ import type { IssuingAccess } from "../../../ledger/modules/issuing.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Writable } from "../../../types/writable.ts";
 import type { CustodyControls, CustodyLog, custody } from "../api.ts";
-import { NO_CONTROLS } from "../wire/books.ts";
+import { type BooksAndSupply, NO_CONTROLS, uncoveredOf } from "../wire/books.ts";
 import type { Witness } from "../wire/terms.ts";
 
 export type KernelContext = ModuleContext<typeof custody> & { readonly issuing: IssuingAccess };
@@ -23,11 +23,24 @@ export function booksOf({ tables, chainId }: CustodyContext): Books {
 export function store(context: CustodyContext, books: Books): void {
   context.tables.log.put({}, books);
   if (isVersion1(context)) return;
-  context.tables.controls.put({}, { ...books, isRestricted: books.isUnderRepair || (books.isRestricted && books.owed > 0n) });
+  const isRestricted = isVersion2(context) && (books.isUnderRepair || (books.isRestricted && books.owed > 0n));
+  context.tables.controls.put({}, { ...books, isRestricted });
 }
 
-/** What version 1 does in another way stands in `earlier/`. */
+/** What the versions 1 and 2 do in another way stands in `earlier/`. */
 export const isVersion1 = ({ api }: KernelContext): boolean => api.version === 1;
+export const isVersion2 = ({ api }: KernelContext): boolean => api.version === 2;
+/** From version 3 on, a loss is bounded beforehand, and nothing is taken back. */
+export const isBounded = ({ api }: KernelContext): boolean => api.version >= 3;
+
+export const withSupply = ({ bank, parameters }: CustodyContext, books: Books): BooksAndSupply => ({
+  ...books,
+  supply: bank.supplyOf(parameters.asset),
+});
+
+/** CU100: no record becomes payable while this holds. */
+export const isInDeficit = (context: CustodyContext): boolean =>
+  isBounded(context) && uncoveredOf(withSupply(context, booksOf(context))) > 0n;
 
 /** CU28: a successor chain may have lost withdrawals, so it needs a repair first. */
 export const needsRepair = ({ chainId }: CustodyContext, books: CustodyControls): boolean =>

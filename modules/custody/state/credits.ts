@@ -3,6 +3,7 @@
 import type { AccountId } from "../../../types/ids.ts";
 import { rowsMaxOf } from "../../../types/modules/rows.ts";
 import { custody } from "../api.ts";
+import { NOBODY } from "../wire/terms.ts";
 import type { Books, CustodyContext } from "./context.ts";
 
 export const CREDITS_MAX = rowsMaxOf(custody, custody.tables.credits);
@@ -14,6 +15,8 @@ export function dueTo({ tables }: CustodyContext, account: AccountId): bigint {
   const row = tables.credits.get({ account });
   return row === undefined ? 0n : row.waiting - row.owed;
 }
+
+export const isBadAccount = ({ bank }: CustodyContext, account: AccountId): boolean => account === NOBODY || account === bank.account;
 
 /** Whether `credit` and `setDue` can store what they leave for this account. */
 const hasRoomFor = ({ tables }: CustodyContext, account: AccountId): boolean =>

@@ -8,9 +8,10 @@ import { positivePartOf, smallerOf } from "../wire/books.ts";
 import type { LogEntry, LogHead } from "../wire/log.ts";
 import { AMOUNT_LIMIT, addressOf, NOBODY } from "../wire/terms.ts";
 import { type Books, type CustodyContext, isVersion1 } from "./context.ts";
-import { canCredit, credit, dueTo, setDue } from "./credits.ts";
+import { canCredit, credit, dueTo, isBadAccount, setDue } from "./credits.ts";
 import { appliedAt, forget, keep } from "./journal.ts";
 import { deleteRecord, findRecord, refund } from "./records.ts";
+import { amountToWithhold, undoWithholding, withhold } from "./withholding.ts";
 
 type Effect = AppliedEntry["effect"];
 
@@ -82,7 +83,8 @@ export function undoEntry(context: CustodyContext, books: Books, entry: number, 
   const { sums, alarm } = CONSEQUENCES[effect];
   for (const sum of sums) books[sum] -= amount;
   if (alarm !== undefined) books.alarms--;
-  if (effect === "deposit") setDue(context, books, subject as AccountId, dueTo(context, subject as AccountId) - amount);
+  const credited = amount - undoWithholding(context, books, entry);
+  if (effect === "deposit") setDue(context, books, subject as AccountId, dueTo(context, subject as AccountId) - credited);
   const wasRefunded = effect === "void" || effect === "forgedPayment";
   if (wasRefunded) setDue(context, books, record.account, dueTo(context, record.account) - record.amount);
   if (!wasRefunded && effect !== "payment") return;
@@ -114,13 +116,20 @@ function applyByKind(context: CustodyContext, books: Books, entry: LogEntry): Ou
 }
 
 /** CU2: the amount is what has really arrived in the contract. */
-function applyDeposit(context: CustodyContext, books: Books, { subject, amount }: LogEntry): Outcome {
-  const account = subject as AccountId;
-  if (account === NOBODY || account === context.bank.account) return { effect: "badAccount" };
-  if (!canCredit(context, account)) return { effect: "creditsFull" };
-  const repaid = smallerOf(positivePartOf(-dueTo(context, account)), amount);
+function applyDeposit(context: CustodyContext, books: Books, entry: LogEntry): Outcome {
+  const { amount } = entry;
+  const account = entry.subject as AccountId;
+  const withheld = amountToWithhold(context, books, amount);
+  const alarm = isBadAccount(context, account) ? "badAccount" : canCredit(context, account) ? undefined : "creditsFull";
+  if (alarm !== undefined) {
+    // CU101: a deposit that credits nobody has refilled the bucket too.
+    withhold(context, books, entry, withheld);
+    return { effect: alarm };
+  }
+  const repaid = smallerOf(positivePartOf(-dueTo(context, account)), amount - withheld);
   context.emit.deposited({ account, entry: books.count, amount, repaid });
-  credit(context, books, account, amount);
+  withhold(context, books, entry, withheld);
+  credit(context, books, account, amount - withheld);
   return { effect: "deposit" };
 }
 

@@ -6,19 +6,22 @@ import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { idText, idWords } from "../../../ledger/tables/record_layout.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { custody } from "../api.ts";
+import { admissionOf } from "../earlier/admission.ts";
+import { recover } from "../earlier/clawback.ts";
+import { approve, confirm, freeApproval } from "../earlier/lists.ts";
 import { findParametersError } from "../wire/parameters.ts";
 import { decodeWitnesses } from "../wire/terms.ts";
-import { activate } from "./activation.ts";
-import { admissionOf } from "./admission.ts";
-import { approve, confirm, freeApproval, freeQuote, quoteFee } from "./ballots.ts";
-import { booksOf, type CustodyContext, isVersion1, type KernelContext, store } from "./context.ts";
+import { activate, migrate } from "./activation.ts";
+import { freeQuote, quoteFee } from "./ballots.ts";
+import { booksOf, type CustodyContext, isBounded, isVersion2, type KernelContext, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 import { queriesOf } from "./queries.ts";
-import { cover, reclaim, recover, reopen, repay } from "./recovery.ts";
+import { cover, reclaim, reopen, repay } from "./recovery.ts";
 import { freeReport, report } from "./reports.ts";
 import { freeResume, freeStop, mayStop, resume, stop } from "./stops.ts";
 import { cancel, freeVoid, signVoid } from "./voids.ts";
 import { freeSignature, removeExit, setExit, sign, withdraw } from "./withdrawals.ts";
+import { reimburse } from "./withholding.ts";
 
 export const state: ModuleState = { ...implement(custody, create), issuesAsset: true };
 
@@ -28,13 +31,15 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
   if (error !== undefined) throw new TypeError(error);
   if (parameters.feeAccount === bank.account) throw new TypeError('"feeAccount" must not be the account of the module itself');
   const context: CustodyContext = { ...kernel, witnesses: decodeWitnesses(parameters.witnesses) ?? [] };
+  // CU104: nothing is taken back.
+  const takesNoLists = isBounded(context);
   return {
     // At revision 0 this bounds a report, as its gas does from revision 1 on.
     work: { operation: 8_192, admit: 64 },
     activate: () => activate(context),
-    migrate: () => store(context, booksOf(context)),
-    // The hook costs every operation of the chain some time, so only a plan that names a repair installs it.
-    ...(parameters.repair > 0 && !isVersion1(context) && { admit: admissionOf(context) }),
+    migrate: () => migrate(context),
+    // CU24: the hook costs every operation of the chain some time, so only a plan that names a repair installs it.
+    ...(parameters.repair > 0 && isVersion2(context) && { admit: admissionOf(context) }),
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       sign: decoded(context, "sign", (input) => sign(context, input)),
@@ -49,11 +54,12 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
       resume: decoded(context, "resume", () => resume(context)),
       cover: decoded(context, "cover", ({ amount }) => cover(context, amount)),
       reclaim: decoded(context, "reclaim", () => reclaim(context)),
-      approve: decoded(context, "approve", (input) => approve(context, input)),
-      recover: decoded(context, "recover", (input) => recover(context, input)),
+      approve: decoded(context, "approve", (input) => (takesNoLists ? "noLists" : approve(context, input))),
+      recover: decoded(context, "recover", (input) => (takesNoLists ? "noLists" : recover(context, input))),
       reopen: decoded(context, "reopen", () => reopen(context)),
       repay: decoded(context, "repay", () => repay(context)),
-      confirm: decoded(context, "confirm", (input) => confirm(context, input)),
+      confirm: decoded(context, "confirm", (input) => (takesNoLists ? "noLists" : confirm(context, input))),
+      reimburse: decoded(context, "reimburse", ({ entry }) => reimburse(context, entry)),
     },
     free: {
       report: (input) => freeReport(context, input),
@@ -62,7 +68,7 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
       quoteFee: () => freeQuote(context),
       stop: () => freeStop(context),
       resume: () => freeResume(context),
-      approve: (input) => freeApproval(context, input),
+      approve: (input) => (takesNoLists ? undefined : freeApproval(context, input)),
     },
     urgent: priorityOf(context),
     queries: queriesOf(context),

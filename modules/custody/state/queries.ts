@@ -7,6 +7,7 @@ import { ballotOf } from "./ballots.ts";
 import { booksOf, type CustodyContext, needsRepair, positionOf } from "./context.ts";
 import { signedVoidOf } from "./voids.ts";
 import { signatureAt, withSignatures } from "./withdrawals.ts";
+import { withheldSumOf } from "./withholding.ts";
 
 const PAGE_ROWS = 128;
 
@@ -20,6 +21,11 @@ export function queriesOf(context: CustodyContext): Handlers<typeof custody>["qu
       const { entries } = tables.voids.list({ limit: OPEN_LISTED_MAX + 1, from: { id: from } });
       const voids = entries.slice(0, OPEN_LISTED_MAX).map(({ key }) => signedVoidOf(context, key.id, round));
       return { round, voids, next: entries[OPEN_LISTED_MAX]?.key.id ?? null };
+    },
+    withholdings({ from }) {
+      const { entries } = tables.withheld.list({ limit: OPEN_LISTED_MAX + 1, from: { entry: from } });
+      const deposits = entries.slice(0, OPEN_LISTED_MAX).map(({ key, value }) => ({ ...key, ...value }));
+      return { deposits, next: entries[OPEN_LISTED_MAX]?.key.entry ?? null };
     },
     withdrawal({ id }) {
       const record = tables.withdrawals.get({ id });
@@ -63,6 +69,7 @@ function overviewOf(context: CustodyContext): CustodyState {
     supply: bank.supplyOf(parameters.asset),
     openCount: tables.withdrawals.count,
     heldCount: tables.held.count,
+    withheld: withheldSumOf(context),
     isUnderRepair: needsRepair(context, books),
     feeAsset: bank.feeAsset,
     version: api.version,

@@ -8,11 +8,11 @@ import { withdrawalIdOf } from "../crypto/hashes.ts";
 import { presentFeeOf } from "../wire/books.ts";
 import { addressBytesOf, isAddress, SIGNATURE_BYTES } from "../wire/terms.ts";
 import { signatureSequenceOf } from "../wire/votes.ts";
-import { booksOf, type CustodyContext, isVersion1, needsRepair, positionOf, store } from "./context.ts";
+import { booksOf, type CustodyContext, isInDeficit, isVersion1, needsRepair, positionOf, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 
 type Withdraw = ValuesOf<typeof custody.operations.withdrawWithin>;
-type WithdrawError = "badAddress" | "badAmount" | "underRepair" | "accountOwes" | "feeAboveMax";
+type WithdrawError = "badAddress" | "badAmount" | "underRepair" | "inDeficit" | "accountOwes" | "feeAboveMax";
 export type Sign = ValuesOf<typeof custody.operations.sign>;
 export type SignError = "notWitness" | "badSignature" | "withdrawalNotFound" | "staleRound";
 type SignatureKey = ValuesOf<typeof custody.tables.signatures.key>;
@@ -24,6 +24,7 @@ export function withdraw(context: CustodyContext, { to, amount, feeMax }: Withdr
   if (amount === 0n || amount > parameters.withdrawalMax) return "badAmount";
   const controls = tables.controls.get({});
   if (controls !== undefined && needsRepair(context, controls)) return "underRepair";
+  if (isInDeficit(context)) return "inDeficit";
   if (!isVersion1(context) && dueTo(context, sender.id) < 0n) return "accountOwes";
   const fee = presentFeeOf(parameters, controls?.quotedFee ?? 0n);
   if (fee > feeMax) return "feeAboveMax";

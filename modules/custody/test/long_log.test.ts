@@ -7,7 +7,7 @@ import { operation } from "../../../simulator/workload/sending.ts";
 import { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
-import { addressNamed } from "../sim/fixture.ts";
+import { addressNamed, CLAWBACK } from "../sim/fixture.ts";
 import { deficitOf } from "../wire/books.ts";
 import { encodeEntries, ZERO_ADDRESS } from "../wire/log.ts";
 import { ENTRIES_KEPT, ENTRY_KEPT_MS_MIN, REPORT_ENTRIES_MAX } from "../wire/terms.ts";
@@ -30,7 +30,7 @@ function flood({ chain, state }, entry, until) {
 }
 
 t.test("CU13: the kept entries are bounded, and one plan undoes them all", async (t) => {
-  const fixture = fundedFixture({ settings: { witnesses: [W1] }, isModelled: false });
+  const fixture = fundedFixture({ ...CLAWBACK, settings: { witnesses: [W1] }, isModelled: false });
   const { chain, contract } = fixture;
   chain.send(ANN, [operation("openAccount", WITNESS_ACCOUNT), operation("transfer", { ...WITNESS_ACCOUNT, amount: DOLLAR })]);
   const before = chain.ledgerAt(chain.ledger.height);
@@ -53,7 +53,7 @@ t.test("CU13: the kept entries are bounded, and one plan undoes them all", async
 
 t.test("CU13: no list is drafted over a false payment or cover that was too old to undo", async (t) => {
   for (const kind of ["payment", "cover"]) {
-    const fixture = fundedFixture({ settings: { witnesses: [W1] }, isModelled: false });
+    const fixture = fundedFixture({ ...CLAWBACK, settings: { witnesses: [W1] }, isModelled: false });
     const { chain, contract } = fixture;
     fixture.withdraw(ANN, DOLLAR);
     const before = chain.ledgerAt(chain.ledger.height);

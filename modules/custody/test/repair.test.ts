@@ -14,7 +14,7 @@ import { draftWindDown } from "../commands/wind_down/draft.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
 import { COIN, COIN_PRICE, Exchange, FAIR_PRICE, GUARDIAN, PERPETUAL, SPOT } from "../sim/exchange.ts";
-import { addressNamed, VENUE, witnessNamed } from "../sim/fixture.ts";
+import { addressNamed, CLAWBACK, VENUE, witnessNamed } from "../sim/fixture.ts";
 import { THIEF, THIEVES } from "../sim/theft_actors.ts";
 import { uncoveredOf } from "../wire/books.ts";
 import { NOBODY } from "../wire/terms.ts";
@@ -31,7 +31,7 @@ const stepOf = (action, account, more) => ({ action, account, fund: 0, amount: 0
 
 t.test("CU23, CU26: a false billion pays the thief nothing, also on the first contract, and an honest withdrawal only waits", async (t) => {
   for (const contractVersion of [1, 2]) {
-    const fixture = fundedFixture({ contractVersion });
+    const fixture = fundedFixture({ ...CLAWBACK, contractVersion });
     fixture.mislead([depositOf(THIEF, BILLION)]);
     fixture.withdraw(THIEF, 200n * DOLLAR);
     fixture.withdraw(ANN, 90n * DOLLAR);
@@ -49,7 +49,7 @@ t.test("CU23, CU26: a false billion pays the thief nothing, also on the first co
 });
 
 t.test("CU13, CU24: a reverted deposit that is included again charges nobody, and all held records are released", async (t) => {
-  const fixture = fundedFixture({ settings: { withdrawalFee: 0n } });
+  const fixture = fundedFixture({ ...CLAWBACK, settings: { withdrawalFee: 0n } });
   fixture.deposit(BOB, 50n * DOLLAR);
   for (let count = 0; count < 33; count++) fixture.withdraw(BOB, DOLLAR);
   fixture.contract.reorganise(2);
@@ -64,7 +64,7 @@ t.test("CU13, CU24: a reverted deposit that is included again charges nobody, an
 });
 
 t.test("CU27: the manual's example: a fair seller keeps its dollars, and the coins go to the venue", async (t) => {
-  const exchange = new Exchange([ANN, BOB, THIEF, ACCOMPLICE]);
+  const exchange = new Exchange([ANN, BOB, THIEF, ACCOMPLICE], CLAWBACK);
   const everybody = [THIEF, ACCOMPLICE, ANN, BOB];
   exchange.withdraw(THIEF, 998n * DOLLAR);
   exchange.gather(THIEF);
@@ -96,7 +96,7 @@ t.test("CU27: the manual's example: a fair seller keeps its dollars, and the coi
 });
 
 t.test("CU27, CU29: false money that is free in a margin account is collected, and costs the venue nothing", async (t) => {
-  const exchange = new Exchange([THIEF]);
+  const exchange = new Exchange([THIEF], CLAWBACK);
   exchange.mislead([depositOf(THIEF, 50_000n * DOLLAR)]);
   exchange.fund(THIEF, PERPETUAL, 50_000n * DOLLAR);
   exchange.beginRepair();
@@ -106,7 +106,7 @@ t.test("CU27, CU29: false money that is free in a margin account is collected, a
 });
 
 t.test("CU6, CU24: money in a position stays held: neither the debtor nor its agent moves it until the debt is repaid", async (t) => {
-  const exchange = new Exchange([ANN, THIEF, ACCOMPLICE]);
+  const exchange = new Exchange([ANN, THIEF, ACCOMPLICE], CLAWBACK);
   const bid = { market: PERPETUAL, side: "buy", mode: "postOnly", size: 100, price: FAIR_PRICE - 100 };
   exchange.deposit(ANN, 100_000n * DOLLAR);
   exchange.fund(ANN, PERPETUAL, 50_000n * DOLLAR);
@@ -144,7 +144,7 @@ t.test("CU6, CU24: money in a position stays held: neither the debtor nor its ag
 });
 
 t.test("CU25, MK79: only the next step of a list of a quorum and the venue runs, and only during a repair", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture(CLAWBACK);
   const steps = [stepOf("charge", ANN, { amount: DOLLAR }), stepOf("charge", ANN, { amount: 2n * DOLLAR })];
   const listNow = () => ({ progress: fixture.state.progress, deficitMax: 0n, unbacked: 0n, openings: [], steps });
   const [first, second] = linkSteps(listNow()).linked;
@@ -171,7 +171,7 @@ t.test("CU25, MK79: only the next step of a list of a quorum and the venue runs,
 });
 
 t.test("CU25: after a repair that went too far back, no list refunds a record that the contract can still pay", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture(CLAWBACK);
   fixture.withdraw(ANN, 90n * DOLLAR);
   const [{ id }] = fixture.open;
   fixture.plan({ repair: { number: 1, count: 1, logHash: fixture.contract.hashes[1] } });
@@ -181,7 +181,7 @@ t.test("CU25: after a repair that went too far back, no list refunds a record th
 });
 
 t.test("CU24, CU27: a plan cannot drop the restriction, and false money that the thief has destroyed needs no cover", async (t) => {
-  const fixture = fundedFixture({ isModelled: false });
+  const fixture = fundedFixture({ ...CLAWBACK, isModelled: false });
   fixture.mislead([depositOf(THIEF, BILLION)]);
   fixture.chain.send(THIEF, [operation("transfer", { account: moduleAccountOf(custody.id), asset: FEE_ASSET, amount: BILLION / 2n })]);
   fixture.beginRepair();
@@ -191,7 +191,7 @@ t.test("CU24, CU27: a plan cannot drop the restriction, and false money that the
 });
 
 t.test("CU28: a successor chain pays a lost withdrawal no second time, even if its money is passed on", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture(CLAWBACK);
   const { chain } = fixture;
   for (const account of [THIEF, ACCOMPLICE]) fixture.deposit(account, 100n * DOLLAR);
   const succession = chain.succession();
@@ -211,7 +211,7 @@ t.test("CU28: a successor chain pays a lost withdrawal no second time, even if i
 });
 
 t.test("CU25: no record is refunded while the thief can still make its false deposits true, and have it paid", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture(CLAWBACK);
   const address = addressNamed("thief");
   const entry = { ...depositOf(THIEF, 50n * DOLLAR), address };
   fixture.mislead([entry, entry]);
@@ -237,7 +237,7 @@ t.test("CU27: false money in opposite positions is allowed as no deficit, and is
   const input = { market: PERPETUAL };
   const announced = slotsOf(venue, "announce", announcementOf(margin, "settleContract", input));
   for (const settle of [slotsOf(margin, "settleContract", input), announced]) {
-    const exchange = new Exchange([THIEF, ACCOMPLICE]);
+    const exchange = new Exchange([THIEF, ACCOMPLICE], CLAWBACK);
     exchange.mislead([THIEF, ACCOMPLICE].map((account) => depositOf(account, 5_000n * DOLLAR)));
     for (const account of [THIEF, ACCOMPLICE]) exchange.fund(account, PERPETUAL, 5_000n * DOLLAR);
     t.ok(exchange.trade({ market: PERPETUAL, buyer: THIEF, seller: ACCOMPLICE, size: 45_000, price: FAIR_PRICE }));
@@ -254,7 +254,7 @@ t.test("CU27: false money in opposite positions is allowed as no deficit, and is
 });
 
 t.test("CU72: a wind-down during a repair needs a height, since the last state has false money", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture(CLAWBACK);
   fixture.mislead([depositOf(THIEF, BILLION)]);
   fixture.beginRepair();
   const evm = { request: () => Promise.reject(new Error("the contract was asked")) };
@@ -263,7 +263,7 @@ t.test("CU72: a wind-down during a repair needs a height, since the last state h
 });
 
 t.test("X330, X331: withdrawal fees follow the venue's fee account, and nobody else becomes the issuer", async (t) => {
-  const exchange = new Exchange([ANN, BOB, THIEF]);
+  const exchange = new Exchange([ANN, BOB, THIEF], CLAWBACK);
   const { chain } = exchange;
   t.equal(chain.send(VENUE, slotsOf(venue, "setIssuer", { asset: FEE_ASSET, issuer: THIEF })), "issuerFixed");
   for (const account of [ANN, BOB]) {

@@ -7,7 +7,7 @@ import { operation } from "../../../simulator/workload/sending.ts";
 import { custody } from "../api.ts";
 import { logHashesOf, withdrawalIdOf } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
-import { addressNamed } from "../sim/fixture.ts";
+import { addressNamed, CLAWBACK } from "../sim/fixture.ts";
 import { THIEF, THIEVES } from "../sim/theft_actors.ts";
 import { uncoveredOf } from "../wire/books.ts";
 import { ZERO_ADDRESS } from "../wire/log.ts";
@@ -28,7 +28,7 @@ const withdrawal = (amount) => slotsOf(custody, "withdraw", { to: addressBytesOf
 
 /** The thieves have deposited 1,020 dollars. */
 function thievesFixture(options = {}) {
-  const fixture = fundedFixture({ settings: { withdrawalFee: 0n }, ...options });
+  const fixture = fundedFixture({ ...CLAWBACK, settings: { withdrawalFee: 0n }, ...options });
   fixture.deposit(THIEF, STAKE + 10n * DOLLAR);
   fixture.deposit(ACCOMPLICE, 10n * DOLLAR);
   return fixture;

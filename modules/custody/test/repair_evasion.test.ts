@@ -19,7 +19,7 @@ import { BLANK_STEP } from "../commands/earlier/collection.ts";
 import { burnsOf } from "../commands/earlier/unowned.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
 import { COIN, COIN_PRICE, COINS, Exchange, FAIR_PRICE, PERPETUAL, SPOT } from "../sim/exchange.ts";
-import { VENUE } from "../sim/fixture.ts";
+import { CLAWBACK, VENUE } from "../sim/fixture.ts";
 import { THIEF } from "../sim/theft_actors.ts";
 import { uncoveredOf } from "../wire/books.ts";
 import { ANN, BOB, depositOf, fundedFixture } from "./support.ts";
@@ -33,7 +33,7 @@ const dollars = (units) => Math.round(Number(units) / 1e6);
 
 /** A repair has begun. Of 3,000 false dollars, the thief has 900 in coins and the rest in subaccounts, all behind a daily limit of 0. */
 function guardedTheft() {
-  const exchange = new Exchange([ANN, BOB, THIEF], { hasGuards: true });
+  const exchange = new Exchange([ANN, BOB, THIEF], { ...CLAWBACK, hasGuards: true });
   exchange.gather(THIEF);
   exchange.transfer(THIEF, BOB, exchange.chain.balanceOf(THIEF) - DOLLAR / 10n);
   exchange.inMarkets(THIEF, { type: "deposit", subaccount: SPOT, asset: COIN, grains: Number(COINS) });
@@ -65,7 +65,7 @@ t.test("CU24, CU25: coins that are not handed over pay no debt, and the debtor's
 });
 
 t.test("CU27: false millions in a fund and in accounts without a key are burnt, and the fund keeps its own money", async (t) => {
-  const exchange = new Exchange([ANN, THIEF]);
+  const exchange = new Exchange([ANN, THIEF], CLAWBACK);
   const { chain } = exchange;
   const give = (from, amount) => chain.send(from, slotsOf(margin, "giveToFund", { market: PERPETUAL, grains: Number(amount) }));
   give(ANN, 400n * DOLLAR);
@@ -96,7 +96,7 @@ t.test("CU27: false millions in a fund and in accounts without a key are burnt, 
 });
 
 t.test("CU25, MK51: a burn takes nothing from a customer or an empty fund, and the audit notices one beyond a surplus", async (t) => {
-  const exchange = new Exchange([ANN]);
+  const exchange = new Exchange([ANN], CLAWBACK);
   exchange.mislead([depositOf(THIEF, MILLION)]);
   exchange.beginRepair();
   const [{ fund }] = query(exchange.chain.ledger, margin, "contracts", {}).contracts;
@@ -108,7 +108,7 @@ t.test("CU25, MK51: a burn takes nothing from a customer or an empty fund, and t
 });
 
 t.test("CU27: what the venue has covered on this chain forgives no debt in the next list", async (t) => {
-  const exchange = new Exchange([ANN]);
+  const exchange = new Exchange([ANN], CLAWBACK);
   exchange.deposit(VENUE, 1_000n * DOLLAR);
   exchange.mislead([depositOf(THIEF, 1_001n * DOLLAR)]);
   exchange.inMarkets(THIEF, { type: "subaccountOpen", subaccount: PERPETUAL });
@@ -127,7 +127,7 @@ t.test("CU27: what the venue has covered on this chain forgives no debt in the n
 t.test("CU24: a debtor stakes no money on a dispute, and others still can", async (t) => {
   const planned = plannedModuleOf(rollups, { bondMin: DOLLAR, periodMsMin: 60_000, recordFee: 1n, gasFee: 1n });
   const host = plannedModuleOf(programs, { deposit: 1n, byteDeposit: 1n, cellDeposit: 1n, isOpen: true, deployers: new Uint8Array(0) });
-  const fixture = fundedFixture({ states: [programsState, rollupsState], others: [host, planned] });
+  const fixture = fundedFixture({ ...CLAWBACK, states: [programsState, rollupsState], others: [host, planned] });
   fixture.mislead([depositOf(THIEF, MILLION)]);
   fixture.beginRepair();
   const dispute = (account) => fixture.chain.send(account, slotsOf(rollups, "dispute", { rollup: 1, claim: 1, step: 1, root: ANN }));
@@ -136,7 +136,7 @@ t.test("CU24: a debtor stakes no money on a dispute, and others still can", asyn
 
 t.test("CU27: coins that a thief has bought and put into a channel are at risk, so withdrawals do not reopen on them", async (t) => {
   const others = [plannedModuleOf(channels, { deposit: 50n, periodMsMin: 10_000 })];
-  const exchange = new Exchange([ANN, BOB, THIEF], { states: [channelsState], others });
+  const exchange = new Exchange([ANN, BOB, THIEF], { ...CLAWBACK, states: [channelsState], others });
   const { chain } = exchange;
   exchange.gather(THIEF);
   exchange.transfer(THIEF, BOB, chain.balanceOf(THIEF) - DOLLAR / 10n);

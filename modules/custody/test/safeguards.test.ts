@@ -52,7 +52,7 @@ t.test("CU16: a withdrawal that the token refuses is refunded by its void's entr
 });
 
 t.test("CU13, CU16: a void that is reverted and then paid leaves the account paid once", async (t) => {
-  const fixture = fundedFixture();
+  const fixture = fundedFixture({ version: 2 });
   fixture.withdraw(ANN, 40n * DOLLAR);
   fixture.send(ANN, "cancel", fixture.open[0]);
   fixture.sign();
@@ -198,7 +198,7 @@ t.test("CU20: only the contract to which the funds have moved can follow, and no
 
 for (const contractVersion of [1, 2])
   t.test(`CU20: a repair undoes a false copy of the move from contract ${contractVersion}, which a plan has followed`, async (t) => {
-    const fixture = fundedFixture({ contractVersion });
+    const fixture = fundedFixture({ version: 2, contractVersion });
     const next = { ...SETTINGS, contract: addressNamed("second") };
     fixture.withdraw(ANN, 40n * DOLLAR);
     fixture.contract = fixture.contract.moveTo(next, addressesOf(SETTINGS.witnesses));

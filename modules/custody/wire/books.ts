@@ -1,8 +1,10 @@
 /** What the module and its clients both derive from the rows `log` and `controls`. */
 
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
-import { type CustodyControls, type CustodyLog, type CustodyParameters, type CustodyState, custody } from "../api.ts";
+import { type CustodyControls, type CustodyLog, type CustodyParameters, custody } from "../api.ts";
 import { NOBODY } from "./terms.ts";
+
+export type BooksAndSupply = CustodyLog & CustodyControls & { readonly supply: bigint };
 
 const { value: layout } = custody.tables.controls;
 /** Every field is zero. */
@@ -24,7 +26,15 @@ export const deficitOf = ({
 }: CustodyLog & CustodyControls): bigint => owed + unmatched + unbacked + forgiven - charged + reclaimed - covered - burnt;
 
 /** The deficit, less the money that was transferred to the module's account, which nobody can withdraw. */
-export const uncoveredOf = (state: CustodyState): bigint => positivePartOf(deficitOf(state) - (state.issued - state.supply));
+export const uncoveredOf = (state: BooksAndSupply): bigint => positivePartOf(deficitOf(state) - (state.issued - state.supply));
+
+/** CU101: what forged payments have taken, and nobody has replaced. The debts of a repair do not count: their deposits may return. */
+export const missingOf = (state: BooksAndSupply): bigint =>
+  smallerOf(state.unmatched, positivePartOf(uncoveredOf(state) - (state.isUnderRepair ? state.owed : 0n)));
+
+/** CU101: the part of a deposit that replaces missing money. `limit` is the contract's daily limit. */
+export const withheldOf = (amount: bigint, { missing, limit }: Readonly<Record<"missing" | "limit", bigint>>): bigint =>
+  smallerOf(amount, positivePartOf(missing - limit));
 
 export const isStopped = ({ stoppingGuardian, stoppingWitnesses }: CustodyControls): boolean =>
   stoppingGuardian !== NOBODY || stoppingWitnesses !== 0;

@@ -59,7 +59,7 @@ export const controls = {
   ...moreTerms,
   /** CU19: the median of the witnesses' quotes. */
   quotedFee: t.u128,
-  /** CU22: the sums that make the deficit, with `owed` and `unmatched`. `covered` came by the log, and `burnt` by `cover`. */
+  /** CU22: the sums that make the deficit, with `owed` and `unmatched`. `covered` came by the log, and `burnt` was burnt here. */
   covered: t.u128,
   burnt: t.u128,
   reclaimed: t.u128,
@@ -121,3 +121,6 @@ export const applied = {
   appliedAtMs: t.u64,
   ...withdrawal,
 };
+
+/** CU101: `from` has sent the deposit. It is empty with the first contract, which logs no sender. */
+export const withheld = { account: t.account, amount: t.u128, from: address, timeMs: t.u64 };

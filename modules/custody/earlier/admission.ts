@@ -1,4 +1,4 @@
-/** CU24: which operations of the chain run while false money is on it. A thief that could move money would outrun every list. */
+/** Version 2, frozen. CU24: which operations of the chain run while false money is on it. */
 
 import { compareAmounts } from "../../../ledger/bank/amounts.ts";
 import type { PendingOperation } from "../../../ledger/modules/interface.ts";
@@ -6,8 +6,8 @@ import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { type CustodyControls, type CustodyLog, custody } from "../api.ts";
+import type { CustodyContext } from "../state/context.ts";
 import { deficitOf, isReserved } from "../wire/books.ts";
-import type { CustodyContext } from "./context.ts";
 
 const NO_KEY = new Uint32Array(0);
 const LOG = custody.tables.log.value;
@@ -15,6 +15,8 @@ const CONTROLS = custody.tables.controls.value;
 const CREDIT = custody.tables.credits.value;
 /** They bring a debtor's money to its balance, from which it can repay. */
 const WITHDRAWALS = ["margin.withdraw", "lending.redeem"];
+/** CU106: any operation of a module may be somebody's defence, and these are none. */
+const PAYMENTS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
 
 /** Every operation of the chain runs this hook, and a debt may stay for ever. So it reads words: decoding the rows takes longer than
  *  an operation's gas pays for. */
@@ -24,6 +26,7 @@ export function admissionOf(context: CustodyContext): (operation: PendingOperati
   const isDebtor = debtorTestOf(context);
   return (operation) => {
     const { kind, module } = operation;
+    if (context.changes.repairsSpareModules && !PAYMENTS.includes(kind)) return true;
     if (!isFlagSet(context, CONTROLS.offsets.isRestricted) || issuing.isRunningAs) return true;
     if (module === custody.id || module === venue.id || kind === OPERATION_KINDS.openAccount) return true;
     const { name, isUrgent } = issuing.describe(operation);
