@@ -215,6 +215,11 @@ export const CHANGES = {
     modules: ["options"],
     without: "A restarted node can count slightly more or less work for portfolios, and then diverges in a block at its limit of work.",
   },
+  holdsWaitForPrices: {
+    revision: 3,
+    modules: ["hidden"],
+    without: "While an index waits or is missing, a hidden pool can be wound up at the old price, which cuts its losers' losses.",
+  },
   netBankruptcy: {
     revision: 3,
     modules: ["margin"],

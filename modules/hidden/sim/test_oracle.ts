@@ -2,6 +2,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { readRun } from "../../../simulator/modules/model_runs.ts";
+import { query as queryOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
@@ -10,6 +11,8 @@ import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { decodePayload } from "../../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
+import { venue } from "../../../types/venue/venue.ts";
+import { margin } from "../../margin/api.ts";
 import { hidden } from "../api.ts";
 import { amountPoint, commit } from "../crypto/commitments.ts";
 import { PlainBudget } from "./budget.ts";
@@ -70,6 +73,7 @@ export class HiddenTestOracle implements TestOracle {
     const viewOf = (pool: number): PoolView =>
       views.get(pool) ?? (views.set(pool, query(this.#ledger, "poolOf", { pool }) as PoolView).get(pool) as PoolView);
     for (const [pool, plain] of this.#pools) plain.followValue(tables.pools.get({ pool }), disputeTimeOf(tables.clock));
+    this.#checkWindUpsBegun(tables, { result, inputs });
     this.#followHolds(tables);
     const hasSlowTakeovers = this.#ledger.query("changesAt", block.height).slowTakeovers;
     const sharing = tables.keys.get({ id: 0 })?.sharing;
@@ -97,6 +101,19 @@ export class HiddenTestOracle implements TestOracle {
     }
     this.#checkRequests(tables);
     if (views.size > 0) this.#checkFunds(tables);
+  }
+
+  /** HO45: without a live contract, only the venue begins a wind-up. Call it before `#followHolds`. */
+  #checkWindUpsBegun({ live }: Tables, { result, inputs }: { result: ExecutionResult; inputs: ReadonlyMap<unknown, Values> }): void {
+    for (const [pool, plain] of this.#pools) {
+      const row = live.get({ pool });
+      if (row?.isWindingUp !== true || plain.hold?.isWindingUp === true) continue;
+      if (!this.#ledger.query("changesAt", this.#ledger.height).holdsWaitForPrices) continue;
+      const status = queryOf(this.#ledger, margin, "contracts", {})?.contracts.find(({ market }) => market === row.market)?.status;
+      const isRetiring = (input: Values): boolean => input.pool === pool && Object.keys(input).length === 1;
+      const hasVenueActed = [...inputs.values()].some(isRetiring) || result.moduleEvents?.some(({ module }) => module === venue.id);
+      check(hasVenueActed === true || (status !== "stale" && status !== "grace"), "HO45: a wind-up begins at an old price");
+    }
   }
 
   /** A pool that retires in this block has lost its row, so the model keeps the last one. */

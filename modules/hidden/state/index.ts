@@ -1,7 +1,7 @@
 /** The handlers of the hidden module (../SPEC.md). They compute on public points only, and never learn an amount that is not opened. */
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
-import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
+import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { hidden } from "../api.ts";
 import { keepLivePools } from "../earlier/migration.ts";
 import { parsePoolList } from "../wire/pool_list.ts";
@@ -66,14 +66,16 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
     },
     beginBlock({ timeMs }) {
       const isNewSecond = Math.floor(timeMs / 1_000) !== Math.floor((tables.clock.get({})?.timeMs ?? 0) / 1_000);
+      const lastMs = disputeTimeOf(tables.clock);
       advanceDisputeTime(tables.clock, timeMs);
+      const stepMs = disputeTimeOf(tables.clock) - lastMs;
       const sharing = context.keySharing();
       if (sharing !== undefined && noteSharing(context, sharing))
         for (const { pool } of livePoolsOf(context)) retire(context, pool, "keyReplaced");
       openListedPools(context, listed);
       for (const { pool } of livePoolsOf(context)) {
         const record = entryOf(tables.pools, { pool });
-        if (record.kind === "margin") advanceValue(context, pool, record, { isNewSecond });
+        if (record.kind === "margin") advanceValue(context, pool, record, { isNewSecond, stepMs });
       }
     },
     endBlock() {

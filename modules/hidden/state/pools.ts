@@ -99,8 +99,22 @@ export function openPool(context: HiddenContext, input: ListedPool): Outcome {
 export function retirePool(context: HiddenContext, { pool }: HiddenInput<"retirePool">): Outcome {
   if (!context.venue.isApproved()) return "notVenue";
   if (!context.tables.live.has({ pool })) return context.tables.pools.has({ pool }) ? "poolRetired" : "poolNotFound";
-  retire(context, pool, "venue");
+  retireUnlessHeld(context, pool, "venue");
   return "ok";
+}
+
+/** HO45: a held pool begins its wind-up instead, since its period may stand still. Retiring it at v would let its holder keep the gap. */
+function retireUnlessHeld(context: HiddenContext, number: number, reason: Reason): void {
+  const hold = holdOf(context, number);
+  if (hold === undefined || hold.isWindingUp || !context.changes.holdsWaitForPrices) retire(context, number, reason);
+  else putHold(context, number, { target: hold.target, isOver: true });
+}
+
+/** HO34: `target` is 0 unless v is held. HO36: the wind-up begins once the period is over. */
+function putHold(context: HiddenContext, pool: number, { target, isOver }: { readonly target: number; readonly isOver: boolean }): void {
+  const { tables } = context;
+  const windUp = isOver && { isWindingUp: true, sinceMs: disputeTimeOf(tables.clock), lastRequest: countersOf(context).requests };
+  tables.live.put({ pool }, { ...entryOf(tables.live, { pool }), ...NOT_HELD, target, ...windUp });
 }
 
 /** HO8, PM5: from here on the pool only pays out. */
@@ -119,19 +133,22 @@ export function retire(context: HiddenContext, number: number, reason: Reason): 
   payVenue(context, number);
 }
 
-/** At the start of each block, after margin has moved its marks. */
+/** At the start of each block, after margin has moved its marks. `stepMs` is the dispute time since the last block. */
 export function advanceValue(
   context: HiddenContext,
   number: number,
-  before: PoolRecord,
-  { isNewSecond }: { readonly isNewSecond: boolean },
+  stored: PoolRecord,
+  { isNewSecond, stepMs }: { readonly isNewSecond: boolean; readonly stepMs: number },
 ): void {
   const { tables, parameters, work } = context;
   const hold = holdOf(context, number);
-  if (hold?.isWindingUp === true) return advanceWindUp(context, number, { pool: before, hold });
+  if (hold?.isWindingUp === true) return advanceWindUp(context, number, { pool: stored, hold });
+  // HO45: nobody can take over without an index (HO40), so that time is no part of the period.
+  const needsIndex = hold !== undefined && context.changes.holdsWaitForPrices;
+  const before = needsIndex && !stored.hasIndex ? { ...stored, heldSinceMs: stored.heldSinceMs + stepMs } : stored;
   // HO14: a pool that waits is paused, so nobody deals or withdraws at an old v.
   const wait = (): void => tables.pools.put({ pool: number }, { ...before, hasIndex: false });
-  const loseValue = (): void => (work.canStep ? retire(context, number, "noValue") : wait());
+  const loseValue = (): void => (work.canStep ? retireUnlessHeld(context, number, "noValue") : wait());
   const mark = markOf(context, before.market);
   if (mark === undefined) return loseValue();
   const lotValue = before.lots * mark.lotValue;
@@ -155,12 +172,9 @@ export function advanceValue(
   const isReleased = before.isHeld && value !== before.value;
   const graceUntilMs = isReleased ? nowMs + GRACE_MS : nowMs < before.graceUntilMs ? before.graceUntilMs : 0;
   tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs, graceUntilMs });
-  const isOver = isHeld && !isKept && nowMs - heldSinceMs >= parameters.patienceMs;
+  const isOver = isHeld && !isKept && (mark.hasIndex || !needsIndex) && nowMs - heldSinceMs >= parameters.patienceMs;
   if (isOver && isFirstVersion(context)) return retire(context, number, "heldAtEdge");
-  if (!isFirstVersion(context) && (isHeld || hold !== undefined)) {
-    const windUp = isOver && { isWindingUp: true, sinceMs: nowMs, lastRequest: countersOf(context).requests };
-    tables.live.put({ pool: number }, { ...entryOf(tables.live, { pool: number }), ...NOT_HELD, target: isHeld ? target : 0, ...windUp });
-  }
+  if (!isFirstVersion(context) && (isHeld || hold !== undefined)) putHold(context, number, { target: isHeld ? target : 0, isOver });
   if (isOver || graceUntilMs > 0) return;
   for (const { key, value: band } of bands) {
     if (band.request === 0 && isNearEdge(edgesOf(band), valuation, PERCENT.lapse)) lapse(context, key, { band, value });

@@ -135,7 +135,8 @@ export const FIRST_VERSION = {
     /** The holders of that sharing, by their Ed25519 keys. */
     holders: { key: { validator: t.account }, value: { index: t.u16, shareKey: point }, depth: 9, ordered: true },
     /** `sizeDue` and `cashDue` wait for the venue's account. `fundingBase` is 2^52 more than the contract's funding sum when the pool
-     *  opened. `heldSinceMs` is dispute time, and so is `graceUntilMs`, which is 0 outside a grace period (PM3). */
+     *  opened. `heldSinceMs` is the dispute time from which a hold's period counts (HO45). `graceUntilMs` is dispute time too, and 0
+     *  outside a grace period (PM3). */
     pools: {
       key: { pool: t.u32 },
       value: {
