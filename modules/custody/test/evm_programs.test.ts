@@ -183,7 +183,7 @@ t.test("CU8, CU13: a credited deposit that anvil reverts pays nothing until the 
   t.same([await venue.wallet.balanceOf(TO), venue.chain.balanceOf(BOB) > 29n * USD, await verdictOf(venue)], [70n * USD, true, AGREED]);
 });
 
-t.test("CU11: a watcher lets true requests pass, and pauses a forged one after half the delay", { skip }, async (t) => {
+t.test("CU11: a watcher lets true requests pass, and pauses as soon as a forgery is proven", { skip }, async (t) => {
   const forgeries = {
     "a new id": { id: ANN },
     "another recipient": { to: OTHER },
@@ -202,9 +202,9 @@ t.test("CU11: a watcher lets true requests pass, and pauses a forged one after h
     for (const call of [ownerCalls.pause(), ownerCalls.resume()]) await venue.send(venue.owner, call);
     const forged = { ...record, ...(name === "an older log" ? { count: 0, logHash: firstLogHashOf(venue.deployment) } : change) };
     await venue.request(forged);
-    await venue.advance(TERMS.payDelayMs / 2 - 1_000);
+    await venue.advance(TERMS.payDelayMs / 4 - 60_000);
     t.same([await isPaused(), readings.unmatched_requests], [false, 1]);
-    await venue.advance(1_000);
+    await venue.advance(61_000);
     t.equal(await isPaused(), true, name);
     await venue.advance(TERMS.payDelayMs);
     t.equal(await venue.send(venue.relayer, payCall(forged.id)), "IsPaused");

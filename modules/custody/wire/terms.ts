@@ -41,6 +41,11 @@ export interface Witness {
 /** More than two thirds. */
 export const quorumOf = (witnesses: number): number => Math.floor((2 * witnesses) / 3) + 1;
 
+/** CU112: with so many witnesses elsewhere, the `hosted` ones on the validators' hosts are no quorum. */
+export const independentWitnessesMinOf = (hosted: number): number => Math.ceil(hosted / 2);
+/** The most witnesses on the validators' hosts for which the list has room beside those. */
+export const HOSTED_WITNESSES_MAX = Math.floor((2 * WITNESSES_MAX) / 3);
+
 export const addressOf = (bytes: Uint8Array): EvmAddress => `0x${toHex(bytes)}`;
 export const addressBytesOf = (address: EvmAddress): Uint8Array => fromHex(address.slice(2).toLowerCase());
 /** Whether the bytes are an address other than zero. */

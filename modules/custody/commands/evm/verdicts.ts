@@ -2,14 +2,13 @@
 
 import type { ContractReader, ContractSummary, PendingRequest } from "../../client/contract.ts";
 import type { CustodyClient } from "../../client/index.ts";
+import { provableFromMsOf, type Suspect } from "../../wire/pausing.ts";
 import { isRequestOf, isSameWithdrawal } from "./relayer.ts";
 import { eachOf } from "./service.ts";
 
-export interface Watched {
+export interface Watched extends Suspect {
   readonly request: PendingRequest;
-  /** When this process first saw it. */
-  readonly sinceMs: number;
-  verdict: "unknown" | "genuine" | "forged";
+  verdict: Suspect["verdict"];
 }
 
 interface Sources {
@@ -40,8 +39,7 @@ export function proveAll(watched: readonly Watched[], { custody, reader, summary
   return eachOf(watched, signal, async (each) => {
     const { request } = each;
     const { value: record, timeMs } = await custody.proveWithdrawal(request.id, { signal });
-    // A state from before the request may lack a true record. A quarter of the delay allows for the clocks of the two chains.
-    const isRecent = timeMs + aheadMs >= request.payableAtMs - payDelayMs + payDelayMs / 4;
+    const isRecent = timeMs + aheadMs >= provableFromMsOf(request, payDelayMs);
     if (record !== undefined && (await isRequestOf(record, request, { custody, reader, summary }))) each.verdict = "genuine";
     else if (isRecent) each.verdict = "forged";
   });

@@ -4,6 +4,7 @@ import { type ContractSummary, isOperating, PAGE_MAX, type PendingRequest, readC
 import { EvmError } from "../../client/evm_error.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { isReturnId, moveIdOf } from "../../wire/log.ts";
+import { pauseReasonOf } from "../../wire/pausing.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
 import { auditCustody, lineageOf } from "./audit.ts";
@@ -90,11 +91,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
     // A watcher that is being stopped has not looked.
     signal.throwIfAborted();
     readings.unmatched_requests = unmatched().length;
-    // The newest is the last that can be paid, and the pause must name one that is still pending.
-    const overdue = unmatched().findLast(
-      ({ request, verdict, sinceMs }) =>
-        nowMs >= request.payableAtMs - payDelayMs / 2 && (verdict === "forged" || nowMs >= sinceMs + graceMs),
-    );
+    const overdue = pauseReasonOf(watched, { nowMs, payDelayMs, graceMs });
     if (overdue === undefined) hasSentPause = false;
     else {
       const { id } = overdue.request;
