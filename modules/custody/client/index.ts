@@ -38,6 +38,8 @@ export interface CustodyClient {
   proveWithdrawal(id: string, options?: ReadOptions): Promise<reads.ProvenAt<reads.OpenWithdrawal | undefined>>;
   /** The log's count and hash, and the books in smallest units. */
   proveLog(options?: ReadOptions): Promise<reads.ProvenAt<CustodyLog>>;
+  /** The money on this chain that no entry of the log backs, in smallest units. Below 0 it is the venue's reserve. */
+  proveDeficit(options?: ReadOptions): Promise<reads.ProvenAt<bigint>>;
   /** The module's hash after this entry, as one node reports it. Undefined for 0, and for entries that it has not applied or not kept. */
   logHashAt(count: number, options?: ReadOptions): Promise<string | undefined>;
   /** For a witness: votes on up to 32 entries. Its first vote on an entry is free, and needs no account. */
@@ -88,6 +90,7 @@ export const custody: ClientExtension<"custody", CustodyClient> = {
       open: (options) => reads.open(context, options),
       proveWithdrawal: (id, options) => reads.proveWithdrawal(context, id, options),
       proveLog: (options) => reads.proveLog(context, options),
+      proveDeficit: (options) => reads.proveDeficit(context, options),
       logHashAt: (count, options) => reads.logHashAt(context, count, options),
       report: (given, options) => report(context, given, options),
       sign: (given, options) => sign(context, given, options),

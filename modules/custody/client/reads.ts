@@ -7,7 +7,7 @@ import { idOf } from "../../../client/modules/session.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../../types/ids.ts";
 import type { CustodyLog, SignedRecord, WithdrawalRecord } from "../api.ts";
-import { deficitOf, NO_CONTROLS, positivePartOf, uncoveredOf } from "../wire/books.ts";
+import { deficitOf, NO_CONTROLS, positivePartOf, smallerOf, uncoveredOf } from "../wire/books.ts";
 import type { LogHead } from "../wire/log.ts";
 import { addressOf, decodeWitnesses, type EvmAddress, NOBODY, type Witness } from "../wire/terms.ts";
 import type { SignedWithdrawal } from "../wire/typed_data.ts";
@@ -110,6 +110,16 @@ export async function proveTerms(context: CustodyContext, options?: ReadOptions)
 export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): Promise<ProvenAt<CustodyLog>> {
   const { value, height, header } = orThrow(await raw.log.prove({}, options), UNREAD);
   return { value: required(value), height, timeMs: header.timeMs };
+}
+
+export async function proveDeficit(context: CustodyContext, options?: ReadOptions): Promise<ProvenAt<bigint>> {
+  const before = await proveLog(context, options);
+  if ((await versionOf(context, options)) < 2) return { ...before, value: deficitOf({ ...before.value, ...NO_CONTROLS }) };
+  const { value, height } = orThrow(await context.raw.controls.prove({}, { ...options, minHeight: before.height }), UNREAD);
+  // The two rows may be of different heights, so the log is proven on both sides of the other.
+  const after = await proveLog(context, { ...options, minHeight: height });
+  const [first, second] = [deficitOf({ ...before.value, ...required(value) }), deficitOf({ ...after.value, ...required(value) })];
+  return { ...before, value: smallerOf(first, second) };
 }
 
 export async function proveWithdrawal(

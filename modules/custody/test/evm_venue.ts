@@ -19,6 +19,7 @@ import { createWitness } from "../commands/evm/witness.ts";
 import { CustodyChain, idOf } from "../sim/chain.ts";
 import { SETTINGS, VENUE } from "../sim/fixture.ts";
 import { messageOf, openOf, stateOf } from "../sim/reads.ts";
+import { deficitOf, uncoveredOf } from "../wire/books.ts";
 import { encodeEntries } from "../wire/log.ts";
 import { parametersOf } from "../wire/parameters.ts";
 import { addressBytesOf, addressOf } from "../wire/terms.ts";
@@ -44,6 +45,7 @@ export function clientOn(chain: CustodyChain, account?) {
     const amounts = {
       withdrawalMax: amountOf(USD, state.withdrawalMax),
       liabilities: amountOf(USD, state.supply + state.waiting + state.unpaid),
+      deficit: amountOf(USD, uncoveredOf(state)),
     };
     const token = state.token.length === 0 ? undefined : addressOf(state.token);
     return {
@@ -62,6 +64,7 @@ export function clientOn(chain: CustodyChain, account?) {
     terms: status,
     logHashAt: async (count) => rowsOf(chain.ledger, custody, "entries").find(({ entry }) => entry === count)?.logHash,
     proveWithdrawal: async (id) => ({ value: recordOf(id) && messageOf(recordOf(id)), timeMs: Date.now() }),
+    proveDeficit: async () => ({ value: deficitOf(stateOf(chain.ledger)), timeMs: Date.now() }),
     async *open({ unsignedBy }) {
       for (const record of openOf(chain.ledger, unsignedBy))
         yield { ...messageOf(record), signatures: record.signatures.map(({ signature }) => ({ signature: `0x${toHex(signature)}` })) };

@@ -7,7 +7,7 @@ import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import type { CustodyStatus } from "../../client/reads.ts";
 import { firstLogHashOf } from "../../crypto/hashes.ts";
-import { type LogHead, netOf } from "../../wire/log.ts";
+import { type LogEntry, type LogHead, netOf } from "../../wire/log.ts";
 import { isFrozen } from "./token.ts";
 
 /** Both sides are one node's word. Amounts without a symbol are in smallest units. */
@@ -69,6 +69,10 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
     decimals !== chain.decimals && `The token has ${decimals} decimals, and ${chain.symbol} has ${chain.decimals}.`,
     chain.withdrawalMax.units > summary.dailyLimit &&
       `A withdrawal may take ${chain.withdrawalMax.text}, but the contract never pays more than ${shown(summary.dailyLimit)}.`,
+    // CU114: version 3 takes the one for the other.
+    chain.version >= 3 &&
+      chain.withdrawalMax.units < summary.dailyLimit &&
+      `The contract's daily limit is ${shown(summary.dailyLimit)}, and the module's ${chain.withdrawalMax.text}. They must be equal.`,
   ];
   const frozen = await isFrozen(evm, { ...summary, contract: chain.contract });
   const others = [
@@ -125,16 +129,23 @@ async function hashAt(reader: ContractReader, count: number): Promise<string> {
   return logHash;
 }
 
-/** The deposits less the payments among the entries after `from`, up to `to`. */
-async function netBetween(reader: ContractReader, { from, to, signal }: Record<"from" | "to", number> & Pick<Sources, "signal">) {
-  let net = 0n;
+type Range = Record<"from" | "to", number> & Pick<Sources, "signal">;
+
+/** The entries after `from`, up to `to`, as the latest block has them. */
+export async function* entriesBetween(reader: ContractReader, { from, to, signal }: Range): AsyncGenerator<LogEntry, void, undefined> {
   for (let after = from; after < to; ) {
     signal?.throwIfAborted();
     const { entries } = await reader.entries({ after, max: Math.min(PAGE_MAX, to - after), at: "latest" });
     if (entries.length === 0) throw behind();
-    for (const entry of entries) net += netOf(entry);
+    yield* entries;
     after += entries.length;
   }
+}
+
+/** The deposits less the payments among those entries. */
+async function netBetween(reader: ContractReader, range: Range): Promise<bigint> {
+  let net = 0n;
+  for await (const entry of entriesBetween(reader, range)) net += netOf(entry);
   return net;
 }
 

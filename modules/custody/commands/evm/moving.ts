@@ -45,6 +45,17 @@ export async function nextMoveStep(evm: EvmProvider, move: Move): Promise<OwnerS
   return { calls: [{ to: contract, data: ownerCalls.move() }], next: "Then run this command again." };
 }
 
+/** CU115: what protects the old contract now, and will not protect its successor. */
+export function moveWarningsOf({ isPaused, heldUntilMs, depositMin }: ContractSummary): readonly string[] {
+  const check = "Before the takeover, make sure that the successor lists no stolen key, or send `owner pause` to it.";
+  return [
+    // The first contract's own move ends with a pause.
+    isPaused && depositMin !== UNLIMITED && `Warning: the contract is paused, but a move drops that pause. ${check}`,
+    heldUntilMs !== undefined &&
+      `Warning: since a rotation nothing is paid before ${new Date(heldUntilMs).toISOString()}, but a move drops that hold. ${check}`,
+  ].filter((each) => typeof each === "string");
+}
+
 /** CU67: the payment that moves the first contract's funds. Its default amount is the whole balance. Throws EvmError. */
 export async function movePaymentOf(evm: EvmProvider, move: Move, amount?: bigint): Promise<SignedWithdrawal> {
   const { old } = await readBoth(evm, move);

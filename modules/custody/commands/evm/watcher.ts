@@ -1,16 +1,16 @@
-/** A watcher. CU11: it pauses the contract if a request has no proven record after half of its delay. It also audits the books. */
+/** A watcher. It pauses the contract for a request without a record (CU83), and audits the books, where it pauses for a deficit (CU111). */
 
-import { type ContractSummary, isOperating, PAGE_MAX, type PendingRequest, readContract } from "../../client/contract.ts";
+import { type ContractSummary, isOperating, PAGE_MAX, type PendingRequest } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { isReturnId, moveIdOf } from "../../wire/log.ts";
-import { pauseReasonOf } from "../../wire/pausing.ts";
-import type { EvmAddress } from "../../wire/terms.ts";
+import { isDeficitToPause, pauseReasonOf } from "../../wire/pausing.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
-import { auditCustody, lineageOf } from "./audit.ts";
+import { auditCustody, type CustodyAudit, lineageOf } from "./audit.ts";
 import { pauseCall } from "./calls.ts";
+import { followMoves } from "./following.ts";
 import { UNLIMITED } from "./moving.ts";
-import { createBatchSender } from "./sender.ts";
+import { type BatchSender, createBatchSender } from "./sender.ts";
 import { collect, locator, type Service, type ServiceOptions } from "./service.ts";
 import { addressOfSigner, etherOf } from "./signer.ts";
 import { carryOver, proveAll, type Watched } from "./verdicts.ts";
@@ -31,6 +31,9 @@ interface Shared {
   readonly readings: Readings;
   /** Once it is known, a pause needs no Sealstone node. */
   deployment: Deployment | undefined;
+  /** The module's contract and its predecessors. The first contract's successor is among them once a plan has named it. */
+  lineage: readonly string[];
+  readonly sender: BatchSender;
 }
 
 const PROOFS_MS_MAX = 30_000;
@@ -43,15 +46,15 @@ const FAILED_PASSES_MIN = 2;
 
 /** A watcher, for `runService`. */
 export function createWatcher(options: WatcherOptions): Service {
-  const shared: Shared = { readings: {}, deployment: options.deployment };
+  const sender = createBatchSender({ ...options, minedMsMax: MINED_MS_MAX });
+  const shared: Shared = { readings: {}, deployment: options.deployment, lineage: [], sender };
   const tasks = { watch: watchTask(options, shared), audit: auditTask(options, shared) };
   return { tasks, readings: shared.readings, failing: new Map(), log: options.log };
 }
 
 function watchTask(options: WatcherOptions, shared: Shared) {
-  const { custody, log } = options;
-  const { readings } = shared;
-  const sender = createBatchSender({ ...options, minedMsMax: MINED_MS_MAX });
+  const { custody, evm, log } = options;
+  const { readings, sender } = shared;
   let watched: readonly Watched[] = [];
   let returnIds = new Set<string>();
   /** CU41: the last pass has had a pause mined, or a void has forestalled it. */
@@ -61,7 +64,8 @@ function watchTask(options: WatcherOptions, shared: Shared) {
 
   return async (signal: AbortSignal): Promise<void> => {
     shared.deployment ??= await custody.terms({ signal });
-    const { deployment, reader, summary } = await followMoves(options, shared.deployment, signal);
+    const successors = [options.successor ?? [], shared.lineage].flat();
+    const { deployment, reader, summary } = await followMoves(evm, shared.deployment, { successors, signal });
     const { isPaused, pendingCount, payDelayMs, timeMs } = summary;
     const { graceMs = payDelayMs / 2, proofsMsMax = Math.min(payDelayMs / 8, PROOFS_MS_MAX) } = options;
     // The time of the last block stands still while the EVM node lags, or no block is made.
@@ -113,38 +117,12 @@ function watchTask(options: WatcherOptions, shared: Shared) {
 const isMove = ({ id, to }: PendingRequest, { version, depositMin }: ContractSummary, { successor }: WatcherOptions): boolean =>
   version === 1 && depositMin === UNLIMITED && to === successor?.toLowerCase() && id === moveIdOf(to);
 
+const isLagging = ({ timeMs, payDelayMs }: ContractSummary): boolean => Date.now() - timeMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN);
+
 /** CU42: without this, a watcher that sees no new request would look healthy. */
-function requireRecent({ timeMs, payDelayMs }: ContractSummary): void {
-  const ageMs = Date.now() - timeMs;
-  if (ageMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN))
-    throw new EvmError("behind", `The EVM node's latest block is ${Math.round(ageMs / 1_000)} s old, so new requests go unseen.`);
-}
-
-/** CU85: the contract that has the funds. It is found anew in each pass, since a reorganisation may undo a move. */
-async function followMoves(options: WatcherOptions, from: Deployment, signal: AbortSignal) {
-  for (let deployment = from; ; signal.throwIfAborted()) {
-    const reader = readContract(options.evm, deployment);
-    const summary = await reader.summary();
-    const named = summary.phase === "moved" ? summary.successor : undefined;
-    const successor = summary.version === 1 ? await openedSuccessorOf(deployment, options) : named;
-    if (successor === undefined) return { deployment, reader, summary };
-    deployment = { evmChainId: from.evmChainId, contract: successor };
-  }
-}
-
-/** The first contract names no successor, so the operator does. Stolen keys can forge the move's payment, but not the takeover. */
-async function openedSuccessorOf(first: Deployment, { evm, successor }: WatcherOptions): Promise<EvmAddress | undefined> {
-  if (successor === undefined) return undefined;
-  const contract = successor.toLowerCase() as EvmAddress;
-  if ((await readContract(evm, first).withdrawalStage(moveIdOf(contract))).stage !== "paid") return undefined;
-  try {
-    const { phase, predecessor } = await readContract(evm, { evmChainId: first.evmChainId, contract }).summary();
-    return phase !== "unopened" && predecessor === first.contract.toLowerCase() ? contract : undefined;
-  } catch (error) {
-    // A mistyped address must not leave the first contract unwatched.
-    if (error instanceof EvmError && error.code === "noContract") return undefined;
-    throw error;
-  }
+function requireRecent(summary: ContractSummary): void {
+  const seconds = Math.round((Date.now() - summary.timeMs) / 1_000);
+  if (isLagging(summary)) throw new EvmError("behind", `The EVM node's latest block is ${seconds} s old, so new requests go unseen.`);
 }
 
 function auditTask(options: WatcherOptions, shared: Shared) {
@@ -154,19 +132,19 @@ function auditTask(options: WatcherOptions, shared: Shared) {
   let problems = "";
   return async (signal: AbortSignal): Promise<void> => {
     readings.ether_balance = await etherOf(evm, signer);
-    const { terms, reader } = await locate(signal);
-    if (
-      given !== undefined &&
-      !(given.evmChainId === terms.evmChainId && (await lineageOf(evm, terms)).includes(given.contract.toLowerCase()))
-    )
+    const { terms } = await locate(signal);
+    const lineage = await lineageOf(evm, terms);
+    const isRelated = async ({ evmChainId, contract }: Deployment): Promise<boolean> =>
+      evmChainId === terms.evmChainId &&
+      (lineage.includes(contract.toLowerCase()) || (await lineageOf(evm, { evmChainId, contract })).includes(terms.contract));
+    if (given !== undefined && !(await isRelated(given)))
       throw new EvmError(
         "badInput",
         `This watcher watches another contract than the module's, ${terms.contract} on chain ${terms.evmChainId}.`,
       );
-    // The first contract does not name its successor, so without that option only the module leads there.
-    // CU85: a plan may have followed a false entry, so the takeover must confirm it.
-    if ((await reader.summary()).phase !== "unopened") shared.deployment = terms;
-    const { chain, contract, ...found } = await auditCustody({ custody, evm, signal });
+    shared.lineage = lineage;
+    const found = await auditCustody({ custody, evm, signal });
+    const { chain, contract } = found;
     readings.books_agree = Number(found.booksAgree);
     readings.settings_agree = Number(found.settingsAgree);
     readings.token_frozen = Number(found.isFrozen);
@@ -179,5 +157,19 @@ function auditTask(options: WatcherOptions, shared: Shared) {
     readings.log_alarms = chain.alarms;
     if (found.problems.join(" ") !== problems) log(found.problems.join(" ") || "the audit finds no problem any more");
     problems = found.problems.join(" ");
+    if (readings.may_pause === 0 || !(await hasProvenDeficit(found, options, signal))) return;
+    const [error] = await shared.sender.send(terms, [pauseCall("0")], signal);
+    if (error === undefined) log(`sent a pause: the module has a proven deficit of ${chain.deficit.text}`);
+    else if (error.code !== "paused") throw error;
   };
+}
+
+/** CU111: both chains must show it, and neither node may lag. */
+async function hasProvenDeficit({ booksAgree, chain, contract }: CustodyAudit, { custody }: WatcherOptions, signal: AbortSignal) {
+  if (booksAgree || contract.isPaused || !isOperating(contract) || isLagging(contract)) return false;
+  // CU20: the first contract's move counts as a deficit until the plan.
+  if (contract.version === 1 && contract.depositMin === UNLIMITED) return false;
+  if (!isDeficitToPause({ ...contract, deficit: chain.deficit.units, isUnderRepair: chain.isUnderRepair })) return false;
+  const { value: deficit, timeMs } = await custody.proveDeficit({ minHeight: chain.height, signal });
+  return deficit > 0n && Date.now() - timeMs <= BLOCK_AGE_MS_MIN;
 }

@@ -4,19 +4,17 @@
 import { pause } from "../../../../node/command/pause.ts";
 import { type ContractReader, decimalsOf, type EvmProvider, type LogPage, readContract } from "../../client/contract.ts";
 import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
-import type { WithdrawalSignatures } from "../../client/reads.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { REPORT_ENTRIES_MAX } from "../../wire/terms.ts";
-import { typedDataOf } from "../../wire/typed_data.ts";
 import { verifyTask } from "./false_entries.ts";
 import { type QuotingOptions, quoteTask } from "./fee_quote.ts";
-import { eachOf, type Locate, locator, type Service } from "./service.ts";
+import { type Locate, locator, type Service } from "./service.ts";
 import { addressOfSigner } from "./signer.ts";
+import { signTask } from "./signing.ts";
 import { type VoidingOptions, voidingTasks } from "./voiding.ts";
 
 const QUORUM = { everyMs: 100, looks: 20 } as const;
-const SIGNED_AT_ONCE_MAX = 256;
 
 export interface WitnessServiceOptions extends VoidingOptions, QuotingOptions {
   /** An independent provider. An entry is then reported only if both have finalized it. */
@@ -32,7 +30,7 @@ export function createWitness(options: WitnessServiceOptions): Service {
   const asSigner = signerLocator(options, locate);
   const tasks = {
     report: reportTask(options, { locate, providers, readings }),
-    sign: signTask(options, asSigner),
+    sign: signTask(options, providers, asSigner),
     ...voidingTasks(options, asSigner),
     verify: verifyTask(options, providers, locate),
     quote: quoteTask(options, locate),
@@ -100,22 +98,6 @@ function signerLocator({ signer, account }: WitnessServiceOptions, locate: Locat
     if (listed !== addressOfSigner(signer))
       throw new EvmError("badInput", `The chain lists this witness with the address ${listed}, but its EVM key has ${signer.address}.`);
     return located;
-  };
-}
-
-function signTask({ custody, signer, account, log }: WitnessServiceOptions, locate: Locate) {
-  return async (signal: AbortSignal): Promise<void> => {
-    const { terms, status } = await locate(signal);
-    const { round, height } = status;
-    const unsigned: WithdrawalSignatures[] = [];
-    for await (const each of custody.open({ unsignedBy: account, signal })) if (unsigned.push(each) === SIGNED_AT_ONCE_MAX) break;
-    await eachOf(unsigned, signal, async ({ id }) => {
-      // The list is the node's word, so only the proven record is signed. One from before this round may have been repaired since.
-      const { value: record } = await custody.proveWithdrawal(id, { minHeight: height, signal });
-      if (record === undefined) return;
-      const signature = await signer.signTypedData(typedDataOf(terms, record));
-      if ((await custody.sign({ id, round, signature }, { signal })) !== "known") log(`signed the withdrawal ${id}`);
-    });
   };
 }
 
