@@ -45,7 +45,7 @@ export interface VenueSummary {
   /** `seedFile` is null for an account whose id the file gives. */
   readonly accounts: readonly { readonly name: string; readonly id: AccountId; readonly seedFile: string | null }[];
   /** The arguments of `sealstone` in the network's directory, before `--seed-file` and `--node`. */
-  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[]; readonly isKeyless?: true }[];
+  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[]; readonly isKeyless?: true; readonly beside?: string }[];
   /** What its modules ask of the operators, in sentences. */
   readonly steps: readonly string[];
 }
@@ -134,11 +134,11 @@ function nodeOption(network: NetworkSummary, node: PlacedValidator | undefined):
 function programSteps(network: NetworkSummary, { directory, deploy }: Given): readonly string[] {
   const { venue, validators } = network;
   if (venue === undefined || venue.programs.length === 0 || deploy !== undefined) return [];
-  const commands = venue.programs.map(({ account, arguments: words, isKeyless }) => {
+  const commands = venue.programs.map(({ account, arguments: words, isKeyless, beside }) => {
     const seedFile = venue.accounts.find(({ name }) => name === account)?.seedFile ?? `${account}/ITS_OWNERS_KEY`;
     const placed = (word: string): string => quoted(isLocal(network) && word.startsWith(`${account}/`) ? join(directory, word) : word);
     const all = isKeyless ? words : [...words, "--seed-file", seedFile];
-    const own = network.fullNodes?.find(({ program }) => program === account);
+    const own = network.fullNodes?.find(({ program }) => program === (beside ?? account));
     const node = nodeOption(network, own ?? validators[validatorFor(account, validators.length)]);
     return [...all.map(placed), node, ...(own === undefined ? [] : [`# on ${own.host}`])].join(" ");
   });

@@ -57,16 +57,17 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     files,
     deployed: {
       programsOf: (chainId) => supervised.map((program) => networkProgramOf(program, chainId)),
-      ownHosts: new Map(programs.flatMap(({ account, host }) => (host === undefined ? [] : [[account, host]]))),
+      ownHosts: new Map(programs.flatMap(({ account, host, beside }) => (host === undefined || beside !== undefined ? [] : [[account, host]]))),
       peers: programs.flatMap(({ peers = [] }) => peers),
     },
     summaryOf: (chainId) => ({
       modules: venue.modules.map(({ api }) => api.name),
       accounts,
-      programs: programs.map(({ account, isKeyless, metricsPort, argumentsIn }) => ({
+      programs: programs.map(({ account, isKeyless, beside, metricsPort, argumentsIn }) => ({
         account,
         arguments: [...argumentsIn(account, chainId), ...(metricsPort === undefined ? [] : ["--metrics", `${metricsPort}`])],
         ...(isKeyless && { isKeyless }),
+        ...(beside !== undefined && { beside }),
       })),
       steps: venue.modules.flatMap(({ steps = [] }) => steps),
     }),
@@ -114,10 +115,11 @@ async function readPriceFile(path: string): Promise<string> {
 }
 
 export const networkProgramOf = (
-  { account: name, isKeyless, replaysChain, metricsPort, argumentsIn }: VenueProgram,
+  { account: name, isKeyless, beside, replaysChain, metricsPort, argumentsIn }: VenueProgram,
   chainId: ChainId,
 ): NetworkProgram => ({
   name,
+  beside,
   replaysChain,
   metricsPort,
   argumentsOf: ({ folder, url, listenHost }) => [

@@ -56,7 +56,7 @@ export interface Operator extends OperatorJson {
   readonly file: string;
 }
 
-export const hasEvmKey = (name: string): boolean => /^(witness|relayer|watcher)-\d+$/.test(name);
+export const hasEvmKey = (name: string): boolean => /^((independent-)?witness|relayer|watcher)-\d+$/.test(name);
 export const hasAccount = (name: string): boolean => !/^(relayer|watcher)-\d+$/.test(name);
 
 /** Throws CommandFailure "usage", whose message never repeats a secret that was given by mistake. */

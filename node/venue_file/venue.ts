@@ -106,6 +106,8 @@ export interface VenueProgram {
   readonly peers?: readonly string[];
   /** It runs there with a full node of its own, and not beside a validator. */
   readonly host?: string | undefined;
+  /** With `host`: the account of another program there, whose full node it shares. */
+  readonly beside?: string | undefined;
   /** It executes every block itself, so its node must skip none, and it needs the node's `--application`. */
   readonly replaysChain?: boolean;
   /** The address that its EVM key must have, in lower case. */

@@ -265,3 +265,18 @@ t.test("custody deploy: the section follows from the public files, and mistakes 
   await t.rejects(contractRolesOf({ operators: files.toSpliced(1, 1) }), /nobody holds witness-2/);
   await t.rejects(contractRolesOf({ operators: files.slice(0, 4) }), /nobody holds watcher-1/);
 });
+
+t.test("CU112: a watcher's operator holds an independent witness, which the section lists and its host runs", async (t) => {
+  await makeKeys(at("own"), { host: "w.example", roles: "watcher-1,independent-witness-1", out: at("own.json") });
+  const all = files.with(4, at("own.json"));
+  const file = fileOf("name: six");
+  const contract = { evmChainId: 1, transaction: "0x4", contract: `0x${"1".repeat(40)}`, token: `0x${"2".repeat(40)}`, dailyLimit: "500" };
+  await addSection(file, { ...(await contractRolesOf({ operators: all })), ...contract });
+  t.match(parse(read(file)).custody, { witnesses: { length: 4 }, independentWitnesses: { length: 1 } });
+  await writeGenesis(at("own-genesis.json"), (await assemble(all, { venue: file })).genesis);
+  await joinNetwork(at("own-net"), all, { keys: at("own"), venue: file, genesis: at("own-genesis.json") });
+  const programs = [{ name: "watcher-1" }, { name: "independent-witness-1" }];
+  t.match(JSON.parse(read(at("own-net"), "services.json")), { node: { name: "f0" }, programs });
+  await makeKeys(at("stray"), { host: "s.example", roles: "independent-witness-1", out: at("stray.json") });
+  await t.rejects(contractRolesOf({ operators: [...files, at("stray.json")] }), /must have watcher-1 too/);
+});

@@ -234,7 +234,8 @@ function podOf(placed: PlacedValidator, { name, image }: { readonly name: string
 
 /** A program with a host of its own, and its node, share no machine with a validator or with the programs beside one. */
 function separationOf(program: string | undefined, { validators, programs = [], programNodes = [] }: NetworkParts): object {
-  if (!programNodes.some((node) => node.program === program)) return {};
+  const owner = programs.find(({ name }) => name === program)?.beside ?? program;
+  if (!programNodes.some((node) => node.program === owner)) return {};
   const beside = programs.filter(({ node }) => node.program === undefined).map(({ name }) => `sealstone-${name}`);
   const matchExpressions = [{ key: OWN_LABEL, operator: "In", values: [...validators.map(serviceName), ...beside] }];
   const rule = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchExpressions } };

@@ -39,6 +39,8 @@ export interface NetworkParts extends SignaturesChoice {
 export interface NetworkProgram {
   /** Also that of its folder. */
   readonly name: string;
+  /** It shares the host and the full node of that program. */
+  readonly beside?: string | undefined;
   /** IX8: it executes every block, so its node must skip none. */
   readonly replaysChain?: boolean | undefined;
   /** Where it serves Prometheus metrics, if it does. */

@@ -23,7 +23,7 @@ export function placePrograms(
       ...program,
       files: Object.fromEntries(own),
       node:
-        programNodes.find((node) => node.program === program.name) ??
+        programNodes.find((node) => node.program === (program.beside ?? program.name)) ??
         (validators[validatorFor(program.name, validators.length)] as PlacedValidator),
     };
   });

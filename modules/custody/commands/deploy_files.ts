@@ -7,10 +7,13 @@ import { readYaml } from "../../../node/config/yaml_text.ts";
 import { failureOf } from "../../../node/venue_file/mistakes.ts";
 import { type Operator, readOperators, rolesOf } from "../../../node/venue_file/operator_file.ts";
 import { checksummed } from "../crypto/address.ts";
-import { WITNESSES_MAX } from "../wire/terms.ts";
+import { HOSTED_WITNESSES_MAX } from "../wire/terms.ts";
+import { INDEPENDENT } from "./venue_section.ts";
 
 export interface ContractRoles {
   readonly witnesses: readonly string[];
+  /** So many at the end of `witnesses` run beside the watchers. */
+  readonly independent?: number;
   readonly watchers: readonly string[];
   readonly relayers?: number;
   /** Only if no watcher runs beside a validator. */
@@ -42,8 +45,16 @@ export async function contractRolesOf({ operators: files, witnesses, watchers }:
   const operators = await readOperators(files);
   const watching = numbered(operators, "watcher");
   const hosts = watching.flatMap(({ holder }) => (holder.validator === undefined ? (holder.node?.host ?? []) : []));
+  const isHeld = [...rolesOf(operators).keys()].some((name) => name.startsWith(`${INDEPENDENT}-`));
+  const independent = isHeld ? numbered(operators, INDEPENDENT) : [];
+  for (const [index, { name, holder }] of independent.entries())
+    if (holder !== watching[index]?.holder || hosts.length < watching.length)
+      throw usageFailure(`${holder.file} has ${name}, so it must have watcher-${index + 1} too, and each watcher a host without a validator`);
+  // CU112: the list has no room for more, if these are to be no quorum.
+  const hosted = numbered(operators, "witness").slice(0, isHeld ? HOSTED_WITNESSES_MAX : undefined);
   return {
-    witnesses: numbered(operators, "witness").flatMap(({ evmAddress }) => evmAddress ?? []),
+    witnesses: [...hosted, ...independent].flatMap(({ evmAddress }) => evmAddress ?? []),
+    independent: independent.length,
     watchers: watching.flatMap(({ evmAddress }) => evmAddress ?? []),
     relayers: numbered(operators, "relayer").length,
     ...(hosts.length === watching.length && { watcherHosts: hosts }),
@@ -62,26 +73,28 @@ function numbered(operators: readonly Operator[], kind: string) {
 }
 
 /** Returns the text of a venue file that can take the section. Call it before a deployment costs gas. Throws CommandFailure "usage". */
-export async function readOpenVenue(file: string, { witnesses }: ContractRoles): Promise<string> {
+export async function readOpenVenue(file: string, { witnesses, independent = 0 }: ContractRoles): Promise<string> {
   const text = await readTextFile(file, "the venue file");
   const yaml = readYaml(text, "failsafe");
   if (!yaml.ok) throw failureOf(file, yaml.mistakes);
   const { custody, validators = 0 } = Object(yaml.value);
   if (custody !== undefined) throw usageFailure(`${file} already has a section "custody"; delete it, or leave --venue out`);
   if (!readYaml(`${text}\ncustody:`, "failsafe").ok) throw usageFailure(`no section can be appended to ${file}; leave --venue out`);
-  if (witnesses.length < Math.min(Number(validators), WITNESSES_MAX))
-    throw usageFailure(`${file} has ${validators} validators, but only ${witnesses.length} witnesses are given`);
+  const hosted = witnesses.length - independent;
+  if (hosted < Math.min(Number(validators), HOSTED_WITNESSES_MAX))
+    throw usageFailure(`${file} has ${validators} validators, but only ${hosted} witnesses are given for them`);
   return text;
 }
 
 /** Throws CommandFailure "environment", whose message has the section. */
 export async function addSection(file: string, deployed: Deployed): Promise<void> {
-  const { witnesses, watchers, relayers, watcherHosts } = deployed;
+  const { witnesses, independent = 0, watchers, relayers, watcherHosts } = deployed;
+  const listed = witnesses.map((each) => `    - ${checksummed(each)}`);
   const section = [
     `custody: # deployed by ${deployed.transaction}`,
     ...(["evmChainId", "contract", "token", "dailyLimit"] as const).map((key) => `  ${key}: ${deployed[key]}`),
     "  witnesses:",
-    ...witnesses.map((each) => `    - ${checksummed(each)}`),
+    ...(independent === 0 ? listed : listed.toSpliced(-independent, 0, "  independentWitnesses:")),
     ...(relayers === undefined ? [] : [`  relayers: ${relayers}`]),
     watcherHosts === undefined ? `  watchers: ${watchers.length}` : `  watcherHosts: ${JSON.stringify(watcherHosts)}`,
   ];

@@ -18,6 +18,7 @@ import { deployCustody } from "./evm/deploy.ts";
 import { withEvmSigner } from "./evm/signer.ts";
 import { openContract } from "./evm_funds.ts";
 import { address, addresses, EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
+import { findQuorumRisk } from "./venue_section.ts";
 
 const delay = duration({ plainUnit: "s", minMs: 1_000, maxMs: 365 * 86_400_000 });
 const WITNESSES = { about: "the EVM addresses of 1 to 16 witnesses, separated by commas", parse: addresses } as const;
@@ -60,6 +61,10 @@ export const OWNER_COMMANDS: CommandTable = {
         if (input.venue !== undefined) await readOpenVenue(input.venue, roles);
         if (input.operators.length > 0 && roles.watcherHosts === undefined)
           warn("Warning: a watcher shares a witness's host, so one break-in can take both. Before real money, give it a host of its own.");
+        const { independent = 0 } = roles;
+        const risk = findQuorumRisk({ hosted: roles.witnesses.length - independent, independent });
+        // Plain addresses do not say where they run.
+        if (input.operators.length > 0 && risk !== undefined) warn(`Warning: ${risk}.`);
         const [evm, signer, source] = [await providerOf(input), await signerOf(input), compilerInputOf("Custody.sol")];
         if (input.inputOut !== undefined) await writeFile(input.inputOut, source).catch(unwritten);
         const decimals = await decimalsOf(evm, input.token);

@@ -1,5 +1,5 @@
-/** The section `custody` of a venue file: the contract that backs an asset, and the programs that run beside the validators. CU5: the
- *  asset has no balance in the genesis. */
+/** The section `custody` of a venue file: the contract that backs an asset, and its programs. CU5: the asset has no balance in the
+ *  genesis. CU112: some witnesses run beside the watchers. */
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import * as field from "../../../node/venue_file/fields.ts";
@@ -9,9 +9,11 @@ import { formatUnits } from "../../../types/assets/units.ts";
 import { custody } from "../api.ts";
 import { parseAddress } from "../crypto/address.ts";
 import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
-import { type EvmAddress, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
+import { type EvmAddress, HOSTED_WITNESSES_MAX, independentWitnessesMinOf, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
 import { parseEtherPrice } from "./evm/fee_quote.ts";
 
+/** The accounts of `independentWitnesses` have this name, and a number. */
+export const INDEPENDENT = "independent-witness";
 const VENUE = "venue";
 const KEY_FILE = "evm.key";
 const URL_FILE = "evm.url";
@@ -38,7 +40,11 @@ const schema = field
     witnesses: field
       .list(address, { min: 1, max: WITNESSES_MAX })
       .optional()
-      .describe("The contract's witnesses, one for each validator. Their accounts are witness-1, witness-2 and so on. Required."),
+      .describe("The witnesses beside the validators, one for each, up to ten. Their accounts are witness-1, witness-2 and so on. Required."),
+    independentWitnesses: field
+      .list(address, { min: 0, max: WITNESSES_MAX })
+      .prefault([])
+      .describe(`The contract's other witnesses, at least a third of all. ${INDEPENDENT}-1 runs on the first of watcherHosts, and so on.`),
     dailyLimit: field.amount.prefault(1_000_000).describe("The contract's daily limit, which is also the largest withdrawal."),
     withdrawalFee: field.amount.prefault(1).describe("What each withdrawal pays beside its amount, for the relayer's gas."),
     withdrawalFeeMax: field.amount.optional().describe("With it, the fee follows the cost of gas from withdrawalFee up to this."),
@@ -68,8 +74,9 @@ export const section = defineSection({
 #   contract: 0x...
 #   token: 0x...
 #   witnesses: [0x..., 0x..., 0x..., 0x...] # one for each validator
+#   independentWitnesses: [0x..., 0x...] # beside the watchers, so that the validators' hosts are no quorum
 #   watcherHosts: [203.0.113.5, 203.0.113.6] # apart from the validators
-#   dailyLimit: 1000000 USD # the contract's
+#   dailyLimit: 1000000 USD # it must be the contract's, which "sealstone custody status" checks
 #   withdrawalFee: 1 USD
 `,
   issuedAssetOf: ({ asset }, feeAsset) => asset ?? feeAsset,
@@ -79,7 +86,7 @@ export const section = defineSection({
     const { evmChainId = lacking("evmChainId"), contract = lacking("contract"), witnesses = lacking("witnesses") } = given;
     const withdrawalMax = at(["dailyLimit"], () => field.unitsOf(given.dailyLimit, asset, AMOUNT_BITS));
     if (withdrawalMax === 0n) refuse(["dailyLimit"], "must be above 0, or nobody could withdraw");
-    const { withdrawalFeeMax } = given;
+    const { withdrawalFeeMax, independentWitnesses } = given;
     const details: CustodySettings = {
       asset: asset.asset,
       decimals: asset.decimals,
@@ -91,7 +98,7 @@ export const section = defineSection({
       token: given.token,
       feeAccount: at(["feeAccount"], () => scope.account(given.feeAccount, { name: VENUE })),
       withdrawalMax,
-      witnesses: witnessesOf(witnesses, contract, scope),
+      witnesses: witnessesOf({ witnesses, independentWitnesses, contract }, scope),
     };
     if ((details.withdrawalFeeMax ?? details.withdrawalFee) < details.withdrawalFee)
       refuse(["withdrawalFeeMax"], "must be at least withdrawalFee");
@@ -99,7 +106,11 @@ export const section = defineSection({
       refuse(["withdrawalFeeMax"], "needs etherPrice, by which the witnesses price gas");
     const { relayers, watcherHosts, watchers = watcherHosts.length || WATCHERS_DEFAULT } = given;
     if (watchers < watcherHosts.length) refuse(["watchers"], `leaves some of the ${watcherHosts.length} watcherHosts without one`);
-    const programs = programsOf(details, { relayers, watchers, watcherHosts, price: given.etherPrice });
+    if (watcherHosts.length < independentWitnesses.length)
+      refuse(["independentWitnesses"], `each runs on one of watcherHosts, but that lists only ${watcherHosts.length}`);
+    const programs = programsOf(details, { hosted: witnesses.length, relayers, watchers, watcherHosts, price: given.etherPrice });
+    const message = findQuorumRisk({ hosted: witnesses.length, independent: independentWitnesses.length });
+    const warnings = message === undefined ? [] : [{ path: ["independentWitnesses"], message }];
     const steps = [
       `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
       `Put the URL of a second, independent EVM provider into each witness's ${SECOND_URL_FILE}. It then reports only what both show.`,
@@ -107,7 +118,7 @@ export const section = defineSection({
       ...(given.token === undefined ? ["Set custody.token, so that the chain refuses a withdrawal to the token's own address."] : []),
       ...(asset === scope.feeAsset ? [fundingStepOf(asset.symbol)] : []),
     ];
-    return { details, parameters: plannedModuleOf(custody, parametersOf(details)).parameters, programs, steps };
+    return { details, parameters: plannedModuleOf(custody, parametersOf(details)).parameters, programs, steps, warnings };
   },
 });
 
@@ -118,16 +129,34 @@ const SHARED_HOSTS =
 const fundingStepOf = (symbol: string): string =>
   `Nobody has ${symbol} yet. Use "sealstone custody deposit" for each account that pays fees: reporters, signers, the guardian and the venue. A witness pays only to change a vote.`;
 
-function witnessesOf(addresses: readonly EvmAddress[], contract: EvmAddress, scope: SectionScope): readonly Witness[] {
-  return addresses.map((each, index) => {
-    if (addresses.indexOf(each) < index) refuse(["witnesses", index], "is listed twice");
-    if (each === contract) refuse(["witnesses", index], "is the contract's own address");
-    const name = `witness-${index + 1}`;
-    return { account: at(["witnesses", index], () => scope.account(name, { name, seedFile: `${name}/account.seed` })), address: each };
-  });
+/** CU112: undefined if the validators' hosts hold no quorum. */
+export function findQuorumRisk({ hosted, independent }: Readonly<Record<"hosted" | "independent", number>>): string | undefined {
+  const kept = Math.min(hosted, HOSTED_WITNESSES_MAX);
+  if (independent >= independentWitnessesMinOf(hosted)) return undefined;
+  const risk = "the witnesses on the validators' hosts are a quorum, so a break-in there can credit false deposits and sign payments";
+  const remedy = `run ${independentWitnessesMinOf(kept)} on the watchers' hosts${kept < hosted ? `, and only ${kept} beside validators` : ""}`;
+  return `${risk}. Before real money, ${remedy} (docs/venue/custody.md#independent-witnesses)`;
+}
+
+type Lists = Readonly<Record<"witnesses" | "independentWitnesses", readonly EvmAddress[]>>;
+
+function witnessesOf({ contract, ...lists }: Lists & { readonly contract: EvmAddress }, scope: SectionScope): readonly Witness[] {
+  const seen = new Set<EvmAddress>();
+  const listed = (key: keyof Lists, role: string): readonly Witness[] =>
+    lists[key].map((each, index) => {
+      if (seen.has(each)) refuse([key, index], "is listed twice");
+      if (each === contract) refuse([key, index], "is the contract's own address");
+      if (seen.add(each).size > WITNESSES_MAX)
+        refuse([key], `a contract has at most ${WITNESSES_MAX} witnesses; keep ${HOSTED_WITNESSES_MAX} beside validators`);
+      const name = `${role}-${index + 1}`;
+      return { account: at([key, index], () => scope.account(name, { name, seedFile: `${name}/account.seed` })), address: each };
+    });
+  return [...listed("witnesses", "witness"), ...listed("independentWitnesses", INDEPENDENT)];
 }
 
 interface Programs {
+  /** So many of the witnesses come first, and run beside the validators. */
+  readonly hosted: number;
   readonly relayers: number;
   readonly watchers: number;
   readonly watcherHosts: readonly string[];
@@ -136,28 +165,33 @@ interface Programs {
 
 function programsOf(
   { witnesses, contract, evmChainId }: CustodySettings,
-  { relayers, watchers, watcherHosts, price }: Programs,
+  { hosted, relayers, watchers, watcherHosts, price }: Programs,
 ): readonly VenueProgram[] {
+  const programOf = (name: keyof typeof METRICS_PORTS, index: number, words: readonly string[]): VenueProgram => ({
+    account: `${name}-${index + 1}`,
+    isKeyless: name !== "witness",
+    files: {},
+    secrets: [KEY_FILE, URL_FILE, ...(name === "witness" ? [SECOND_URL_FILE] : [])],
+    host: name === "watcher" ? watcherHosts[index] : undefined,
+    evmAddress: name === "witness" ? witnesses[index]?.address : undefined,
+    peers: ["viem"],
+    metricsPort: METRICS_PORTS[name] + index + 1,
+    argumentsIn: (folder, chainId) => [
+      ...["custody", ...words, "--chain", chainId],
+      ...["--evm-key-file", `${folder}/${KEY_FILE}`, "--evm-url-file", `${folder}/${URL_FILE}`],
+      ...(name === "witness" ? ["--second-evm-url-file", `${folder}/${SECOND_URL_FILE}`] : []),
+    ],
+  });
   const numbered = (name: keyof typeof METRICS_PORTS, count: number, words: readonly string[]): VenueProgram[] =>
-    Array.from({ length: count }, (_, index) => ({
-      account: `${name}-${index + 1}`,
-      isKeyless: name !== "witness",
-      files: {},
-      secrets: [KEY_FILE, URL_FILE, ...(name === "witness" ? [SECOND_URL_FILE] : [])],
-      host: name === "watcher" ? watcherHosts[index] : undefined,
-      evmAddress: name === "witness" ? witnesses[index]?.address : undefined,
-      peers: ["viem"],
-      metricsPort: METRICS_PORTS[name] + index + 1,
-      argumentsIn: (folder, chainId) => [
-        ...["custody", ...words, "--chain", chainId],
-        ...["--evm-key-file", `${folder}/${KEY_FILE}`, "--evm-url-file", `${folder}/${URL_FILE}`],
-        ...(name === "witness" ? ["--second-evm-url-file", `${folder}/${SECOND_URL_FILE}`] : []),
-      ],
-    }));
+    Array.from({ length: count }, (_, index) => programOf(name, index, words));
+  const witnessing = numbered("witness", witnesses.length, ["witness", ...(price === undefined ? [] : ["--ether-price", price])]);
   return [
-    ...numbered("witness", witnesses.length, ["witness", ...(price === undefined ? [] : ["--ether-price", price])]),
+    ...witnessing.slice(0, hosted),
     ...numbered("relayer", relayers, ["relay"]),
     // CU11: it must know the contract even if it starts while its node is down.
     ...numbered("watcher", watchers, ["watch", "--contract", contract, "--evm-chain-id", `${evmChainId}`]),
+    ...witnessing
+      .slice(hosted)
+      .map((each, index) => ({ ...each, account: `${INDEPENDENT}-${index + 1}`, host: watcherHosts[index], beside: `watcher-${index + 1}` })),
   ];
 }

@@ -160,7 +160,7 @@ t.test("the second contract", { skip }, async (t) => {
     t.equal((await ann.custody.status()).withdrawalFee.text, "11.07 USD");
   });
 
-  await t.test("CU11: a forged payment raises the watcher's alarm, and its withdrawal is refunded", async (t) => {
+  await t.test("CU111: a forged payment makes the watcher pause, and its withdrawal is refunded", async (t) => {
     const { id } = await ann.custody.withdraw({ to: TO, amount: "5", feeMax: "50" }, { sealed: false });
     await venue.request({ ...(await ann.custody.withdrawal(id)), to: FEED });
     await delay()
@@ -170,6 +170,7 @@ t.test("the second contract", { skip }, async (t) => {
     await venue.watcher.tasks.audit(signal);
     t.hasStrict(venue.watcher.readings, { log_alarms: 1, books_agree: 0 }, "the plain transfer of 7 hides no deficit of 5");
     await venue.cover(5n * USD).then(report);
+    t.equal(await venue.send(venue.owner, ownerCalls.resume()), "ok", "it was paused");
     t.same((await venue.audit()).problems, []);
   });
 

@@ -111,7 +111,7 @@ t.test("CU38: a transaction that is not mined is replaced at a higher fee, also 
   t.equal((await venue.reader.summary()).pendingCount, 1);
 });
 
-t.test("CU4, CU9: a cold account is credited, and a blacklisted address or a full bucket delays only its own", { skip }, async (t) => {
+t.test("CU4, CU110: a cold account is credited, a blacklisted address delays only its own, and all is paid", { skip }, async (t) => {
   const venue = await openVenue(anvil);
   const { chain, wallet } = venue;
   await venue.credit(ANN, 5n * USD);
@@ -128,7 +128,7 @@ t.test("CU4, CU9: a cold account is credited, and a blacklisted address or a ful
   ])
     venue.withdraw(ANN, to, amount * USD);
   await venue.settle();
-  t.same([await wallet.balanceOf(OTHER), await wallet.balanceOf(TO)], [0n, 730n * USD]);
+  t.same([await wallet.balanceOf(OTHER), await wallet.balanceOf(TO)], [0n, 700n * USD]);
   t.match(venue.lines.join("\n"), /cannot be paid now: .*blacklisted/);
   await venue.setBlacklisted(OTHER, false);
   for (let day = 0; day < 2; day++) await venue.advance(86_400_000).then(() => venue.settle());

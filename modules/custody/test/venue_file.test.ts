@@ -154,6 +154,49 @@ t.test("CU84: a watcher with a host of its own gets a full node there, and share
     await t.rejects(init("venue", textOf(hosts)), message);
 });
 
+const C = `0x${"3".repeat(40)}`;
+const INDEPENDENT = `independentWitnesses: [${C}]\n  watcherHosts: [x.example, y.example]`;
+
+t.test("CU112: every export runs an independent witness with its watcher's node, and off the validators' machines", async (t) => {
+  const text = `hosts: [a.example, b.example]\n${sectionOf(INDEPENDENT)}`;
+  const compose = await init("venue", text, { deploy: "compose" });
+  const servicesOn = (host) => parse(compose.read(`${host}.example/compose.yaml`)).services;
+  t.same(
+    ["a", "b", "x", "y"].map((host) => Object.keys(servicesOn(host)).join()),
+    ["v0,witness-1,relayer-1", "v1,witness-2", "f0,watcher-1,independent-witness-1", "f1,watcher-2"],
+  );
+  t.match(servicesOn("x")["independent-witness-1"].command.join(" "), /^custody witness .*:9403 --seed-file .* --node http:\/\/f0:8080$/);
+  t.notOk(compose.network.files.some((path) => /^[ab]\.example.*independent/.test(path)));
+  const systemd = await init("venue", text, { deploy: "systemd" });
+  t.match(systemd.read("x.example/sealstone-independent-witness-1.service"), /--node http:\/\/127.0.0.1:8080.*evm2.url/s);
+  const pod = (await init("venue", text, { deploy: "k8s" })).read("independent-witness-1.yaml");
+  t.match(pod, /http:\/\/sealstone-f0:8080.*podAntiAffinity:.*sealstone-v1.*sealstone-witness-2/s);
+  t.notMatch(pod.split("podAntiAffinity")[1], "independent");
+  t.match(describeNetwork((await init("venue", text)).network, { directory: "net" }), /--metrics 9403 .* # on x.example/);
+});
+
+t.test("CU112: a file whose validators' hosts are a quorum gets a warning, and at revision 2 the modules of release 0.5.0", async (t) => {
+  const addresses = (from, count) => Array.from({ length: count }, (_, index) => `0x${`${from + index}`.repeat(20)}`).join();
+  async function warningsOf(hosted, independent) {
+    const warnings = [];
+    const lists = `independentWitnesses: [${addresses(50, independent)}]\n  watcherHosts: [a, b, c, d, e, f]`;
+    await venueOf(sectionOf(lists).replace(`${A}, ${B}`, addresses(10, hosted)), { warn: (line) => warnings.push(line) });
+    return warnings.join();
+  }
+  t.same([await warningsOf(4, 2), await warningsOf(10, 5)], ["", ""]);
+  t.match(await warningsOf(4, 1), /custody.independentWitnesses: .* can credit false deposits .* run 2 on the watchers' hosts/);
+  t.match(await warningsOf(11, 5), /run 5 on the watchers' hosts, and only 10 beside validators/);
+  await t.rejects(warningsOf(11, 6), /at most 16 witnesses/);
+  await t.rejects(venueOf(sectionOf(`independentWitnesses: [${C}]`)), /each runs on one of watcherHosts/);
+  await t.rejects(venueOf(sectionOf(INDEPENDENT.replace(C, A))), /independentWitnesses\[0\]: is listed twice/);
+  async function versionAt(options) {
+    const { network } = await init("venue", `validators: 1\n${sectionOf()}`, options);
+    const { plan } = await readGenesis(join(network.directory, "127.0.0.1", "genesis.json"));
+    return plan.modules.find(({ id }) => id === custody.id).version;
+  }
+  t.same([await versionAt({}), await versionAt({ revision: "2" })], [3, 2]);
+});
+
 t.test("UP8, UP13: a template names the module in readable values, and gets no money", async (t) => {
   const terms = { asset: "USD", decimals: 6, evmChainId: 1, contract: CONTRACT, withdrawalFee: "0.5 USD", withdrawalMax: "1000 USD" };
   const templateOf = (change) =>

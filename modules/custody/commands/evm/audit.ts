@@ -142,10 +142,10 @@ export async function* entriesBetween(reader: ContractReader, { from, to, signal
   }
 }
 
-/** The deposits less the payments among those entries. */
+/** The deposits less the payments among those entries. A cover is owed to nobody. */
 async function netBetween(reader: ContractReader, range: Range): Promise<bigint> {
   let net = 0n;
-  for await (const entry of entriesBetween(reader, range)) net += netOf(entry);
+  for await (const entry of entriesBetween(reader, range)) if (entry.kind !== "cover") net += netOf(entry);
   return net;
 }
 

@@ -1,4 +1,4 @@
-/** CU3, CU7: witnesses die with their validators while customers deposit and withdraw. */
+/** CU3, CU7: witnesses die with their validators while customers deposit and withdraw. CU112: the quorum then needs both independent ones. */
 
 import { createClient } from "../../../../client/modules/client.ts";
 import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
@@ -7,7 +7,7 @@ import { custody } from "../../client/index.ts";
 
 const custodyWitnesses: ProcessScenario = {
   name: "custody_witnesses",
-  purpose: "One validator and then a second die with their witnesses: money moves with three, waits with two, and all of it arrives.",
+  purpose: "One validator and then a second die with their witnesses: money moves with five of six, waits with four, and all of it arrives.",
   validators: 4,
   takesCheckout: false,
   traffic: { custody: true, customers: "3" },

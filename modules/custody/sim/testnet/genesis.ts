@@ -15,7 +15,7 @@ import { ANVIL_CHAIN_ID } from "../../commands/evm/anvil.ts";
 import { loadLibrary } from "../../commands/evm/libraries.ts";
 import { addressOfSigner, type EvmSigner, evmSigner } from "../../commands/evm/signer.ts";
 import { parametersOf } from "../../wire/parameters.ts";
-import { WITNESSES_MAX } from "../../wire/terms.ts";
+import { HOSTED_WITNESSES_MAX, independentWitnessesMinOf } from "../../wire/terms.ts";
 
 /** Its first transaction creates the token, and its second one the contract. */
 export const DEPLOYER = `0x${"5e".repeat(20)}`;
@@ -24,11 +24,13 @@ const DEFAULTS = { withdrawalFee: 1n, withdrawalMax: 10_000_000n } as const;
 
 export const testnetSigner = (name: string): EvmSigner => evmSigner(toHex(createDevSeeds(`custody key of ${name}`)()));
 
-/** One for each validator, in their order. */
+/** One for each validator, in their order. CU112: then the independent ones, which have no `validator`. */
 export function testnetWitnesses({ validators }: Genesis) {
-  return validators.slice(0, WITNESSES_MAX).map((_, index) => {
+  const hosted = Math.min(validators.length, HOSTED_WITNESSES_MAX);
+  return Array.from({ length: hosted + independentWitnessesMinOf(hosted) }, (_, index) => {
     const [seed, signer] = [createDevSeeds(`custody witness ${index}`)(), testnetSigner(`witness ${index}`)];
-    return { seed, signer, account: toHex<AccountId>(ed25519PublicKeyOf(seed)), address: addressOfSigner(signer) };
+    const validator = index < hosted ? index : undefined;
+    return { seed, signer, validator, account: toHex<AccountId>(ed25519PublicKeyOf(seed)), address: addressOfSigner(signer) };
   });
 }
 

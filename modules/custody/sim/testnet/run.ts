@@ -104,16 +104,19 @@ function runPrograms(programs: Programs): readonly Promise<void>[] {
     createRelayer({ ...common, signer: testnetSigner("relayer"), retryMs: 5 * INTERVAL_MS }),
     createWatcher({ ...common, signer: testnetSigner("watcher"), proofsMsMax: PROOFS_MS_MAX, graceMs: PROOFS_MS_MAX }),
   ];
-  const witnesses = testnetWitnesses(context.files.genesis).map(async ({ seed, ...keys }, validator) => {
+  const witnesses = testnetWitnesses(context.files.genesis).map(async ({ seed, validator, ...keys }) => {
+    const witnessAt = (urls?: readonly string[]) =>
+      createWitness({ ...common, ...keys, etherPrice: ETHER_PRICE, custody: clientOf(seed, urls).custody });
+    // An independent witness outlives every validator, as the watcher does, and asks any node.
+    if (validator === undefined) return runService(witnessAt(), { signal, intervalMs: INTERVAL_MS });
     const rpcOf = () => context.targets().find((each) => each.validator === validator)?.rpc;
-    // A witness knows only its own validator. It dies with it, and a new one starts when that is back.
+    // Any other knows only its own validator. It dies with it, and a new one starts when that is back.
     for (const own = AbortSignal.any([signal]); !own.aborted; await pause(LOOK_MS, own)) {
       const rpc = rpcOf();
       if (rpc === undefined) continue;
       const dying = new AbortController();
       const timer = setInterval(() => rpcOf() === rpc || dying.abort(), LOOK_MS);
-      const witness = createWitness({ ...common, ...keys, etherPrice: ETHER_PRICE, custody: clientOf(seed, [rpc]).custody });
-      await runService(witness, { signal: AbortSignal.any([own, dying.signal]), intervalMs: INTERVAL_MS }).finally(() =>
+      await runService(witnessAt([rpc]), { signal: AbortSignal.any([own, dying.signal]), intervalMs: INTERVAL_MS }).finally(() =>
         clearInterval(timer),
       );
       if (!own.aborted) programs.witnessStops++;
