@@ -45,7 +45,12 @@ export interface VenueSummary {
   /** `seedFile` is null for an account whose id the file gives. */
   readonly accounts: readonly { readonly name: string; readonly id: AccountId; readonly seedFile: string | null }[];
   /** The arguments of `sealstone` in the network's directory, before `--seed-file` and `--node`. */
-  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[]; readonly isKeyless?: true; readonly beside?: string }[];
+  readonly programs: readonly {
+    readonly account: string;
+    readonly arguments: readonly string[];
+    readonly isKeyless?: true;
+    readonly beside?: string;
+  }[];
   /** What its modules ask of the operators, in sentences. */
   readonly steps: readonly string[];
 }

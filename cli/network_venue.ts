@@ -57,7 +57,9 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     files,
     deployed: {
       programsOf: (chainId) => supervised.map((program) => networkProgramOf(program, chainId)),
-      ownHosts: new Map(programs.flatMap(({ account, host, beside }) => (host === undefined || beside !== undefined ? [] : [[account, host]]))),
+      ownHosts: new Map(
+        programs.flatMap(({ account, host, beside }) => (host === undefined || beside !== undefined ? [] : [[account, host]])),
+      ),
       peers: programs.flatMap(({ peers = [] }) => peers),
     },
     summaryOf: (chainId) => ({

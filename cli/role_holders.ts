@@ -44,7 +44,8 @@ export async function readRoleHolders(choice: NodeChoice): Promise<RoleHolders> 
   return {
     holdsRole: (account) => holders.has(account),
     lacksRole: ({ name, account }) =>
-      !holders.has(account) && (founders.includes(account) || (byName.get(name.replace(/^independent-(?=witness)|-\d+$/g, "")) ?? []).length > 0),
+      !holders.has(account) &&
+      (founders.includes(account) || (byName.get(name.replace(/^independent-(?=witness)|-\d+$/g, "")) ?? []).length > 0),
   };
 }
 

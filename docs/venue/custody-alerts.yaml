@@ -55,7 +55,7 @@ groups:
         expr: time() - min by (job) (sealstone_custody_oldest_withdrawal_timestamp_seconds) > 7200
         labels: { severity: ticket }
         annotations:
-          summary: A withdrawal is unpaid after two hours. It lacks signatures, or waits for the daily limit or for cheaper gas.
+          summary: A withdrawal is unpaid after two hours. It waits for its turn under the daily limit, for witnesses, or for cheaper gas.
       - alert: CustodyWithdrawalUnpayable
         expr: max by (job) (sealstone_custody_unpayable_withdrawals) > 0
         for: 2h

@@ -84,7 +84,11 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   planned("fees", "transactionsPerSecond gasPerSecond sealedPerSecond sealedFee weights", ""),
   planned("custody", "token withdrawalFee withdrawalFeeMax", ""),
   planned("custody", "feeAccount", "If it is `spot.account`, it follows that account's announcement without a plan."),
-  planned("custody", "witnesses independentWitnesses dailyLimit", "The contract's [owner](../venue/custody.md#the-owner) makes the same change."),
+  planned(
+    "custody",
+    "witnesses independentWitnesses dailyLimit",
+    "The contract's [owner](../venue/custody.md#the-owner) makes the same change.",
+  ),
   planned("custody", "contract", "After the funds have [moved](../venue/custody-exit.md)."),
   planned("modules.options", "window rest", ""),
   planned("modules.lending", "period", ""),

@@ -3,7 +3,7 @@
 import t from "tap";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 
-const OPERATORS = [1, 2, 3, 4].map((number) => `Operator ${number}`);
+const OPERATORS = [1, 2, 3, 4, 5, 6].map((number) => `Operator ${number}`);
 const COMMANDS_MAX = 15;
 
 /** Every simple command counts, also `echo` and `sleep`. The head and the end of a loop do not. */

@@ -21,7 +21,8 @@ import { CHANGES, FIRST } from "./venue_changes_file.ts";
 t.setTimeout(900_000);
 
 /** These need further validators, an EVM chain, a prover or a second chain. node/venue_file/SPEC.md names their tests. */
-const LEFT_OUT = /^(validators|site\.url|custody\.(contract|independentWitnesses)|modules\.validity\..*|modules\.bridges\.(?!packetFee|gasFee|hold).*)$/;
+const LEFT_OUT =
+  /^(validators|site\.url|custody\.(contract|independentWitnesses)|modules\.validity\..*|modules\.bridges\.(?!packetFee|gasFee|hold).*)$/;
 
 const yamlOf = (text) => readYaml(`value:\n${text.replace(/^/gm, "  ")}`, "failsafe").value.value;
 const editsOf = (lines) =>

@@ -49,7 +49,9 @@ export async function contractRolesOf({ operators: files, witnesses, watchers }:
   const independent = isHeld ? numbered(operators, INDEPENDENT) : [];
   for (const [index, { name, holder }] of independent.entries())
     if (holder !== watching[index]?.holder || hosts.length < watching.length)
-      throw usageFailure(`${holder.file} has ${name}, so it must have watcher-${index + 1} too, and each watcher a host without a validator`);
+      throw usageFailure(
+        `${holder.file} has ${name}, so it must have watcher-${index + 1} too, and each watcher a host without a validator`,
+      );
   // CU112: the list has no room for more, if these are to be no quorum.
   const hosted = numbered(operators, "witness").slice(0, isHeld ? HOSTED_WITNESSES_MAX : undefined);
   return {

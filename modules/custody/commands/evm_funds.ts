@@ -58,7 +58,8 @@ export const FUNDS_COMMANDS: CommandTable = {
       })(),
   }),
   "custody owner move": command({
-    about: "show the next step of moving all funds to a successor, which opens without a pause or a rotation's hold; run it again after each",
+    about:
+      "show the next step of moving all funds to a successor, which opens without a pause or a rotation's hold; run it again after each",
     input: {
       ...SUCCESSOR,
       "--movers <addresses>": { about: "only from the first contract: new cold keys that sign its last payment", parse: addresses },

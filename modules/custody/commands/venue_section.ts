@@ -40,7 +40,9 @@ const schema = field
     witnesses: field
       .list(address, { min: 1, max: WITNESSES_MAX })
       .optional()
-      .describe("The witnesses beside the validators, one for each, up to ten. Their accounts are witness-1, witness-2 and so on. Required."),
+      .describe(
+        "The witnesses beside the validators, one for each, up to ten. Their accounts are witness-1, witness-2 and so on. Required.",
+      ),
     independentWitnesses: field
       .list(address, { min: 0, max: WITNESSES_MAX })
       .prefault([])
@@ -192,6 +194,11 @@ function programsOf(
     ...numbered("watcher", watchers, ["watch", "--contract", contract, "--evm-chain-id", `${evmChainId}`]),
     ...witnessing
       .slice(hosted)
-      .map((each, index) => ({ ...each, account: `${INDEPENDENT}-${index + 1}`, host: watcherHosts[index], beside: `watcher-${index + 1}` })),
+      .map((each, index) => ({
+        ...each,
+        account: `${INDEPENDENT}-${index + 1}`,
+        host: watcherHosts[index],
+        beside: `watcher-${index + 1}`,
+      })),
   ];
 }

@@ -41,13 +41,18 @@ custody:\n  evmChainId: 31337\n  contract: "${side.contract}"\n  witnesses: ["${
     return createWitness({ ...common, custody: client.custody, account: client.account, signer }).tasks;
   }
   const old = witnessOf(read("net/witness-1/account.seed"), hosted);
-  const relay = () => createRelayer({ ...common, custody: ann.custody, signer: evmSigner(anvil.wallets[4].privateKey) }).tasks.relay(signal);
+  const relay = () =>
+    createRelayer({ ...common, custody: ann.custody, signer: evmSigner(anvil.wallets[4].privateKey) }).tasks.relay(signal);
   for (const account of [ann.account, venue.accounts.find(({ name }) => name === "venue").id]) await side.deposit(account, 100n * USD);
   await side.finalize().then(() => old.report(signal));
   await ann.custody.withdraw({ to: TO, amount: "40" });
   await old.sign(signal).then(relay);
 
-  Object.assign(process.env, { SEALSTONE_NODE: url, SEALSTONE_EVM_URL: anvil.url, SEALSTONE_PASSPHRASE: read("net/127.0.0.1/v0/passphrase") });
+  Object.assign(process.env, {
+    SEALSTONE_NODE: url,
+    SEALSTONE_EVM_URL: anvil.url,
+    SEALSTONE_PASSPHRASE: read("net/127.0.0.1/v0/passphrase"),
+  });
   async function run(...words: string[]) {
     const { code, json, stderr } = await runSealstone(...words, "--json");
     if (code !== 0) throw new Error(`${words.join(" ")}: ${stderr}`);
@@ -83,7 +88,10 @@ custody:\n  evmChainId: 31337\n  contract: "${side.contract}"\n  witnesses: ["${
   await old.sign(signal).then(relay);
   const progress = async () => [(await ann.custody.status()).count, (await side.reader.summary()).pendingCount];
   t.same(await progress(), [2, 0], "the validator's host alone neither credits nor pays");
-  const independent = witnessOf(read("witness-keys/independent-witness-1.seed"), evmSigner(read("witness-keys/independent-witness-1.evm.key")));
+  const independent = witnessOf(
+    read("witness-keys/independent-witness-1.seed"),
+    evmSigner(read("witness-keys/independent-witness-1.evm.key")),
+  );
   await independent.report(signal);
   await independent.sign(signal).then(relay);
   t.same(await progress(), [3, 1]);

@@ -37,17 +37,21 @@ async function reportFalsely({ chain }, signers, entry) {
   for (const { account } of listOf(signers)) await clientOn(chain, account).report({ count, logHash, entries: [entry] });
 }
 
-t.test("CU112: the four witnesses on the validators' hosts can neither credit, pay nor void, and one of six may be down", { skip }, async (t) => {
-  const venue = await openVenue(anvil, { witnessCount: 6 });
-  const stolen = venue.witnesses.slice(0, 4);
-  await reportFalsely(venue, stolen, { kind: "deposit", subject: THIEF, amount: 10n ** 9n * USD, address: LOOT });
-  t.equal(venue.chain.balanceOf(THIEF), undefined, "no false money can leave in its block");
-  const { id } = venue.withdraw(VENUE, TO, USD);
-  t.same([await forge(venue, USD, stolen), await venue.void(id, stolen)], ["NoQuorum", "NoQuorum"]);
-  await venue.witness("sign", venue.witnesses.slice(1)).then(venue.relay);
-  await venue.advance(DELAY_MS).then(venue.relay);
-  t.equal(await venue.wallet.balanceOf(TO), USD);
-});
+t.test(
+  "CU112: the four witnesses on the validators' hosts can neither credit, pay nor void, and one of six may be down",
+  { skip },
+  async (t) => {
+    const venue = await openVenue(anvil, { witnessCount: 6 });
+    const stolen = venue.witnesses.slice(0, 4);
+    await reportFalsely(venue, stolen, { kind: "deposit", subject: THIEF, amount: 10n ** 9n * USD, address: LOOT });
+    t.equal(venue.chain.balanceOf(THIEF), undefined, "no false money can leave in its block");
+    const { id } = venue.withdraw(VENUE, TO, USD);
+    t.same([await forge(venue, USD, stolen), await venue.void(id, stolen)], ["NoQuorum", "NoQuorum"]);
+    await venue.witness("sign", venue.witnesses.slice(1)).then(venue.relay);
+    await venue.advance(DELAY_MS).then(venue.relay);
+    t.equal(await venue.wallet.balanceOf(TO), USD);
+  },
+);
 
 t.test("CU83: an outage from the sixth minute after a forged request finds the contract paused", { skip }, async (t) => {
   const venue = await openVenue(anvil, { witnessCount: 1 });

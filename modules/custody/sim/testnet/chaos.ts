@@ -7,7 +7,8 @@ import { custody } from "../../client/index.ts";
 
 const custodyWitnesses: ProcessScenario = {
   name: "custody_witnesses",
-  purpose: "One validator and then a second die with their witnesses: money moves with five of six, waits with four, and all of it arrives.",
+  purpose:
+    "One validator and then a second die with their witnesses: money moves with five of six, waits with four, and all of it arrives.",
   validators: 4,
   takesCheckout: false,
   traffic: { custody: true, customers: "3" },
