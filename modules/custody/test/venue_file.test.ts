@@ -221,7 +221,7 @@ t.test("UP8, UP13: a template names the module in readable values, and gets no m
     writeFileSync(file, text);
     return (await readTemplate(file, (warning) => warnings.push(warning), { modules: MODULES })).plan.modules.at(-1).version;
   }
-  t.same([await versionIn(templateOf({})), plannedVersionOf(custody, 0)], [2, 2], "UP17: `genesis` and a plan fit a new contract");
+  t.same([await versionIn(templateOf({})), plannedVersionOf(custody, 0)], [2, 3], "UP17: `genesis` and a plan fit a new contract");
   t.match(warnings, [/genesis of release 0.4.0, give it "version": 1/]);
   t.equal(await versionIn(templateOf({}).replace('"name":', '"version":1,"name":')), 1);
   const unrevised = fundedFixture({ revision: 0 });
