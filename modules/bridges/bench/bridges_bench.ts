@@ -51,8 +51,8 @@ export function benchBridges(): BridgesBenchReport {
   const later = [{ state, parameters: { packetFee: 1, gasFee: 1, holdMs: HOLD_MS_DEFAULT, ...NO_THAW } }];
   const options = { later, hasher: nativePairHasher, backends: { bls, verifyEd25519 } };
   const [home, peer] = [
-    new MarginFixture({ ...options, isAudited: false, traders: ["home"] }),
-    new MarginFixture({ ...options, isAudited: false }),
+    new MarginFixture({ ...options, revision: 0, isAudited: false, traders: ["home"] }),
+    new MarginFixture({ ...options, revision: 0, isAudited: false }),
   ];
   for (const [own, other] of [
     [home, peer],

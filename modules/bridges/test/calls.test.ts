@@ -66,9 +66,9 @@ t.test("BR9: a remote account reaches only its own money, not the relayer's, its
   t.equal(outcome(), "insufficientFunds at 0");
   call([pay("dave", 1n)], { sender: "dave" });
   t.equal(outcome(), "payerNotFound at 0");
-  call(op("pause"));
+  call(op("pause"), { gas: 128 });
   t.match(outcome(), / at 0$/);
-  call(op("relay", { evidence: new Uint8Array(8) }));
+  call(op("relay", { evidence: new Uint8Array(8) }), { gas: 8_192 });
   t.equal(outcome(), "vetoed at 0");
   t.same([peer.has("relayer", USD), peer.has("alice", USD), peer.has(REMOTE, VOUCHER), peer.record.state], [START, START, 99n, "open"]);
 });
@@ -103,7 +103,9 @@ t.test("MK30, L11: a slot that no transaction could carry fails, and hides no mo
 
 t.test("MK30, MK35: a call that names a market of another shard fails; SH15: from revision 1 it can fetch money from there", async (t) => {
   const parameters = { count: 2, planner: idOf("dave"), noticeMs: 10_000, gapMs: 60_000 };
-  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }, { state: revisionStateOf(1) }] } });
+  const { home, peer, call, outcome } = openCalls({
+    peer: { revision: 0, later: [{ state: shardsState, parameters }, { state: revisionStateOf(1) }] },
+  });
   const spot = openMarket({ market: MARKET, base: COIN, quote: VOUCHER, lot: 1, tickValue: 1 });
   peer.must(["venue", [admitAsset({ asset: VOUCHER, grainDigits: 0, unit: 1 }), spot]]);
   peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 1_000n })]]);
@@ -147,8 +149,8 @@ t.test("BR32: a call can send its tokens back, and a failure takes that packet b
   const back = op("send", { asset: VOUCHER, amount: 100n, to: idOf("carol") });
   peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 10n })]]);
   send(home, "alice", "bob", 10n);
-  call([...back, pay("bob", 1n)], { amount: 100n });
-  call(back, { amount: 100n });
+  call([...back, pay("bob", 1n)], { amount: 100n, gas: 256 });
+  call(back, { amount: 100n, gas: 256 });
   send(home, "alice", "bob", 10n);
   settle();
   t.same(home.resultsOf("settled"), ["delivered", "operationFailed", "delivered", "delivered"]);
@@ -158,7 +160,7 @@ t.test("BR32: a call can send its tokens back, and a failure takes that packet b
 t.test("BR9: the relayer pays for the gas, a call beyond its limit fails, and a block takes two full limits", async (t) => {
   const zeros = Object.fromEntries(Object.keys(feesState.api.parameters.fields).map((name) => [name, 0]));
   const fees = { state: feesState, parameters: { ...zeros, gasFloor: 2, weights: "ledger.transfer=40" } };
-  const { home, peer, call } = openCalls({ peer: { later: [{ state: feesState }] } });
+  const { home, peer, call } = openCalls({ peer: { revision: 0, later: [{ state: feesState }] } });
   peer.upgrade(plannedModuleOf(fees.state.api, fees.parameters));
   peer.feeMax = 1_000_000n;
   for (const gas of [39, CALL_GAS_MAX, CALL_GAS_MAX]) call([pay("bob", 1n)], { amount: 10n, gas });
@@ -184,7 +186,9 @@ t.test("GW15: a call that the block has no work for waits for the next relay", a
     operations: { idle: () => "ok" },
     beginBlock: () => (work.block.left > left ? work.block.count(work.block.left - left) : undefined),
   }));
-  const { home, peer, call } = openCalls({ peer: { later: [{ state: greedy, parameters: {} }, { state: revisionStateOf(1) }] } });
+  const { home, peer, call } = openCalls({
+    peer: { revision: 0, later: [{ state: greedy, parameters: {} }, { state: revisionStateOf(1) }] },
+  });
   peer.upgrade(plannedModuleOf(revisionStateOf(1).api));
   peer.feeMax = 1_000_000n;
   for (const gas of [1, 16_000]) call([pay("bob", 1n), gasSlot(gas)], { amount: 10n, gas: gas + 1 });

@@ -111,7 +111,7 @@ t.test("BR5: the receiver's time decides, and only a proven failure refunds", as
 });
 
 t.test("BR2: a full outbox refuses, and the ring keeps every result that the sender lacks", async (t) => {
-  const { home, peer, send, settle } = openPair();
+  const { home, peer, send, settle } = openPair({ home: { revision: 0 }, peer: { revision: 0 } });
   const batch = Array.from({ length: 256 }, (_, index) => op("send", { asset: COIN, amount: 10n, to: idOf(index ? "bob" : "stranger") }));
   send(home, "alice", "bob", 10n);
   settle();

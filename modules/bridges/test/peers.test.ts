@@ -126,7 +126,7 @@ t.test("BR31: a relayer cannot change, drop, add or reorder packets or results, 
 });
 
 t.test("BR4: whatever bytes a corrupt peer sends, each packet gets a result, and it takes no more than the bucket", async (t) => {
-  const { home, peer, send, settle } = openPair({ size: 1_000n });
+  const { home, peer, send, settle } = openPair({ size: 1_000n, home: { revision: 0 } });
   send(home, "alice", "bob", 5_000n);
   settle();
   const bytes = (min, max) => fc.uint8Array({ minLength: min, maxLength: max });
@@ -209,7 +209,7 @@ t.test("BR8: a replaced set counts in forks for the hold, and a relay that confl
 });
 
 t.test("BR70: a header below the floor brings nothing, also on a bridge that was opened before the raise", async (t) => {
-  const { home, peer, send, settle } = openPair({ home: { later: [{ state: revisionStateOf(1) }] } });
+  const { home, peer, send, settle } = openPair({ home: { revision: 0, later: [{ state: revisionStateOf(1) }] } });
   send(home, "alice", "bob", 5_000n);
   const early = peer.relayEvidence(0);
   settle();
@@ -243,7 +243,7 @@ t.test("BR4, BR70: newer headers without packets hold up no honest relay, and th
 
 t.test("BR70: the first header of an end is at most an hour old", async (t) => {
   for (const [options, result] of [
-    [{}, "ok"],
+    [{ revision: 0 }, "ok"],
     [REVISED, "badHeader"],
   ]) {
     const { home, peer } = openPair({ home: options });
@@ -257,7 +257,7 @@ t.test("BR70: the first header of an end is at most an hour old", async (t) => {
 
 t.test("BR71: from revision 1 a fast certificate proves a fork, and still nothing else", async (t) => {
   for (const [options, result] of [
-    [{}, "badEvidence"],
+    [{ revision: 0 }, "badEvidence"],
     [REVISED, "ok"],
   ]) {
     const { home, peer } = openPair({ home: options });
@@ -270,7 +270,7 @@ t.test("BR71: from revision 1 a fast certificate proves a fork, and still nothin
 });
 
 t.test("BR74: from revision 1 the guardian's pause, lower limit and fork have priority while they have an effect", async (t) => {
-  const [{ home, peer }, old] = [openPair({ home: REVISED }), openPair().home];
+  const [{ home, peer }, old] = [openPair({ home: REVISED }), openPair({ home: { revision: 0 } }).home];
   const limit = (size) => op("limit", { asset: COIN, size, ratePerSecond: 0n });
   const twins = peer.evidence(peer.finality(), peer.finality([peer.header({ bodyRoot: OTHER })]));
   for (const slots of [limit(5n), op("pause"), op("fork", { evidence: evidenceCodec.encode(twins) })]) {

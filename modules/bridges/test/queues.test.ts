@@ -14,7 +14,7 @@ import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./fixture
 const DOLLAR = 1_000_000n;
 const parameters = { recordDeposit: 1_000n, recordsMax: 0 };
 const REVISED = { later: [{ state: revisionStateOf(1), parameters }] };
-const UNREVISED = { later: [{ state: revisionStateOf(1) }] };
+const UNREVISED = { revision: 0, later: [{ state: revisionStateOf(1) }] };
 const lockedBy = ({ ledger }, name) => activeOf(ledger, revisionModuleOf(1)).tables.depositors.get({ account: idOf(name) })?.amount ?? 0n;
 const operations = encodeCallOperations([transfer({ to: idOf("dave"), asset: USD, amount: 1n })]);
 const heavyCall = (validMs) => op("call", { asset: COIN, amount: 0n, validMs, gas: CALL_GAS_MAX, operations });
@@ -46,7 +46,7 @@ t.test("BR77: one account leaves the last 128 records to others, whatever it sen
 });
 
 t.test("BR36, BR50: a peer at revision 0 still counts declared gas, and the relayer expects no more", async (t) => {
-  const { home, peer, settle } = openPair({ home: UNREVISED });
+  const { home, peer, settle } = openPair({ home: UNREVISED, peer: { revision: 0 } });
   home.must(["dave", ...new Array(5).fill(heavyCall(1)), payment]);
   home.run([], 1_000);
   const expected = leastProgressOf(peer.record, home.record, home.relayEvidence(0).proofs);

@@ -31,7 +31,7 @@ const clientOf = (chain, rpc, ...more) => ({
 export class WatchedEnd {
   /** `closing` is the height of the last block of epoch 1, if that has ended. */
   constructor({ revision, closing = Number.POSITIVE_INFINITY }) {
-    const pair = openPair({ size: 100n, home: revision === 1 ? REVISED : {} });
+    const pair = openPair({ size: 100n, home: revision === 1 ? REVISED : { revision } });
     const { home, peer } = pair;
     pair.send(home, "alice", "bob", 1_000_000n);
     pair.settle();

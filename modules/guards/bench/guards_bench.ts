@@ -24,7 +24,7 @@ const [ROUNDS, WARM_UP_ROUNDS] = [46, 6];
 const TRADERS = Array.from({ length: 128 }, (_, index) => `trader ${index}`);
 
 export async function benchGuards(): Promise<GuardsBenchReport> {
-  const options = { traders: TRADERS, hasher: await loadHasher(), fees: DEFAULT_CONTRACT_FEES };
+  const options = { revision: 0, traders: TRADERS, hasher: await loadHasher(), fees: DEFAULT_CONTRACT_FEES };
   const [plain, guarded] = [new MarginFixture(options), new GuardsFixture(options)];
   for (const fixture of [plain, guarded]) {
     for (const name of TRADERS) {

@@ -133,7 +133,7 @@ t.test("X120: an auction takes no more than the limit, and a reduce-only order g
 });
 
 t.test("X120: an order that an auction reaches only because margin has cancelled another one is checked too", async (t) => {
-  const fixture = perps({ terms: { capUnits: 19_000 } })
+  const fixture = perps({ revision: 0, terms: { capUnits: 19_000 } })
     .open("dave", 1e7)
     .open("erin", 1e7);
   fixture.trade("alice", "bob", 19_000);

@@ -207,7 +207,7 @@ t.test(
   "X69, X123: from revision 1 a strike and a pause have priority from those who may send them, while they have an effect",
   async (t) => {
     const fixture = protectedFixture({ later: [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } }] });
-    const old = protectedFixture();
+    const old = protectedFixture({ revision: 0 });
     for (const each of [fixture, old]) each.must(["alice", protecting(9_000)]);
     const isPriority = (name, slots, { ledger } = fixture) => priorityClaimsOf(ledger, idOf(name), slots) !== undefined;
     for (const slots of [about("strikeChange", "alice"), about("pause", "alice")]) {

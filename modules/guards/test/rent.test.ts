@@ -18,7 +18,7 @@ const PINNED_AT_FIRST = ["guardian 1", "guardian 2", "dave 1", "erin 1", "erin 2
 /** Alice's second key is dave's, and her safe account erin's. Every account has lapsed. */
 function openFixture(guards) {
   const later = [{ state: rentState, parameters: { rentPerDay: 0, dayMs: 10 } }, { state: revisionStateOf(1) }];
-  const fixture = new GuardsFixture({ guards, later, parameters: { changeSeconds: 5 } });
+  const fixture = new GuardsFixture({ revision: 0, guards, later, parameters: { changeSeconds: 5 } });
   fixture.must(["alice", protecting(1)]);
   fixture.run([], 10_000);
   return fixture;

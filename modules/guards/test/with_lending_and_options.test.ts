@@ -5,6 +5,7 @@ import t from "tap";
 import { linked } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { Books } from "../../lending/sim/books.ts";
 import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/fixture.ts";
 import { findViolation } from "../../lending/sim/invariants.ts";
@@ -24,12 +25,12 @@ const REACHED = [
 ];
 
 /** Bob is rich, makes all markets and manages a vault. Erin lends. The traders have collateral and no cash. */
-function openFixture(reached) {
+function openFixture(reached, revision) {
   const later = [
     { state: lending, parameters: { ...PARAMETERS, periodSeconds: 3 } },
     { state: guards, parameters: DEFAULT_GUARD_PARAMETERS },
   ];
-  const fixture = new OptionsFixture({ later, fees: { takerPpm: 500 } }).open("bob", 10 ** 7);
+  const fixture = new OptionsFixture({ revision, later, fees: { takerPpm: 500 } }).open("bob", 10 ** 7);
   const opening = (subaccount) => ({ type: "subaccountOpen", subaccount });
   const funds = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 9, asset, grains: 10 ** 14 }));
   const vault = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 2_000 * DOLLAR });
@@ -114,8 +115,8 @@ function passPlan(fixture, { isDropped }) {
   fixture.twins.splice(0, Infinity, fixture.addTwin());
 }
 
-function runSeed(seed, reached) {
-  const [fixture, stream] = [openFixture(reached), createStream(seed, "options, lending and guards")];
+function runSeed(seed, reached, revision) {
+  const [fixture, stream] = [openFixture(reached, revision), createStream(seed, "options, lending and guards")];
   const prices = { ...fixture.prices };
   fixture.list();
   for (let step = 0; step < 150; step++) {
@@ -129,10 +130,11 @@ function runSeed(seed, reached) {
 t.test("MC1, MC4, MC5, X38, X68, X93, X242: options, lending and guards together keep all money under random operations", async (t) => {
   const reached = new Set();
   const missed = () => REACHED.filter((name) => !reached.has(name));
-  // Later seeds run only while something is not reached.
+  runSeed(1, reached, LATEST_REVISION);
+  // Seeds of revision 0 run only while something is not reached.
   for (let seed = 1; seed <= 4 && missed().length > 0; seed++) {
     t.comment(`seed ${seed}`);
-    runSeed(seed, reached);
+    runSeed(seed, reached, 0);
   }
   t.same(missed(), []);
 });

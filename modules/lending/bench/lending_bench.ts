@@ -24,7 +24,7 @@ const PERIOD_SECONDS = 4;
 export async function benchLending({ debtors }: { readonly debtors: number }): Promise<LendingBenchReport> {
   const traders = Array.from({ length: debtors }, (_, index) => `trader ${index}`);
   const parameters = { collateral: `ETH/USD:${SPOT}:20%:500000000`, periodSeconds: PERIOD_SECONDS };
-  const fixture = new LendingFixture({ isAudited: false, traders, parameters, hasher: await loadHasher() }).fundSpot("bob");
+  const fixture = new LendingFixture({ revision: 0, isAudited: false, traders, parameters, hasher: await loadHasher() }).fundSpot("bob");
   fixture.must(["erin", supply(10_000 * debtors)]);
   fixture.must(...traders.map((name): Plan => [name, { type: "subaccountOpen", subaccount: 0 }, post(11_000), withdraw(7_900)]));
   const run = (afterMs: number) => {

@@ -41,7 +41,7 @@ t.test("X38: collateral counts after its haircut, from 1,000 units and up to the
 });
 
 t.test("X38: only the venue lists, with a haircut that covers the feed's jumps; the guardian's lower cap lowers no value", async (t) => {
-  const fixture = lent(0).borrow("alice", { lots: 10_000 });
+  const fixture = lent(0, { revision: 0 }).borrow("alice", { lots: 10_000 });
   const set = (fields) => op("setCollateral", { market: SPOT, feed: 2, haircutPpm: 300_000, capUnits: 10_000, ...fields });
   t.equal(fixture.send("alice", set({})), "notApproved");
   const wrong = [{ haircutPpm: 99_999 }, { feed: 1 }, { feed: 9 }, { market: BTC }, { market: 99 }, { capUnits: 2 ** 30 }];
@@ -103,7 +103,7 @@ t.test("X39, X41: operations that fail do not make the next loan value all debto
 });
 
 t.test("X108: a gain that repays a loan does not free the collateral past the allowance, and a deposit does", async (t) => {
-  const fixture = lent(100_000).open("bob", 100_000).borrow("alice", { lots: 10_000, dollars: 2_000 });
+  const fixture = lent(100_000, { revision: 0 }).open("bob", 100_000).borrow("alice", { lots: 10_000, dollars: 2_000 });
   fixture.trade("alice", "bob", 30_000);
   fixture.second({ [BTC]: 10_900 });
   fixture.trade("bob", "alice", 30_000);
@@ -113,7 +113,7 @@ t.test("X108: a gain that repays a loan does not free the collateral past the al
 });
 
 t.test("X109: without credit a debtor cannot lose money to a friend, and can still close near the mark", async (t) => {
-  const fixture = lent(0).open("bob", 100_000).borrow("alice", { lots: 100_000 });
+  const fixture = lent(0, { revision: 0 }).open("bob", 100_000).borrow("alice", { lots: 100_000 });
   const fills = (side, price) => {
     const maker = order(side === "buy" ? "sell" : "buy", 1_000, price, { mode: "postOnly" });
     const { marketEvents } = fixture.must(["bob", maker], ["alice", order(side, 1_000, price, { mode: "immediateOrCancel" })]);
@@ -147,7 +147,7 @@ t.test("X110: collateral without a valid index backs no takeover and no offer of
 });
 
 t.test("X110: a pump raises the value by 1% a minute, and a stale index backs no loan", async (t) => {
-  const fixture = lent(100_000).borrow("alice", { lots: 10_000 }).borrow("bob", { lots: 10_000 });
+  const fixture = lent(100_000, { revision: 0 }).borrow("alice", { lots: 10_000 }).borrow("bob", { lots: 10_000 });
   fixture.seconds(12, { [ETH]: 30_000 });
   t.equal(fixture.listing.indexValue, 3 * DOLLAR);
   t.ok(fixture.listing.lotValue > 800_000 && fixture.listing.lotValue < 802_000);
@@ -220,7 +220,7 @@ t.test("X38: holdings that are each below 1,000 units can be released, the small
 });
 
 t.test("X111: while places are short, collateral below 500 units is sold, and its place is free again", async (t) => {
-  const fixture = lent(0, { lendingLimits: { accountsMax: 2 } }).fundSpot("bob");
+  const fixture = lent(0, { revision: 0, lendingLimits: { accountsMax: 2 } }).fundSpot("bob");
   fixture.borrow("alice", { lots: 1_250 }).seconds(4, { [ETH]: 4_000 });
   fixture.bid("bob", 50_000, 4_000);
   t.strictSame(named(fixture.seconds(2), "collateralSold"), []);
@@ -265,7 +265,7 @@ t.test("X111: a larger holding that nobody bids for does not shield the others",
 });
 
 t.test("X111: above a utilisation of 1 the largest debtor is sold, also in a market with auctions", async (t) => {
-  const fixture = lent(2_000).fundSpot("bob").open("carol", 100_000).borrow("alice", { lots: 100_000 });
+  const fixture = lent(2_000, { revision: 0 }).fundSpot("bob").open("carol", 100_000).borrow("alice", { lots: 100_000 });
   fixture.borrow("dave", { lots: 10_000, dollars: 500 }).trade("alice", "carol", 50_000);
   fixture.bid("bob", 50_000, 9_990);
   fixture.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 2_000 }]);
@@ -275,7 +275,7 @@ t.test("X111: above a utilisation of 1 the largest debtor is sold, also in a mar
 });
 
 t.test("X112: a crash hands collateral to the lenders against the debt, and only they lose", async (t) => {
-  const fixture = lent(100_000).fundSpot("bob").open("carol", 5_000).borrow("alice", { lots: 11_000, dollars: 8_000 });
+  const fixture = lent(100_000, { revision: 0 }).fundSpot("bob").open("carol", 5_000).borrow("alice", { lots: 11_000, dollars: 8_000 });
   const [seized] = named(fixture.seconds(4, { [ETH]: 5_000 }), "collateralSeized");
   t.equal(dollars(seized.grains), 8_000);
   t.strictSame([fixture.account("alice").equity, fixture.account("alice").holdings], [0, []]);
@@ -287,7 +287,7 @@ t.test("X112: a crash hands collateral to the lenders against the debt, and only
 });
 
 t.test("X112: lenders and fund share the equity in proportion to their losses", async (t) => {
-  const fixture = lent(100_000).open("bob", 100_000).borrow("alice", { lots: 10_000, dollars: 4_000 });
+  const fixture = lent(100_000, { revision: 0 }).open("bob", 100_000).borrow("alice", { lots: 10_000, dollars: 4_000 });
   fixture.must(["bob", marginOp("giveToFund", { market: BTC, grains: 100_000 * DOLLAR })]);
   fixture.trade("alice", "bob", 30_000);
   const [seized] = named(fixture.seconds(3, { [BTC]: 8_000, [ETH]: 7_500 }), "collateralSeized");
@@ -296,7 +296,7 @@ t.test("X112: lenders and fund share the equity in proportion to their losses", 
 });
 
 t.test("X113: a lender who sees a crash first cannot leave before it, and one who joins before a charge gains nothing", async (t) => {
-  const fixture = lent(50_000).borrow("alice", { lots: 55_000, dollars: 40_000 });
+  const fixture = lent(50_000, { revision: 0 }).borrow("alice", { lots: 55_000, dollars: 40_000 });
   fixture.seconds(3);
   fixture.must(["dave", supply(50_000)]);
   fixture.seconds(1);
@@ -328,7 +328,7 @@ t.test("X113: redemptions stop at a utilisation of 0.9 and wait for a stale inde
 });
 
 t.test("X114: nobody collects the fees that cover a loss beyond the pool, which then takes money at a fair price", async (t) => {
-  const fixture = lent(100, { fees: { takerPpm: 10_000 } })
+  const fixture = lent(100, { revision: 0, fees: { takerPpm: 10_000 } })
     .fundSpot("bob")
     .open("carol", 10 ** 6)
     .open("dave", 10 ** 6);

@@ -19,6 +19,7 @@ import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.t
 import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
@@ -98,7 +99,7 @@ export class Chain {
   #reportedMs = 0;
 
   constructor(setting: ChainSetting) {
-    this.#genesis = withRevision(genesisOf(setting), setting.revision ?? 0);
+    this.#genesis = withRevision(genesisOf(setting), setting.revision ?? LATEST_REVISION);
     this.#states = [marginWithLimits(setting.limits ?? MARGIN_LIMITS), ...(setting.later ?? []).map(({ state }) => state)];
     this.#markets = marketsWithLimits(setting.marketLimits ?? MARKET_LIMITS);
     this.#builder = setting.people[0] as AccountId;

@@ -24,6 +24,7 @@ import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
@@ -64,7 +65,7 @@ export const VALIDATOR_KEY = toHex(ed25519PublicKeyOf(VALIDATOR_SEED));
 export interface FixtureOptions {
   readonly limits?: Partial<MarginLimits>;
   readonly marketLimits?: Partial<MarketLimits>;
-  /** 0 unless given. */
+  /** The latest unless given. */
   readonly revision?: number;
   /** Of margin; the latest unless given. */
   readonly version?: number;
@@ -151,7 +152,7 @@ export class MarginFixture {
   constructor(options: FixtureOptions = {}) {
     this.#options = options;
     this.feeMax = BigInt(options.chain?.feePerTransaction ?? 0);
-    this.genesis = withRevision(genesisOf(options), options.revision ?? 0);
+    this.genesis = withRevision(genesisOf(options), options.revision ?? LATEST_REVISION);
     this.ledger = this.create();
     this.second();
   }

@@ -73,7 +73,7 @@ t.test("X239: only the venue sets tiers, within their bounds, and only from revi
   t.same(tiers(), [SILVER, { ...GOLD, takerPpm: 250 }]);
   fixture.must(["venue", ...[1, 2, 3, 4, 5, 6].map((fromUnits) => setTier({ ...SILVER, fromUnits }))]);
   t.equal(fixture.send("venue", setTier({ ...SILVER, fromUnits: 7 })), "noRoom");
-  t.equal(new MarginFixture().send("venue", setTier(SILVER)), "revisionTooLow");
+  t.equal(new MarginFixture({ revision: 0 }).send("venue", setTier(SILVER)), "revisionTooLow");
 });
 
 t.test("X239: the parameter `contracts` lists tiers beside contracts", async (t) => {

@@ -62,7 +62,10 @@ t.test("X43: a deposit in the same block saves the account, and the limit never 
 });
 
 t.test("X43: the lowest h goes first, and the others follow in later blocks of the second", async (t) => {
-  const fixture = new MarginFixture({ limits: { forcedMax: 1 } }).open("alice", 1_100).open("dave", 1_000).open("bob", 1_000_000);
+  const fixture = new MarginFixture({ revision: 0, limits: { forcedMax: 1 } })
+    .open("alice", 1_100)
+    .open("dave", 1_000)
+    .open("bob", 1_000_000);
   for (const name of ["alice", "dave"]) fixture.trade(name, "bob", 10_000);
   const owners = [fixture.second({ [BTC]: 9_300 }), fixture.run(), fixture.run()].map((block) =>
     named(block, "liquidating").map(({ owner }) => owner),
@@ -135,7 +138,7 @@ t.test("X44: a backstop without room for a position keeps no other out of the li
 });
 
 t.test("X45: the fund takes a bankrupt account at the old mark, and sells within its floor", async (t) => {
-  const fixture = leveraged();
+  const fixture = leveraged({ revision: 0 });
   fixture.must(gift(1_200));
   fixture.second({ [BTC]: 9_100 });
   const block = fixture.second({ [BTC]: 8_900 });
@@ -171,7 +174,7 @@ t.test("X45: each fund gets the equity in proportion to its loss", async (t) => 
 });
 
 t.test("X46: at the floor the other side is cut in proportion, odd lots from the largest, and nobody else pays", async (t) => {
-  const fixture = new MarginFixture().open("alice", 1_000);
+  const fixture = new MarginFixture({ revision: 0 }).open("alice", 1_000);
   for (const name of ["bob", "carol", "dave", "erin"]) fixture.open(name, 100_000);
   fixture.trade("alice", "bob", 10_000);
   fixture.trade("dave", "carol", 5_001);
@@ -194,7 +197,10 @@ t.test("X46: at the floor the other side is cut in proportion, odd lots from the
 });
 
 t.test("X46: closing a hedge needs another round, and beyond the last round the marks wait for the next block", async (t) => {
-  const fixture = new MarginFixture({ limits: { roundsMax: 2 } }).open("alice", 1_000).open("bob", 2_000).open("carol", 1_000_000);
+  const fixture = new MarginFixture({ revision: 0, limits: { roundsMax: 2 } })
+    .open("alice", 1_000)
+    .open("bob", 2_000)
+    .open("carol", 1_000_000);
   fixture.trade("alice", "bob", 10_000);
   fixture.trade("bob", "carol", 10_000, { market: ETH });
   // A jump counts from its third second on.

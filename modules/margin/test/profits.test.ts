@@ -183,7 +183,7 @@ t.test("X161: the venue sets the time, and a change releases nothing early", asy
 });
 
 t.test("X160, X161: an upgrade ends the allowance and what was saved up under it", async (t) => {
-  const fixture = withWinner(new MarginFixture());
+  const fixture = withWinner(new MarginFixture({ revision: 0 }));
   t.same([fixture.send("guardian", freeze(60)), fixture.send("venue", setWait(3_600))], ["revisionTooLow", "revisionTooLow"]);
   fixture.run([], 8 * HOUR_MS);
   fixture.must(["bob", deposit(1)]);

@@ -164,7 +164,7 @@ t.test("X37: the initial rate rises from half of the cap, which no fill passes, 
 });
 
 t.test("X32: the premium needs depth, longs pay shorts, and rounding goes to the fund", async (t) => {
-  const fixture = twoTraders().open("carol", 1_000_000);
+  const fixture = twoTraders({ revision: 0 }).open("carol", 1_000_000);
   fixture.trade("alice", "bob", 7_777);
   const rateAfter = (...operations) =>
     fixture.must(["carol", cancelAll, ...operations]) && fixture.second() && fixture.contract().fundingPpm;
@@ -296,7 +296,7 @@ t.test("X70, X54: a trigger that can open a position keeps to the owner's limit 
 });
 
 t.test("X55: what was paid in can always leave, and profit waits for the allowance, which a brief deposit does not raise", async (t) => {
-  const fixture = new MarginFixture().open("alice", 10_000).open("bob", 70_000);
+  const fixture = new MarginFixture({ revision: 0 }).open("alice", 10_000).open("bob", 70_000);
   fixture.trade("alice", "bob", 90_000);
   fixture.trade("bob", "alice", 90_000, { price: 11_000 });
   t.equal(fixture.send("alice", withdraw(10_010)), "allowanceUsedUp");

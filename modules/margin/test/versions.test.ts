@@ -93,7 +93,7 @@ t.test("X64, X239, X240: the new operations need their sender, version 2 and rev
   t.same(codesOf({ revision: 1 }, "alice"), ["notApproved", "notGuardian", "ok", "notApproved", "notApproved"]);
   t.same(codesOf({ revision: 1 }, "guardian"), ["notApproved", "ok", "subaccountNotFound", "notApproved", "notApproved"]);
   t.same(codesOf({ revision: 0 }), ["revisionTooLow", "revisionTooLow", "badTrigger", "revisionTooLow", "badTerms"]);
-  const early = new MarginFixture().open("alice", 1_000);
+  const early = new MarginFixture({ revision: 0 }).open("alice", 1_000);
   for (const [sender, , , old] of CALLS) t.equal(early.send(sender, op(...old)), sender === "alice" ? "badTrigger" : "contractNotFound");
   t.same(new Set(codesOf({ revision: 1, version: 1 })), new Set(["unknownOperation"]));
 });

@@ -15,6 +15,7 @@ import { type AccountId, type BlockHash, type ChainId, Epoch, Height, TimestampM
 import { type ReportContent, reportCodec } from "../../../types/members/member_report.ts";
 import { type KeyChange, keyProofBytes, type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type Member, type MembersParameters } from "../../../types/members/members.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { Evidence, SignedHeader } from "../../../types/votes/evidence.ts";
 import { domainOf, proposalSigningBytes, voteSigningBytes } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
@@ -51,7 +52,7 @@ export class MemberChain {
   constructor({
     sealingSuite = 0,
     firstView = 1,
-    revision = 0,
+    revision = LATEST_REVISION,
     ...figures
   }: Partial<MembersParameters & { sealingSuite: number; firstView: number; revision: number }> = {}) {
     const plain = testGenesis({ balances: [1, 2, 3, 4, 5, 6].map((each) => ({ account: idOf(each), asset: FEE_ASSET, amount: FUNDS })) });

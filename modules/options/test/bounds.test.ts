@@ -56,7 +56,9 @@ t.test("X93, X101: a key alone lists 256 series and then 32 a day, which leaves 
 });
 
 t.test("X96: the series of an asset end at 2^48 scaled base units, and no forward rises beyond three times that", async (t) => {
-  const fixture = new OptionsFixture({ terms: { capUnits: 560_000_000 } }).open("alice", 100_000_000).open("bob", 1_500_000_000);
+  const fixture = new OptionsFixture({ revision: 0, terms: { capUnits: 560_000_000 } })
+    .open("alice", 100_000_000)
+    .open("bob", 1_500_000_000);
   const [market] = fixture.list({ strikes: [] });
   const size = 300_000_000;
   fixture.must(["bob", order("sell", size, 10_000, { market, mode: "postOnly" })], ["alice", order("buy", size, 10_000, { market })]);

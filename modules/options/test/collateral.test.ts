@@ -6,8 +6,8 @@ import { state } from "../../lending/state/index.ts";
 import { BTC, DOLLAR, op, order } from "../../margin/test/margin_fixture.ts";
 import { OptionsFixture, optionsOp } from "./options_fixture.ts";
 
-function lent(dollars) {
-  const fixture = new OptionsFixture({ later: [{ state, parameters: PARAMETERS }] }).open("bob", 100_000);
+function lent(dollars, options = {}) {
+  const fixture = new OptionsFixture({ ...options, later: [{ state, parameters: PARAMETERS }] }).open("bob", 100_000);
   fixture.must(["carol", supply(dollars)], ["alice", { type: "subaccountOpen", subaccount: 0 }, post(10_000)]);
   return fixture;
 }
@@ -34,7 +34,7 @@ t.test("X40, X109: an order in an option leaves the margin of a debt", async (t)
 });
 
 t.test("X44, X109: whoever takes series over keeps the margin of its debt", async (t) => {
-  const fixture = lent(100_000).open("dave", 2_100);
+  const fixture = lent(100_000, { revision: 0 }).open("dave", 2_100);
   const [, market] = fixture.list();
   fixture.must(["alice", withdraw(6_000)], ["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
   fixture.tradeIn(market, ["bob", "dave"], 10_000);

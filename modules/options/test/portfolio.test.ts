@@ -70,7 +70,7 @@ t.test("X40: open orders add their own worst case, but for the lots that close",
 });
 
 t.test("X96: an account begins with 1,000 units and a free place, and the series of a perpetual share a cap", async (t) => {
-  const fixture = listed(999, { optionsLimits: { portfoliosMax: 2 }, terms: { capUnits: 15_000 } }).open("dave", 10_000);
+  const fixture = listed(999, { revision: 0, optionsLimits: { portfoliosMax: 2 }, terms: { capUnits: 15_000 } }).open("dave", 10_000);
   const bid = () => order("buy", 100, 1_000, { market: CALL });
   t.equal(fixture.send("alice", bid()), "freeTooLow");
   fixture.tradeIn(CALL, ["bob", "carol"], 10_000);
@@ -124,7 +124,7 @@ t.test("X98: anybody takes a portfolio over, and a backstop only while it has se
 });
 
 t.test("X45, X99: a jump of the volatility passes a seller to the fund, which sells near the mark", async (t) => {
-  const fixture = sold();
+  const fixture = sold({ revision: 0 });
   fixture.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
   fixture.surface = flat(2_000_000);
   t.match(named(fixture.second(), "positionClosed"), [{ why: "bankrupt", market: CALL, price: 1_192, grains: 2_100 * DOLLAR }]);
@@ -136,7 +136,7 @@ t.test("X45, X99: a jump of the volatility passes a seller to the fund, which se
 });
 
 t.test("X46, X99: a fund without money is deleveraged in all its positions, at the old marks", async (t) => {
-  const fixture = sold();
+  const fixture = sold({ revision: 0 });
   fixture.must(["alice", op("deposit", { asset: 1, grains: 400 * DOLLAR })]);
   fixture.trade("alice", "carol", 1_000);
   fixture.surface = flat(2_500_000);
@@ -164,7 +164,7 @@ t.test("MK5: a linked chain that fails takes a listing back, and its markets are
 });
 
 t.test("X41, X95: an early settlement ends a liquidation in the same block, as a node that has just restarted sees it", async (t) => {
-  const fixture = sold();
+  const fixture = sold({ revision: 0 });
   fixture.must(["alice", op("deposit", { asset: 1, grains: 200 * DOLLAR })]);
   fixture.trade("alice", "bob", 1_000, { market: ETH });
   fixture.surface = flat(1_100_000);

@@ -69,7 +69,7 @@ t.test("X93: list refuses what is wrong, and adds only the series that are missi
 });
 
 t.test("X33, X34: marks are Black 1976 on the median surface, which one reporter cannot move", async (t) => {
-  const fixture = funded();
+  const fixture = funded({ revision: 0 });
   const [future, call, put] = fixture.list();
   const marks = () => [future, call, put].map((market) => fixture.series(market).mark);
   // At the money the price is F · (2 N(σ√T / 2) − 1), and N(0.15) is 0.559618.

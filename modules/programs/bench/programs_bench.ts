@@ -78,7 +78,12 @@ function measure(
 }
 
 export async function benchPrograms(): Promise<ProgramsBenchReport> {
-  const fixture = new MarginFixture({ isAudited: false, later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
+  const fixture = new MarginFixture({
+    revision: 0,
+    isAudited: false,
+    later: [{ state, parameters: PARAMETERS }],
+    hasher: await loadHasher(),
+  });
   const deposit = { method: "deposit", asset: USD, amount: 5n, calls: 500 };
   const vaultDeposit = measure(fixture, "vault", exampleCode("vault"), deposit);
   const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [

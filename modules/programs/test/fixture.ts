@@ -2,6 +2,7 @@
 
 import { concatBytes } from "../../../types/bytes.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { fees } from "../../fees/api.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { activeOf, idOf, MarginFixture, USD } from "../../margin/test/margin_fixture.ts";
@@ -30,7 +31,7 @@ export const scripted = (given, terms = {}) => callOf("script", { input: concatB
 
 export class ProgramsFixture extends MarginFixture {
   /** `beside` are modules that stand before programs in the list. */
-  constructor({ beside = [], parameters = {}, isPlanned = false, revision = 0 } = {}) {
+  constructor({ beside = [], parameters = {}, isPlanned = false, revision = LATEST_REVISION } = {}) {
     const own = { state, parameters: isPlanned ? undefined : { ...PARAMETERS, ...parameters } };
     super({ revision, later: [...beside, { state: feesState, parameters: FEES }, own] });
     if (!isPlanned) this.deploy("script", SCRIPT);

@@ -33,7 +33,7 @@ function openFixture() {
     { state: shardsState, parameters: { count: 2, planner: idOf("venue"), noticeMs: 1, gapMs: 0 } },
     { state: revisionStateOf(1) },
   ];
-  const fixture = new ProgramsFixture({ beside });
+  const fixture = new ProgramsFixture({ revision: 0, beside });
   const { ledger } = fixture;
   const [testOracle, execute] = [createTestOracle({ ledger }), ledger.execute];
   ledger.execute = (block) => {

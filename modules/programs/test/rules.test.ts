@@ -78,7 +78,7 @@ t.test("VM6: code whose installation is rolled back does not exist", async (t) =
 });
 
 t.test("VM7, MK37: a failed call changes only what its fee and its fuel cost, also in a linked chain", async (t) => {
-  const fixture = new ProgramsFixture();
+  const fixture = new ProgramsFixture({ revision: 0 });
   fixture.addTwin();
   fixture.play("bob", [steps.put(1, 1), steps.setTimer(1e9, 50_000)], paying(5));
   const effects = [steps.put(1, 0), steps.put(2, 2), steps.transfer(idOf("carol"), USD, 9n), steps.emit(Uint8Array.of(1)), OPEN_SUBACCOUNT];
@@ -101,7 +101,7 @@ t.test("VM7, MK37: a failed call changes only what its fee and its fuel cost, al
 });
 
 t.test("VM7, MK37: calls that may not run are refused, and fuel above its price limit is not charged", async (t) => {
-  const fixture = new ProgramsFixture();
+  const fixture = new ProgramsFixture({ revision: 0 });
   const costOf = (sender, slots) => {
     const before = fixture.balanceOf(sender);
     return [fixture.send(sender, slots), Number((before - fixture.balanceOf(sender)) / GAS_PRICE) - slots.length];
