@@ -34,6 +34,15 @@ export function ed25519PublicKeyOf(seed: Uint8Array): Uint8Array {
   return ed25519.getPublicKey(seed);
 }
 
+/** Diffie-Hellman between two signing keys: the encoding of 8·a·B, for the seed's scalar a and the other public key B. Hash it before use.
+ *  Undefined if that key is no point or has a small order. */
+export function sharedSecretOf(seed: Uint8Array, publicKey: Uint8Array): Uint8Array | undefined {
+  assert(seed.length === ED25519_SEED_BYTES, "an Ed25519 seed is 32 bytes");
+  const point = parsePoint(publicKey)?.clearCofactor();
+  if (point === undefined || point.is0()) return undefined;
+  return point.multiply(ed25519.utils.getExtendedPublicKey(seed).scalar).toBytes();
+}
+
 /** The bytes are canonical already; about half of all y coordinates are on the curve, the library throws on the others. */
 function parsePoint(bytes: Uint8Array): typeof Point.BASE | undefined {
   try {

@@ -11,6 +11,8 @@ export const PAGE_CHANNELS_MAX = 50;
 const channel = t.u64;
 const amounts = { amount0: t.u128, amount1: t.u128 };
 const signatures = { clientSignature: t.bytes(64), providerSignature: t.bytes(64) };
+const signedHash = { channel, version: t.u64, hash: t.hash, isFinal: t.bool, ...signatures };
+const encrypted = t.bytes(64);
 const shares = { client0: t.u128, client1: t.u128, provider0: t.u128, provider1: t.u128 };
 const terms = { provider: t.account, clientKey: t.hash, providerKey: t.hash, asset0: t.u32, asset1: t.u32, periodMs: t.u64 };
 /** `shares` are the deposits, and once the channel is settled, what is left to collect. `version`, `hash` and `isFinal` describe the
@@ -34,7 +36,8 @@ const page = { channels: t.list(t.object({ channel, ...record }), PAGE_CHANNELS_
 export const channels = defineModule({
   id: 20,
   name: "channels",
-  version: 1,
+  version: 2,
+  added: { 2: { tables: ["contents"], operations: ["channelSubmitContent"] } },
   maturity: "experimental",
   gas: {
     channelOpen: 32,
@@ -45,6 +48,7 @@ export const channels = defineModule({
     channelSubmitQuote: 64,
     channelSettle: 24,
     channelCollect: 32,
+    channelSubmitContent: 64,
   },
   /** `deposit` is what a channel locks of its client's fee asset until all is collected. */
   parameters: { deposit: t.u128, periodMsMin: t.u64 },
@@ -53,17 +57,20 @@ export const channels = defineModule({
     totals: { key: {}, value: { opened: t.u64, overruled: t.u64 }, depth: 4 },
     records: { key: { channel }, value: record, depth: 22, ordered: true },
     parties: { key: { account: t.account, channel }, value: {}, depth: 22, ordered: true },
+    /** CH16: of a closing channel, the encrypted content that came with a state. The chain cannot check it. */
+    contents: { key: { channel }, value: { encrypted }, depth: 22, ordered: true },
   },
-  rows: { records: { stake: 1 }, parties: { follows: "records" } },
+  rows: { records: { stake: 1 }, parties: { follows: "records" }, contents: { follows: "records" } },
   operations: {
     channelOpen: { ...terms, ...amounts },
     channelJoin: { channel, ...amounts },
     channelDeposit: { channel, ...amounts },
     channelClose: { channel },
-    channelSubmit: { channel, version: t.u64, hash: t.hash, isFinal: t.bool, ...signatures },
+    channelSubmit: signedHash,
     channelSubmitQuote: { channel, version: t.u64, net: t.hash, expiryMs: t.u64, ...signatures },
     channelSettle: { channel, net: t.hash, salt: t.hash },
     channelCollect: { channel },
+    channelSubmitContent: { ...signedHash, encrypted },
   },
   events: {
     opened: { channel: t.indexed(channel), client: t.indexed(t.account), provider: t.indexed(t.account) },

@@ -51,6 +51,8 @@ export const TAGS = {
   hiddenOffer: tag("sls/offer/1"),
   channelState: tag("sls/channel/1"),
   channelAccess: tag("sls/ch-access/1"),
+  channelContent: tag("sls/ch-content/1"),
+  channelMask: tag("sls/ch-mask/1"),
   rollupCall: tag("sls/rollup/1"),
   sheet: tag("sls/sheet/1"),
   operatorRequest: tag("sls/op-request/1"),

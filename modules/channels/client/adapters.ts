@@ -3,6 +3,7 @@
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
+import { moduleVersion } from "../../../client/modules/versions.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { channels as api } from "../api.ts";
 import { expectClientError } from "./errors.ts";
@@ -34,6 +35,7 @@ export async function chainOf(client: Client): Promise<ChannelChain> {
   const { account } = client;
   if (account === undefined) throw inputError("Give `createClient` an `account` to sign with.");
   const raw = client.use(api).channels;
+  const takesContent = async (): Promise<boolean> => (await moduleVersion(client, api, { sufficient: 2 })) >= 2;
   let writtenHeight = 0;
   // Moves are open, which is faster. After one has got no result the next is sealed, since inclusion lists keep a leader from censoring it.
   let isSealed = false;
@@ -45,6 +47,9 @@ export async function chainOf(client: Client): Promise<ChannelChain> {
       return { record: proven.value, height: proven.height, timeMs: proven.header.timeMs };
     },
     disputeMs: async () => orThrow(await raw.clock.prove({}), READ).value?.disputeMs ?? 0,
+    takesContent,
+    contentOf: async (channel, minHeight) =>
+      (await takesContent()) ? orThrow(await raw.contents.prove({ channel }, { minHeight }), READ).value?.encrypted : undefined,
     async send(moves, { opens = [], debits, isUrgent = false } = {}) {
       const openings = (await Promise.all([...new Set(opens)].map((asset) => ownOpening(client, { asset })))).flat();
       const operations = [...openings, ...moves.map((move) => ({ api, ...move }))];

@@ -18,11 +18,12 @@ import {
   ZEROS,
 } from "../crypto/channel_state.ts";
 import { type ChannelResponse, QUOTE_MS } from "../wire/messages.ts";
-import { advanceToEnd, closingMovesOf, type FollowOptions, signedHashOf } from "./dispute.ts";
+import { advanceToEnd, closingMovesOf, type FollowOptions } from "./dispute.ts";
 import { channelError, expectClientError, providerError } from "./errors.ts";
+import { PartyTowers } from "./party_towers.ts";
 import type { ChannelLink, ChannelPorts } from "./ports.ts";
 import { type Entry, type FirmState, type Held, type Proposal, type Records, recordsOf } from "./records.ts";
-import { askProvider, createQueue, notifyTowers } from "./requests.ts";
+import { askProvider, createQueue } from "./requests.ts";
 import { ChainView } from "./view.ts";
 
 export interface ClientSideOptions extends ChannelPorts {
@@ -62,6 +63,7 @@ export class ClientSide {
   readonly #records: Records<Held<"client">>;
   readonly #sign: (message: Uint8Array) => Uint8Array;
   readonly #access: Uint8Array;
+  readonly #towers: PartyTowers;
   readonly #enqueue = createQueue();
   /** Of a look that nobody has waited for. */
   #bug: { readonly error: unknown } | undefined;
@@ -71,6 +73,7 @@ export class ClientSide {
     this.#records = recordsOf(options, "client");
     this.#sign = options.suite.signerOf(fromHex(options.held.seed));
     this.#access = this.#sign(accessSigningBytes(options.chain.chainId, options.channel));
+    this.#towers = new PartyTowers({ ...options, party: "client", seed: fromHex(options.held.seed) });
     this.view = new ChainView(options, { channel: options.channel, height: options.held.height });
   }
 
@@ -145,7 +148,7 @@ export class ClientSide {
 
   /** Answers an older state, settles and collects. Returns false if the signal aborts before that. */
   follow(options: FollowOptions): Promise<boolean> {
-    return advanceToEnd(this.#options, this.view, async () => (await this.read()).value, options);
+    return advanceToEnd({ ...this.#options, towers: this.#towers }, this.view, async () => (await this.read()).value, options);
   }
 
   /** Other processes may use the same store, so nothing of it is kept in memory. */
@@ -246,8 +249,7 @@ export class ClientSide {
   }
 
   async #notifyTowers({ value: { firm } }: Stored): Promise<ChannelUpdate> {
-    const { towers, channel } = this.#options;
-    const isWatched = firm !== null && towers.length > 0 && (await notifyTowers(towers, signedHashOf(channel, firm), TOWER_MS));
+    const isWatched = firm !== null && (await this.#towers.notify(this.view, firm, TOWER_MS));
     return { version: firm?.version ?? 0, isOnChain: false, isWatched };
   }
 

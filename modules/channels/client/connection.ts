@@ -63,8 +63,11 @@ export function connect(
   const disconnect = (): void => {
     for (const link of [provider, ...towers]) link.close();
   };
-  const follow: Channel["follow"] = async (options = {}) =>
-    (await side.follow(options)) ? outcomeOf(client, channel, side.view.height) : undefined;
+  const follow: Channel["follow"] = async (options = {}) => {
+    // CH15: it may have asked the towers, whose connections would keep the process alive.
+    const isDone = await side.follow(options).finally(() => side.view.record?.phase === "open" || disconnect());
+    return isDone ? outcomeOf(client, channel, side.view.height) : undefined;
+  };
   const beginClose = (): Promise<void> => side.beginClose().finally(disconnect);
   return {
     number: channel,

@@ -2,7 +2,7 @@
  *  they go on after any crash. */
 
 import type { ChannelInput, ChannelRecord } from "../api.ts";
-import { stateHashOf, takesFirmState, ZEROS } from "../crypto/channel_state.ts";
+import { type StateContent, stateHashOf, takesFirmState, ZEROS } from "../crypto/channel_state.ts";
 import { expectClientError } from "./errors.ts";
 import type { ChannelMove, ChannelPorts } from "./ports.ts";
 import type { FirmState, Proposal } from "./records.ts";
@@ -14,6 +14,11 @@ export type SignedHash = ChannelInput<"channelSubmit">;
 export interface OwnStates {
   readonly firm: FirmState | null;
   readonly pending?: Proposal | null;
+}
+
+export interface DisputePorts extends Pick<ChannelPorts, "chain"> {
+  /** CH15: finds a state that the store lacks. Undefined: the party has lost its session key too. */
+  readonly towers?: { recover(view: ChainView, record: ChannelRecord): Promise<StateContent | undefined> } | undefined;
 }
 
 export function signedHashOf(channel: number, firm: FirmState): SignedHash {
@@ -38,15 +43,13 @@ const payoutMovesOf = (channel: number, { net, salt }: Pick<FirmState, "net" | "
 
 const collectMoveOf = (channel: number): ChannelMove => ({ name: "channelCollect", input: { channel } });
 
-function settlingMovesOf(channel: number, record: ChannelRecord, { firm, pending }: OwnStates, disputeMs: number): readonly ChannelMove[] {
-  if (disputeMs < record.endsAtMs) return [];
-  const winner = [firm, pending, { net: record.net, salt: ZEROS }].find((state) => state && stateHashOf(state) === record.hash);
-  return winner ? payoutMovesOf(channel, winner) : [];
-}
+/** The content behind the winning hash, if it is stored or public. */
+const winnerOf = (record: ChannelRecord, { firm, pending }: OwnStates) =>
+  [firm, pending, { net: record.net, salt: ZEROS }].find((state) => state && stateHashOf(state) === record.hash);
 
 /** Looks at the channel, and sends what is due. "done": the party has nothing more to collect. Throws ClientError. */
 export async function advance(
-  { chain }: Pick<ChannelPorts, "chain">,
+  { chain, towers }: DisputePorts,
   view: ChainView,
   own: () => Promise<OwnStates>,
 ): Promise<"done" | "moved" | "waiting"> {
@@ -67,8 +70,9 @@ export async function advance(
   // CH13: it goes alone, since a payout beside it would make the transaction ordinary.
   if (signed !== null && overrules(signed, record, disputeMs))
     return progressOf(await chain.send([{ name: "channelSubmit", input: signed }], { isUrgent: true }));
-  const moves = settlingMovesOf(channel, record, states, disputeMs);
-  return moves.length === 0 ? "waiting" : progressOf(await chain.send(moves));
+  if (disputeMs < record.endsAtMs) return "waiting";
+  const winner = winnerOf(record, states) ?? (await towers?.recover(view, record));
+  return winner === undefined ? "waiting" : progressOf(await chain.send(payoutMovesOf(channel, winner)));
 }
 
 /** A move is also in vain if another party was faster. */
@@ -84,7 +88,7 @@ export interface FollowOptions {
 
 /** Advances until the party has collected, and then returns true. Returns false if it stops before. */
 export async function advanceToEnd(
-  ports: Pick<ChannelPorts, "chain" | "clock">,
+  ports: DisputePorts & Pick<ChannelPorts, "clock">,
   view: ChainView,
   own: () => Promise<OwnStates>,
   { signal, wait, onError }: FollowOptions,

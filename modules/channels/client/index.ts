@@ -7,15 +7,17 @@ import type { Client, ClientExtension } from "../../../client/modules/client.ts"
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
+import { fromHex } from "../../../types/bytes.ts";
 import { channels as api } from "../api.ts";
 import { chainOf, portableSuite, READ, systemClock } from "./adapters.ts";
 import { type Channel, connect } from "./connection.ts";
 import { advanceToEnd, closingMovesOf, type FollowOptions } from "./dispute.ts";
 import { channelError, expectClientError } from "./errors.ts";
 import { listOf, type NewChannel, openOnChain, towerUrlsOf } from "./opening.ts";
+import { PartyTowers } from "./party_towers.ts";
 import type { ChannelPorts, ChannelStore, ChannelSuite } from "./ports.ts";
-import { recordsOf } from "./records.ts";
-import { socketUrlOf } from "./socket_link.ts";
+import { providerSeedKeyOf, recordsOf } from "./records.ts";
+import { createSocketLink, socketUrlOf } from "./socket_link.ts";
 import { ChainView } from "./view.ts";
 import { type ChannelOutcome, type ChannelView, numberOf, outcomeOf, parseAmounts, viewOf } from "./views.ts";
 
@@ -133,6 +135,12 @@ async function close(client: Client, channel: number, options: ChannelClosing): 
   if (needsState && stored === undefined && options.force !== true) throw channelError("unknownChannel");
   if (held !== undefined) await connect(client, ports, { channel, held }).beginClose();
   else if (record.phase === "open" || record.phase === "offered") await ports.chain.send(closingMovesOf(channel, (await own()).firm));
-  const isDone = await advanceToEnd(ports, view, own, options);
+  const seed = held?.seed ?? (await ports.store.get(providerSeedKeyOf(ports.chain)));
+  const links = held?.towers.map(createSocketLink) ?? [];
+  const party = held === undefined ? "provider" : "client";
+  const towers = seed === undefined ? undefined : new PartyTowers({ ...ports, party, seed: fromHex(seed), towers: links });
+  const isDone = await advanceToEnd({ ...ports, towers }, view, own, options).finally(() => {
+    for (const link of links) link.close();
+  });
   return isDone ? outcomeOf(client, channel, view.height) : undefined;
 }

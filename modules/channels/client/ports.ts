@@ -4,7 +4,7 @@ import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ChannelInput, ChannelRecord, channels } from "../api.ts";
 
-/** Keeps session keys and signed states. Whoever loses it can lose money, and so can whoever restores it from a backup. */
+/** Keeps session keys and signed states. Whoever loses it can lose money, and so can whoever restores a backup and has no tower. */
 export interface ChannelStore {
   get(key: string): Promise<string | undefined>;
   /** CH3: sets or deletes the value only if it is still `previous`, and returns whether it did. Resolves once that survives a power cut. */
@@ -54,6 +54,10 @@ export interface ChannelChain {
   prove(channel: number, minHeight: number): Promise<ProvenChannel>;
   /** Proven, so it may be behind but never ahead: nobody sends a move for which it is too late. */
   disputeMs(): Promise<number>;
+  /** CH16: whether the module's version has `channelSubmitContent`, by a node's word. */
+  takesContent(): Promise<boolean>;
+  /** CH16: the encrypted content that the chain holds, at the block `minHeight` or later. */
+  contentOf(channel: number, minHeight: number): Promise<Uint8Array | undefined>;
   /** Runs each move alone, in one transaction, and returns "ok" or an error's name for each. It first opens the sender's accounts in `opens`.
    *  CH13: `isUrgent` marks a move against a deadline. */
   send(

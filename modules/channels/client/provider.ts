@@ -17,10 +17,10 @@ import {
   ZEROS,
 } from "../crypto/channel_state.ts";
 import { type ChannelResponse, type ProviderRequest, providerRequest, QUOTE_MS, type Refusal, response } from "../wire/messages.ts";
-import { advance, closingMovesOf, signedHashOf } from "./dispute.ts";
+import { advance, closingMovesOf } from "./dispute.ts";
+import { PartyTowers } from "./party_towers.ts";
 import type { ChannelLink, ChannelPorts } from "./ports.ts";
-import { type FirmState, type Held, type Records, recordsOf } from "./records.ts";
-import { notifyTowers } from "./requests.ts";
+import { type FirmState, type Held, providerSeedKeyOf, type Records, recordsOf } from "./records.ts";
 import { type ChannelService, refuse, type ServedChannel, ServedChannels, type ServiceErrorEvent } from "./served.ts";
 import type { ChainView } from "./view.ts";
 
@@ -68,7 +68,7 @@ const LAPSED_PROOF_MS_MAX = 1_000;
 
 export async function createProvider(options: ProviderOptions): Promise<ChannelService> {
   const { store, chain } = options;
-  const name = `session/${chain.account}`;
+  const name = providerSeedKeyOf(chain);
   if ((await store.get(name)) === undefined) await store.swap(name, { previous: undefined, next: toHex(generateSeed()) });
   const provider = new Provider(options, fromHex((await store.get(name)) ?? ""));
   await provider.channels.load();
@@ -81,6 +81,7 @@ class Provider implements ChannelService {
   readonly #records: Records<Held<"provider">>;
   readonly #sign: (message: Uint8Array) => Uint8Array;
   readonly #key: string;
+  readonly #towers: PartyTowers;
   /** The client's access signature, once it is verified. */
   readonly #access = new WeakMap<ChainView, Uint8Array>();
   /** Each attempt to join costs a fee, so one that has failed is not repeated. */
@@ -100,6 +101,7 @@ class Provider implements ChannelService {
     this.#records = recordsOf(options, "provider");
     this.channels = new ServedChannels(options, this.#records);
     this.#sign = options.suite.signerOf(seed);
+    this.#towers = new PartyTowers({ ...options, party: "provider", seed });
     this.#key = toHex(options.suite.publicKeyOf(seed));
   }
 
@@ -118,7 +120,7 @@ class Provider implements ChannelService {
       const own = async () => (await this.#records.read(view.channel)).value ?? { firm: null };
       const before = await own();
       if (before.firm !== null) await this.#notifyTowers(view, before.firm);
-      const isDone = (await advance(this.#options, view, own)) === "done";
+      const isDone = (await advance({ chain, towers: this.#towers }, view, own)) === "done";
       if ((view.record?.version ?? 0) % 2 === 1) await enqueue(async () => this.#reportQuote(view, (await own()).firm));
       if (isDone) onEvent?.({ type: "closed", channel: view.channel });
       // A client that never sends the final state would keep the provider's money locked.
@@ -257,10 +259,8 @@ class Provider implements ChannelService {
   }
 
   async #notifyTowers(view: ChainView, firm: FirmState): Promise<boolean> {
-    const { towers } = this.#options;
-    if (towers.length === 0) return false;
     if (this.#watched.get(view) === firm.version) return true;
-    const isWatched = await notifyTowers(towers, signedHashOf(view.channel, firm), TOWER_MS);
+    const isWatched = await this.#towers.notify(view, firm, TOWER_MS);
     if (isWatched) this.#watched.set(view, firm.version);
     return isWatched;
   }

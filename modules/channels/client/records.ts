@@ -1,7 +1,7 @@
 /** CH3: what the client, the provider and a tower keep of a channel. */
 
 import { type Infer, type Schema, t } from "../../../types/schema/index.ts";
-import { acceptedQuote, signatureFields, stateFields, towerRequest } from "../wire/messages.ts";
+import { acceptedQuote, copyFields, signatureFields, stateFields, watchedFields } from "../wire/messages.ts";
 import { channelError } from "./errors.ts";
 import type { ChannelPorts } from "./ports.ts";
 
@@ -22,7 +22,8 @@ const SCHEMAS = {
     pending: t.nullable(proposal),
   }),
   provider: t.object({ ...shared, firm: t.nullable(firmState) }),
-  tower: t.object({ ...shared, signed: towerRequest }),
+  // Release 0.5.0 wrote no copies, and ignores them.
+  tower: t.object({ ...shared, signed: t.object(watchedFields), copies: t.optional(t.list(t.object(copyFields), 2)) }),
 };
 
 export type FirmState = Infer<typeof firmState>;
@@ -42,6 +43,9 @@ export interface Records<Value> {
   /** Of all chains. */
   channels(): Promise<readonly number[]>;
 }
+
+/** Where the store has the seed of a provider's session key. */
+export const providerSeedKeyOf = ({ account }: ChannelPorts["chain"]): string => `session/${account}`;
 
 export function recordsOf<Role extends StoreRole>(
   { store, chain }: Pick<ChannelPorts, "store" | "chain">,

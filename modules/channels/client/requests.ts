@@ -1,7 +1,13 @@
 /** CH8: typed requests to providers and towers. */
 
-import { type ChannelResponse, type ProviderRequest, providerRequest, response, towerRequest } from "../wire/messages.ts";
-import type { SignedHash } from "./dispute.ts";
+import {
+  type ChannelResponse,
+  type ProviderRequest,
+  providerRequest,
+  response,
+  towerRequest,
+  type WatchRequest,
+} from "../wire/messages.ts";
 import type { ChannelLink } from "./ports.ts";
 
 /** Undefined: no valid response came in time. */
@@ -9,7 +15,11 @@ export const askProvider = async (link: ChannelLink, request: ProviderRequest, d
   response.read(await link.request(providerRequest.write(request), deadlineMs));
 
 /** CH7: returns whether there are towers, and all have synced the state. */
-export async function notifyTowers(towers: readonly ChannelLink[], signed: SignedHash, deadlineMs: number): Promise<boolean> {
+export async function notifyTowers(
+  towers: readonly ChannelLink[],
+  signed: Omit<WatchRequest, "type">,
+  deadlineMs: number,
+): Promise<boolean> {
   if (towers.length === 0) return false;
   const request = towerRequest.write({ type: "watch", ...signed });
   const responses = await Promise.all(towers.map((tower) => tower.request(request, deadlineMs)));

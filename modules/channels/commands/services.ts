@@ -99,7 +99,7 @@ export async function startProvider(settings: ProviderSettings): Promise<Running
   });
 }
 
-/** Keeps the newest signed hash of each channel that it is told of, and overrules older ones. Throws like `startProvider`. */
+/** Keeps the newest state of each channel that it is told of, encrypted, and overrules older ones. Throws like `startProvider`. */
 export async function startTower(
   settings: ServiceSettings & { readonly onEvent?: ((event: TowerEvent) => void) | undefined },
 ): Promise<RunningService> {

@@ -13,9 +13,12 @@ export const TERMS = { asset0: 2, asset1: 3, periodMs: 10_000 } as const;
 export const [FUNDS, RECORD_DEPOSIT] = [1_000_000n, 50n];
 
 /** "client" and "provider" have FUNDS of both assets. */
-export function openLedger(options?: ModuleChainOptions): ModuleChain {
+export function openLedger({
+  version = channels.version,
+  ...options
+}: ModuleChainOptions & { readonly version?: number } = {}): ModuleChain {
   const parameters = { deposit: RECORD_DEPOSIT, periodMsMin: TERMS.periodMs };
-  const ledger = openModuleChain([{ state: rekey }, { state, parameters }], options);
+  const ledger = openModuleChain([{ state: rekey }, { state, parameters, version }], options);
   const fundingOf = (asset: number, account: string) => [openAccount({ account, asset }), transfer({ to: account, asset, amount: FUNDS })];
   const funding = [TERMS.asset0, TERMS.asset1].flatMap((asset) => [
     registerAsset({ asset, decimals: 2 }),
@@ -38,6 +41,8 @@ export function chainAs(ledger: ModuleChain, name: string, nowMs = () => ledger.
     account,
     prove: (channel) => Promise.resolve({ record: recordOf(ledger, channel), height: ledger.height, timeMs: nowMs() }),
     disputeMs: () => Promise.resolve(ledger.tables.clock?.get({})?.disputeMs as number),
+    takesContent: () => Promise.resolve(ledger.tables.contents !== undefined),
+    contentOf: (channel) => Promise.resolve(ledger.tables.contents?.get({ channel })?.encrypted as Uint8Array | undefined),
     send(moves, { opens = [] } = {}) {
       for (const asset of opens) ledger.send(name, [openAccount({ account, asset })]);
       return Promise.resolve(moves.map((each) => move(ledger, name, each)));

@@ -42,6 +42,11 @@ export const model = implement(channels, (context) => {
       }),
       channelSettle: decoded(context, "channelSettle", on(show)),
       channelCollect: decoded(context, "channelCollect", on(collect)),
+      channelSubmitContent: decoded(context, "channelSubmitContent", (input) => {
+        const result = input.version % 2 === 1 ? "badVersion" : on(send)({ ...input, expiryMs: 0, net: ZERO });
+        if (result === "ok") tables.contents.put({ channel: input.channel }, { encrypted: input.encrypted });
+        return result;
+      }),
     },
     queries: {
       status: () => ({ ...parameters, ...totalsOf(context), disputeMs: nowOf(context), live: tables.records.count }),
@@ -143,7 +148,9 @@ function send(context: Context, record: ChannelRecord, sent: Sent) {
 
 function show(context: Context, record: ChannelRecord, input: ChannelInput<"channelSettle">) {
   if (!(record.phase === "closing" && record.endsAtMs <= nowOf(context))) return "notDue";
-  return hashOf(input.net + input.salt) === record.hash ? divide(context, record, input) : "wrongState";
+  if (hashOf(input.net + input.salt) !== record.hash) return "wrongState";
+  context.tables.contents.delete({ channel: input.channel });
+  return divide(context, record, input);
 }
 
 function divide(context: Context, record: ChannelRecord, { channel, net }: { readonly channel: number; readonly net: string }): "ok" {

@@ -30,6 +30,8 @@ export function createTestOracle({ ledger, feeAsset }: { readonly ledger: Ledger
       }
       [before, disputeMs] = [records, nowMs];
       if (active.tables.parties?.count !== 2 * records.size) return "CH10: the index of parties differs from the records";
+      for (const { key } of active.tables.contents?.list({ limit: 1_000 }).entries ?? [])
+        if (records.get(key.channel as number)?.phase !== "closing") return `CH16: channel ${key.channel} has content but is not closing`;
       for (const { asset } of ledger.query("assets", { from: 0, count: 16 })) {
         const [has, owes] = [postedOf(ledger, active.account, asset), owed.get(asset) ?? 0n];
         if (has !== owes) return `CH10: the module has ${has} of asset ${asset}, and owes ${owes}`;

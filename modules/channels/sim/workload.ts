@@ -7,10 +7,11 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { toHex } from "../../../types/bytes.ts";
+import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { channels } from "../api.ts";
 import { encodeNet, type StateContent, stateHashOf, stateSigningBytes, ZEROS } from "../crypto/channel_state.ts";
+import { encryptContent } from "../crypto/encrypted_content.ts";
 
 export const PARAMETERS = { deposit: 100n, periodMsMin: 300 };
 
@@ -115,5 +116,7 @@ function signedOf({ context, stream, keys }: Run, named: Readonly<Record<"channe
   };
   const signatures = { clientSignature: sign(keys.client), providerSignature: sign(keys.provider) };
   if (isQuote) return slotsOf(channels, "channelSubmitQuote", { ...named, net: state.net, expiryMs, ...signatures });
-  return slotsOf(channels, "channelSubmit", { ...named, hash: fields.hash, isFinal: fields.isFinal, ...signatures });
+  const input = { ...named, hash: fields.hash, isFinal: fields.isFinal, ...signatures };
+  if (stream.chance(0.5)) return slotsOf(channels, "channelSubmit", input);
+  return slotsOf(channels, "channelSubmitContent", { ...input, encrypted: encryptContent(fromHex(keys.client.account), state) });
 }

@@ -77,6 +77,13 @@ export function challenge(context: Context, found: Found) {
   return "ok";
 }
 
+/** CH16: `channelSubmit`, which also stores the encrypted content. */
+export function submitContent(context: Context, { encrypted, ...signed }: ChannelInput<"channelSubmitContent">) {
+  const result = challenge(context, findFirm(context, signed));
+  if (result === "ok") context.tables.contents.put({ channel: signed.channel }, { encrypted });
+  return result;
+}
+
 function isSignedByBoth({ verifyEd25519 }: Context, { chainId, clientKey, providerKey }: ChannelRecord, submitted: Submitted): boolean {
   const message = stateSigningBytes(chainId, submitted);
   if (!isSignedBy(verifyEd25519, clientKey, message, submitted.clientSignature)) return false;

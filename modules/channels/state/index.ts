@@ -2,8 +2,8 @@
 
 import { decoded, decodedPriority, implement } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { type ChannelRecord, channels, PAGE_CHANNELS_MAX } from "../api.ts";
-import { challenge, close, findFirm, findQuote, isPeriodRunning, priorityOf } from "./closing.ts";
+import { type ChannelInput, type ChannelRecord, channels, PAGE_CHANNELS_MAX } from "../api.ts";
+import { challenge, close, findFirm, findQuote, isPeriodRunning, priorityOf, submitContent } from "./closing.ts";
 import { totalsOf } from "./context.ts";
 import { fundsOf } from "./funds.ts";
 import { deposit, join, open } from "./opening.ts";
@@ -11,11 +11,12 @@ import { collect, settle } from "./payout.ts";
 
 export const state = implement(channels, (context) => {
   const { tables, parameters } = context;
+  const firmPriorityOf = (input: ChannelInput<"channelSubmit">) =>
+    isPeriodRunning(context, input.channel) ? priorityOf(findFirm(context, input)) : undefined;
   // CH12. CH13: parties send each of these alone.
   const urgent = {
-    channelSubmit: decodedPriority(context, "channelSubmit", (input) =>
-      isPeriodRunning(context, input.channel) ? priorityOf(findFirm(context, input)) : undefined,
-    ),
+    channelSubmit: decodedPriority(context, "channelSubmit", firmPriorityOf),
+    channelSubmitContent: decodedPriority(context, "channelSubmitContent", firmPriorityOf),
     channelSubmitQuote: decodedPriority(context, "channelSubmitQuote", (input) => priorityOf(findQuote(context, input))),
   };
   return {
@@ -31,6 +32,7 @@ export const state = implement(channels, (context) => {
       channelSubmitQuote: decoded(context, "channelSubmitQuote", (input) => challenge(context, findQuote(context, input))),
       channelSettle: decoded(context, "channelSettle", (input) => settle(context, input)),
       channelCollect: decoded(context, "channelCollect", (input) => collect(context, input)),
+      channelSubmitContent: decoded(context, "channelSubmitContent", (input) => submitContent(context, input)),
     },
     queries: {
       status: () => ({ ...parameters, ...totalsOf(context), disputeMs: disputeTimeOf(tables.clock), live: tables.records.count }),

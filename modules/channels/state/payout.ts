@@ -11,6 +11,7 @@ export function settle(context: Context, { channel, net, salt }: ChannelInput<"c
   if (record === undefined) return "channelNotFound";
   if (record.phase !== "closing" || disputeTimeOf(context.tables.clock) < record.endsAtMs) return "notDue";
   if (stateHashOf({ net, salt }) !== record.hash) return "wrongState";
+  context.tables.contents.delete({ channel });
   return settleAt(context, { channel, record, net });
 }
 

@@ -19,8 +19,7 @@ const CLIENT_SEED = new Uint8Array(32).fill(7);
 
 /** `kill`: the write of this role with this index ends its process, "before" or "after" the data is on the disk. */
 export class Fixture {
-  ledger = openLedger(NATIVE_ROUTINES);
-  disks = { client: new Map(), provider: new Map(), tower: new Map() };
+  disks = { client: new Map(), provider: new Map(), tower: new Map(), secondTower: new Map() };
   writes = { client: 0, provider: 0, tower: 0 };
   /** The running processes, by role. */
   up = {};
@@ -35,7 +34,10 @@ export class Fixture {
   frozenAtMs = {};
   clock = { nowMs: () => this.ledger.timeMs, sleep: (ms) => this.pass(ms) };
 
-  constructor(kill) {
+  /** `towers` has the roles of each party's towers. The other options are those of `openLedger`. */
+  constructor(kill, { towers = { client: ["tower"], provider: ["tower"] }, ...options } = {}) {
+    this.ledger = openLedger({ ...NATIVE_ROUTINES, ...options });
+    this.towers = towers;
     this.kill = kill;
   }
 
@@ -55,7 +57,7 @@ export class Fixture {
     const swap = async (key, { previous, next }) => {
       if (process.isDead) throw new Killed();
       const when = this.kill?.role === role && this.kill.write === this.writes[role] ? this.kill.when : undefined;
-      this.writes[role]++;
+      this.writes[role] = (this.writes[role] ?? 0) + 1;
       await turn();
       if (when === "before") die();
       if (disk.get(key) !== previous) return false;
@@ -80,7 +82,7 @@ export class Fixture {
   }
 
   held(role) {
-    const [, text] = [...this.disks[role]].find(([key]) => key.startsWith(`${role}/`)) ?? [];
+    const [, text] = [...this.disks[role]].find(([key]) => !key.startsWith("session/")) ?? [];
     return text && JSON.parse(text);
   }
 
@@ -92,7 +94,7 @@ export class Fixture {
       const respond = () => survive(this.up[role]?.handle(message));
       sent.response = await (role === "provider" ? this.intercept(message, respond) : respond());
       if (sent.response?.type === "signed" && this.held("provider").firm?.salt !== message.salt) this.unsynced.push(sent);
-      if (sent.response?.type === "watching" && !(this.held("tower")?.signed.version >= message.version)) this.unsynced.push(sent);
+      if (sent.response?.type === "watching" && !(this.held(role)?.signed.version >= message.version)) this.unsynced.push(sent);
       return sent.response;
     };
     return { request, close: () => undefined };
@@ -101,10 +103,11 @@ export class Fixture {
   /** Starts the role unless it runs. The provider buys the first asset at 9 and sells it at 10. */
   async start(role) {
     const [ports, onEvent] = [this.portsOf(role), (event) => this.events.push(event)];
-    const towers = [this.linkTo("tower")];
+    const towers = (this.towers[role] ?? []).map((tower) => this.linkTo(tower));
     const quote = ({ asset, amount }) => (asset === 0 ? -amount * (amount < 0n ? 10n : 9n) : undefined);
     const starts = {
       tower: () => createTower({ ...ports, onEvent }),
+      secondTower: () => createTower({ ...ports, onEvent }),
       provider: () => createProvider({ ...ports, assets: [2, 3], towers, join: () => DEPOSITS.provider, quote, onEvent }),
       client: async () => {
         const held = (await recordsOf(ports, "client").read(1)).value;
@@ -118,7 +121,7 @@ export class Fixture {
 
   /** Opens channel 1 and stores the client's record. The provider has not joined yet. */
   async offer(terms) {
-    await this.start("tower");
+    for (const tower of Object.values(this.towers).flat()) await this.start(tower);
     const { key, account } = await ((await this.start("provider")) ?? (await this.start("provider"))).handle({ type: "terms" });
     const [amount0, amount1] = DEPOSITS.client;
     const keys = { clientKey: toHex(suite.publicKeyOf(CLIENT_SEED)), providerKey: key };
@@ -128,8 +131,8 @@ export class Fixture {
     return this.start("client");
   }
 
-  static async opened(terms) {
-    const fixture = new Fixture();
+  static async opened(terms, options) {
+    const fixture = new Fixture(undefined, options);
     await (await fixture.offer(terms)).join();
     return fixture;
   }

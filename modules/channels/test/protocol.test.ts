@@ -153,7 +153,7 @@ t.test("CH7: a tower keeps only the newest valid hash, sees no amounts, and catc
   const { client, tower } = fixture.up;
   for (const amount of [5n, 6n]) await client.pay([0n, amount]);
   const [first] = fixture.wire.filter(({ request }) => request.type === "watch").map(({ request }) => request);
-  t.same(Object.keys(first).sort(), ["channel", "clientSignature", "hash", "isFinal", "providerSignature", "type", "version"]);
+  t.same(Object.keys(first).sort(), ["channel", "clientSignature", "content", "hash", "isFinal", "providerSignature", "type", "version"]);
   t.has(await tower.handle({ ...first, version: 100 }), { reason: "badSignature" });
   t.has(await tower.handle({ ...first, channel: 2 }), { reason: "notSeen" });
   t.same([await tower.handle(first), fixture.held("tower").signed.version], [{ type: "watching" }, 4]);

@@ -25,7 +25,16 @@ export const providerRequest = t.union(
   t.object({ ...type("propose"), channel, ...stateFields, signature, quote: t.nullable(acceptedQuote) }),
 );
 
-export const towerRequest = t.object({ ...type("watch"), channel, version, hash: t.hash, isFinal: t.bool, ...signatureFields });
+export const watchedFields = { ...type("watch"), channel, version, hash: t.hash, isFinal: t.bool, ...signatureFields };
+/** CH15: a state's encrypted content, and the party that has sent it. */
+export const copyFields = { party: t.literal("client", "provider"), encrypted: t.hex(64) };
+
+export const towerRequest = t.union(
+  "type",
+  // A party of release 0.5.0 sends no content.
+  t.object({ ...watchedFields, content: t.optional(t.object({ ...copyFields, signature })) }),
+  t.object({ ...type("recall"), channel, hash: t.hash }),
+);
 
 export const REFUSALS = {
   malformed: "it does not understand the request; is this the address of a provider, or of a tower?",
@@ -49,9 +58,12 @@ export const response = t.union(
   t.object({ ...type("quote"), other: t.signedAmount, expiryMs: t.u64, signature }),
   t.object({ ...type("signed"), signature }),
   t.object(type("watching")),
+  t.object({ ...type("contents"), copies: t.list(copyFields.encrypted, 2) }),
   t.object({ ...type("refused"), reason: t.literal(...(Object.keys(REFUSALS) as Refusal[])) }),
 );
 
 export type ProviderRequest = Infer<typeof providerRequest>;
 export type TowerRequest = Infer<typeof towerRequest>;
+export type WatchRequest = Extract<TowerRequest, { readonly type: "watch" }>;
+export type Party = Infer<typeof copyFields.party>;
 export type ChannelResponse = Infer<typeof response>;

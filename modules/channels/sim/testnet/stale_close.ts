@@ -1,5 +1,5 @@
 /** CH7 on real processes: a provider and its tower are killed, the client closes with an old state, and only the tower comes back within
- *  the period. */
+ *  the period. CH15: the provider then comes back with a backup of its store, and must still get all. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,6 +11,7 @@ import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import { commandLineOf, OWN_RUNTIME } from "../../../../node/command/runtimes.ts";
 import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { assert } from "../../../../types/assert.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { chainOf, systemClock } from "../../client/adapters.ts";
 import { closingMovesOf } from "../../client/dispute.ts";
@@ -102,17 +103,37 @@ async function cheat(
   await Promise.all([provider.kill(), tower.kill()]);
   run.say(`a provider and its tower are killed, and channel ${number} is closed at version ${old.version} of ${newest.version}`);
   await sendUntilDone(chain, closingMovesOf(number, old), signal);
-  await start("tower", "watch");
+  const restarted = await start("tower", "watch");
   const [restartMs, { record: closing }] = [await chain.disputeMs(), await chain.prove(number, 0)];
   await until(signal, async () => (await chain.disputeMs()) >= Math.max(closing?.endsAtMs ?? 0, restartMs + TOWER_MS));
   const { net, salt } = old;
   const [result] = await sendUntilDone(chain, [{ name: "channelSettle", input: { channel: number, net, salt } }], signal);
   if (result !== "wrongState") return { overruled: 0, errors: [`settling channel ${number} at an old state gave "${result}"`] };
-  run.say(`the tower has restarted and overruled it, and the provider comes back to collect`);
-  await start("victim", "serve", `${asset}`);
+  run.say(`the tower has restarted and overruled it, and the provider comes back with a backup to collect`);
+  await restoreVictim(run, { chain, number, firm: old });
+  // CH16: where the chain has the content, the tower is gone too.
+  if (await chain.takesContent()) await restarted.kill();
+  await start("victim", "serve", `${asset}`, "--tower", restarted.url);
+  // The cheater has the newest state too, and must not settle in the victim's place.
+  await until(signal, async () => (await chain.prove(number, 0)).record?.phase !== "closing");
   const outcome = await channel.follow({ signal: AbortSignal.any([signal, AbortSignal.timeout(WAIT_MS_MAX)]) });
   const got = outcome?.provider[0]?.units;
   return { overruled: 1, errors: got === BigInt(PAYMENTS) * PAYMENT ? [] : [`the victim of channel ${number} has got ${got}`] };
+}
+
+/** Puts an earlier state into the provider's store. */
+async function restoreVictim(
+  { directory, victim }: StaleParties,
+  { chain, number, firm }: { readonly chain: ChannelChain; readonly number: number; readonly firm: FirmState },
+): Promise<void> {
+  const store = openChannelStore(join(directory, "victim.sqlite"));
+  try {
+    const entry = await recordsOf({ store, chain: { ...chain, account: victim.account } }, "provider").read(number);
+    assert(entry.value !== undefined, "the provider has stored the channel that it has signed for");
+    await entry.replace({ ...entry.value, firm });
+  } finally {
+    store.close();
+  }
 }
 
 /** The chain may stand meanwhile. */

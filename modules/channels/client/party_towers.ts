@@ -1,0 +1,66 @@
+/** CH15: what a party does with its towers. It gives them each state's encrypted content, and gets that back if its store lacks it. */
+
+import { sharedSecretOf } from "../../../crypto/ed25519_noble.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import type { ChannelRecord } from "../api.ts";
+import type { StateContent } from "../crypto/channel_state.ts";
+import { contentSigningBytes, decryptContent, encryptContent } from "../crypto/encrypted_content.ts";
+import { type Party, response, towerRequest } from "../wire/messages.ts";
+import { signedHashOf } from "./dispute.ts";
+import type { ChannelLink, ChannelPorts } from "./ports.ts";
+import type { FirmState } from "./records.ts";
+import { notifyTowers } from "./requests.ts";
+import type { ChainView } from "./view.ts";
+
+export interface PartyTowersOptions extends Pick<ChannelPorts, "chain" | "suite"> {
+  readonly party: Party;
+  /** Of the party's session key. */
+  readonly seed: Uint8Array;
+  readonly towers: readonly ChannelLink[];
+}
+
+const RECALL_MS = 3_000;
+
+export class PartyTowers {
+  readonly #options: PartyTowersOptions;
+  readonly #sign: (message: Uint8Array) => Uint8Array;
+  /** Each takes milliseconds to derive. */
+  readonly #secrets = new WeakMap<ChainView, Uint8Array>();
+
+  constructor(options: PartyTowersOptions) {
+    this.#options = options;
+    this.#sign = options.suite.signerOf(options.seed);
+  }
+
+  /** CH7: returns whether there are towers, and all have synced the state. Throws ClientError only if the view has no record yet. */
+  async notify(view: ChainView, firm: FirmState, deadlineMs: number): Promise<boolean> {
+    const { towers, party } = this.#options;
+    if (towers.length === 0) return false;
+    const record = view.record ?? (await view.look());
+    const secret = record && this.#secretOf(view, record);
+    if (secret === undefined) return false;
+    const [signed, encrypted] = [signedHashOf(view.channel, firm), encryptContent(secret, firm)];
+    const content = { party, encrypted, signature: this.#sign(contentSigningBytes(signed.hash, encrypted)) };
+    return notifyTowers(towers, { ...signed, content }, deadlineMs);
+  }
+
+  /** The content behind the record's winning hash, from a tower or else from the chain. Throws ClientError. */
+  async recover(view: ChainView, record: ChannelRecord): Promise<StateContent | undefined> {
+    const [{ towers, chain }, { channel }, { hash }] = [this.#options, view, record];
+    const secret = this.#secretOf(view, record);
+    if (secret === undefined) return undefined;
+    const open = (copies: readonly Uint8Array[]) => copies.flatMap((copy) => decryptContent(secret, hash, copy) ?? [])[0];
+    const copiesOf = async (tower: ChannelLink): Promise<readonly Uint8Array[]> => {
+      const got = response.read(await tower.request(towerRequest.write({ type: "recall", channel, hash }), RECALL_MS));
+      return got?.type === "contents" ? got.copies : [];
+    };
+    return open((await Promise.all(towers.map(copiesOf))).flat()) ?? open([(await chain.contentOf(channel, view.height)) ?? []].flat());
+  }
+
+  #secretOf(view: ChainView, record: ChannelRecord): Uint8Array | undefined {
+    const { party, seed } = this.#options;
+    const secret = this.#secrets.get(view) ?? sharedSecretOf(seed, fromHex(party === "client" ? record.providerKey : record.clientKey));
+    if (secret !== undefined) this.#secrets.set(view, secret);
+    return secret;
+  }
+}
