@@ -18,7 +18,7 @@ import { type ApplicationChain, chainOf, createApplication, type NodeApplication
 import { createMeters } from "../machine/meters.ts";
 import { createFailureLog, warnOfOlderRevision } from "../machine/upgrade_watch.ts";
 import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
-import { exchangesOf, type ShardWorkers } from "../modules/interface.ts";
+import { exchangesOf, type ShardWorkers, viewOf } from "../modules/interface.ts";
 import { createVerifiers } from "../modules/proofs/verifiers.ts";
 import type { OrderLinks } from "../orders/order_links.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
@@ -221,6 +221,9 @@ export class Host implements LedgerHost, LedgerFacts {
     this.#orderLinks = core.orderLinks;
     const server = await startRpc({ ...this.#options, core, modules: modules.hosted });
     this.#cleanups.push({ name: "rpc", run: () => server.stop() });
+    const ending = new AbortController();
+    for (const hosted of modules.hosted) hosted.node.run?.(viewOf(hosted, core), ending.signal).catch(fail);
+    this.#cleanups.push({ name: "modules' work", run: async () => ending.abort() });
     return server.url;
   }
 

@@ -18,6 +18,8 @@ import type { ModuleService, ServiceContext } from "./service.ts";
 export interface NodeModule<Service extends ModuleService = ModuleService> {
   /** NM1: called once, as soon as the module is active or a pending plan names it. A module with a `legacy` placement is started with the node. */
   start?(context: ServiceContext): Service | undefined;
+  /** NM11: background work that needs the node's peers. It must end soon after the signal aborts. If it rejects, the node stops. */
+  run?(view: ModuleView<Service>, signal: AbortSignal): Promise<void>;
   /** SH3: called before the ledger is created, if the configuration asks for `shardWorkers`. */
   startShardWorkers?(count: number): Promise<ShardWorkers>;
   /** NM9: a `ProofVerifierFile`, as `new URL("./verifier.ts", import.meta.url)`. Needed by a module with operations in `withProof`. */

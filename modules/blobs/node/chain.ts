@@ -13,6 +13,8 @@ export interface BlobChain {
   readonly chainId: ChainId;
   /** Of the last block that this process has executed; 0 before the first. */
   timeMs(): number;
+  /** The number of the oldest blob with a record, or else that of the next blob. */
+  oldest(): number;
   /** The number of the newest blob. */
   announced(): number;
   /** Undefined if it is not announced yet, or its time is over. */
@@ -20,10 +22,12 @@ export interface BlobChain {
   setOf(epoch: number): ValidatorSet | undefined;
 }
 
-export function blobReaderOf(ledger: { readonly modules: ModulesReader }): Pick<BlobChain, "announced" | "blobOf"> {
+export function blobReaderOf(ledger: { readonly modules: ModulesReader }): Pick<BlobChain, "oldest" | "announced" | "blobOf"> {
   const tables = () => ledger.modules.active.find(({ api }) => api.id === blobs.id && api.name === blobs.name)?.tables;
+  const announced = (): number => (tables()?.counters?.get({ id: 0 })?.announced as number | undefined) ?? 0;
   return {
-    announced: () => (tables()?.counters?.get({ id: 0 })?.announced as number | undefined) ?? 0,
+    oldest: () => (tables()?.records?.list({ limit: 1 }).entries[0]?.key.number as number | undefined) ?? announced() + 1,
+    announced,
     blobOf(number) {
       const record = tables()?.records?.get({ number }) as BlobRecord | undefined;
       return record && { ...record, number };

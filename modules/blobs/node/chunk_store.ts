@@ -6,6 +6,7 @@ import type { ChunkDisk, Refusal } from "./holder.ts";
 export interface ChunkStore extends ChunkDisk {
   /** Empty if the run is not here or cannot be read. Never rejects. The bytes are not checked. */
   read(number: number): Promise<Uint8Array>;
+  has(number: number): boolean;
   readonly count: number;
   /** Includes the runs that are being written. */
   readonly bytes: number;
@@ -49,6 +50,14 @@ export function openChunkStore({ files, parent, name, bytesMax, freeBytes, onFai
     }
   }
 
+  function remove(number: number): void {
+    const size = sizes.get(number);
+    if (size === undefined) return;
+    sizes.delete(number);
+    bytes -= size;
+    if (files.exists(pathOf(number, size))) files.discard(pathOf(number, size)).catch(onFailure);
+  }
+
   return {
     numbers: () => [...sizes.keys()].sort((left, right) => left - right),
     write(number, run, done) {
@@ -56,17 +65,16 @@ export function openChunkStore({ files, parent, name, bytesMax, freeBytes, onFai
       writes.set(number, written);
       written.then(done).catch(onFailure);
     },
-    remove(number) {
-      const size = sizes.get(number);
-      if (size === undefined) return;
-      sizes.delete(number);
-      bytes -= size;
-      if (files.exists(pathOf(number, size))) files.discard(pathOf(number, size)).catch(onFailure);
-    },
+    remove,
+    has: (number) => sizes.has(number),
     async read(number) {
       const length = sizes.get(number);
+      if (length === undefined) return new Uint8Array(0);
       try {
-        if (length !== undefined) return await files.readRangeLater(pathOf(number, length), { position: 0, length });
+        const run = await files.readRangeLater(pathOf(number, length), { position: 0, length });
+        // DA15: a run whose file is gone is fetched again. One that only fails to be read now must stay.
+        if (run.length === 0) remove(number);
+        return run;
       } catch (error) {
         onFailure(error);
       }

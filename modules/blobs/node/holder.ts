@@ -3,8 +3,8 @@
 
 import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
 import type { Announcement } from "../wire/announcement.ts";
-import { rangesOf } from "../wire/layout.ts";
-import { type BlobChain, hasLapsed } from "./chain.ts";
+import { type Range, rangesOf } from "../wire/layout.ts";
+import { type Blob, type BlobChain, hasLapsed } from "./chain.ts";
 
 /** On the wire a refusal is its position here, from 1. */
 export const REFUSALS = ["notAnnounced", "tooLate", "notHolder", "wrongPieces", "quotaFull", "diskFailed", "busy"] as const;
@@ -19,6 +19,8 @@ export interface ChunkDisk {
 }
 
 export interface Holder {
+  /** The chunks of this validator. Undefined: it was not in the blob's set. */
+  rangeOf(blob: Blob): Range | undefined;
   /** Calls `respond` once, with the signature or a refusal. */
   accept(number: number, bytes: Uint8Array, respond: (response: Uint8Array | Refusal) => void): void;
   /** Looks at one run whose blob was certified, has lapsed or has expired. Returns false if there is none. */
@@ -57,13 +59,18 @@ export function createHolder({ chain, disk, own }: HolderOptions): Holder {
     return queue.delete(number);
   }
 
+  function rangeOf(blob: Blob): Range | undefined {
+    const validators = chain.setOf(blob.epoch)?.validators ?? [];
+    return rangesOf(validators)[validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey)];
+  }
+
   return {
+    rangeOf,
     accept(number, bytes, respond) {
       const blob = chain.blobOf(number);
       if (blob === undefined) return respond("notAnnounced");
       if (hasLapsed(blob, chain)) return respond("tooLate");
-      const validators = chain.setOf(blob.epoch)?.validators ?? [];
-      const range = rangesOf(validators)[validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey)];
+      const range = rangeOf(blob);
       if (own?.isActive !== true || range === undefined) return respond("notHolder");
       const [run] = provenRunsOf(blob, bytes) ?? [];
       if (run?.start !== range.start || run.count !== range.count) return respond("wrongPieces");

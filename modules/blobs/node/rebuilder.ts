@@ -1,5 +1,5 @@
-/** DA9: rebuilds all chunks of a blob on a worker thread, for samplers whose holder is silent, and keeps the last few results. The thread
- *  starts with the first task. */
+/** DA9: rebuilds all chunks of a blob on a worker thread, for samplers whose holder is silent and for lost runs (DA15), and keeps the
+ *  last few results of samplers. The thread starts with the first task. */
 
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../../node/command/failure.ts";
@@ -14,7 +14,7 @@ import type { RebuildTask } from "./rebuild_worker.ts";
 export interface Rebuilder {
   known(blob: Blob): ChunkTree | "void" | undefined;
   /** `runs` are enough to rebuild it. "busy": the thread has too much to do or cannot run. Never rejects. */
-  rebuild(blob: Blob, runs: readonly Run[]): Promise<ChunkTree | "void" | "busy">;
+  rebuild(blob: Blob, runs: readonly Run[], use?: "forSamplers" | "once"): Promise<ChunkTree | "void" | "busy">;
   /** Since the start. */
   readonly count: number;
   stop(): void;
@@ -43,26 +43,26 @@ export function createRebuilder(onFailure: (reason: string) => void): Rebuilder 
       });
   }
 
-  async function run(blob: Blob, runs: readonly Run[]): ReturnType<Rebuilder["rebuild"]> {
+  async function run(blob: Blob, runs: readonly Run[], use: "forSamplers" | "once"): ReturnType<Rebuilder["rebuild"]> {
     worker ??= start();
     if (worker === undefined) return "busy";
     worker.postMessage({ blob, runs: encodeRuns(runs) } satisfies RebuildTask);
     const pieces = await new Promise<Uint8Array | null | undefined>((resolve) => waiting.push(resolve));
     if (pieces === undefined) return "busy";
     const result = pieces === null ? "void" : wholeTreeOf(blob, pieces);
-    results.set(blob.number, result);
+    if (use === "forSamplers") results.set(blob.number, result);
     count++;
     return result;
   }
 
   return {
     known: ({ number }) => results.get(number),
-    async rebuild(blob, runs) {
+    async rebuild(blob, runs, use = "forSamplers") {
       const { number } = blob;
       const earlier = results.get(number) ?? running.get(number);
       if (earlier !== undefined) return await earlier;
       if (isStopped || running.size >= TASKS_MAX) return "busy";
-      const result = run(blob, runs).finally(() => running.delete(number));
+      const result = run(blob, runs, use).finally(() => running.delete(number));
       running.set(number, result);
       return await result;
     },

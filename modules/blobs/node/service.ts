@@ -17,11 +17,14 @@ import { createHolder } from "./holder.ts";
 import type { Request, Response } from "./messages.ts";
 import { createRebuilder, type Rebuilder } from "./rebuilder.ts";
 import { receiptSignerOf } from "./receipts.ts";
+import { createRestorer, type Pass } from "./restorer.ts";
 
 export interface BlobService extends ModuleService, Pick<ServiceContext, "bls" | "own"> {
   readonly chain: BlobChain;
   readonly store: Pick<ChunkStore, "bytes" | "count">;
   readonly rebuilder: Rebuilder;
+  /** DA15: makes one pass over the kept blobs. */
+  readonly restore: (pass: Pass) => Promise<void>;
   /** Resolves when this node has executed the announcement, or has waited a moment for it. */
   untilAnnounced(number: number): Promise<void>;
   /** Never rejects. */
@@ -62,7 +65,7 @@ export function startBlobs(context: ServiceContext): BlobService {
     proceed: holder.sweep,
     onFailure: (reason) => warn("pieces of blobs cannot be deleted", reason),
   });
-  const rebuilder = createRebuilder((reason) => warn("pieces of a silent validator cannot be rebuilt for samplers", reason));
+  const rebuilder = createRebuilder((reason) => warn("pieces of blobs cannot be rebuilt, for samplers or after a loss", reason));
   const fetch = createFetcher(chain, store);
 
   async function untilAnnounced(number: number): Promise<void> {
@@ -73,6 +76,7 @@ export function startBlobs(context: ServiceContext): BlobService {
     chain,
     store,
     rebuilder,
+    restore: createRestorer({ chain, store, holder, rebuilder }),
     bls,
     own,
     untilAnnounced,

@@ -7,6 +7,7 @@ import { countOf, encodeRuns } from "../crypto/runs.ts";
 import { FREE_BYTES_MIN, openChunkStore } from "../node/chunk_store.ts";
 import { createHolder } from "../node/holder.ts";
 import { receiptSignerOf } from "../node/receipts.ts";
+import { createRestorer } from "../node/restorer.ts";
 import { gather, sample } from "../node/retrieval.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
 import { encodeAnnouncement } from "../wire/announcement.ts";
@@ -31,6 +32,7 @@ function openHolder(disk, { bytesMax = 1e9, free = 1e12 } = {}) {
   const chain = {
     chainId: ZERO,
     timeMs: () => state.timeMs,
+    oldest: () => Math.max(0, ...state.expired) + 1,
     announced: () => state.announced,
     blobOf: (number) => (isKnown(number) ? { ...record, number, isCertified: state.certified.includes(number) } : undefined),
     setOf: () => ({ validators }),
@@ -43,7 +45,7 @@ function openHolder(disk, { bytesMax = 1e9, free = 1e12 } = {}) {
     while (holder.sweep());
     return store.numbers();
   }
-  return { holder, store, accept, sweep };
+  return { chain, holder, store, accept, sweep };
 }
 
 t.test("DA2: a validator signs only for its own run of an announced blob, which then survives a power cut", async (t) => {
@@ -76,6 +78,47 @@ t.test("DA7, NM8: after a restart, runs stay through the replay, and go when the
   t.same(sweep({ announced: 3, certified: [1], timeMs: 99 }), [1, 2, 3]);
   t.same([sweep({ certified: [1, 3], timeMs: 100 }), holder.isNeeded], [[1, 3], true]);
   t.same([sweep({ expired: [1, 2, 3] }), holder.isNeeded], [[], false]);
+});
+
+/** `pass` returns the blobs that were fetched. `rebuilt` replaces the rebuilder's result, by blob. */
+function openRestorer(options, rebuilt = {}) {
+  const opened = openHolder(new FaultyDisk(), options);
+  const restore = createRestorer({ ...opened, rebuilder: { rebuild: async ({ number }) => rebuilt[number] ?? tree } });
+  async function pass(responses = [runs[0], runs[2]]) {
+    const fetched = [];
+    const holdersOf = ({ number }) => {
+      fetched.push(number);
+      return responses.map((response) => async () => response);
+    };
+    await restore({ holdersOf, rest: async () => true });
+    return fetched;
+  }
+  return { ...opened, pass };
+}
+
+t.test("DA15: a validator restores its run of each certified blob that it lacks, once the others serve it", async (t) => {
+  const { store, accept, sweep, pass } = openRestorer();
+  sweep({ announced: 4, certified: [1, 2, 4] });
+  await accept(2);
+  t.same(await pass(), [], "their runs may still arrive");
+  t.same([await pass([runs[0], "silent"]), store.numbers()], [[1, 4], [2]]);
+  t.same([await pass(), await pass(), await store.read(1)], [[1, 4], [], runs[1]]);
+  sweep({ expired: [1] });
+  await pass();
+  t.same(store.numbers(), [2, 4], "an old blob does not wait behind a newer one that arrived earlier");
+});
+
+t.test("DA15: a void blob is fetched once, and a pass ends when this node cannot store or rebuild", async (t) => {
+  for (const [options, rebuilt, expected] of [
+    [{}, { 1: "void" }, [[1, 2, 3], []]],
+    [{}, { 2: "busy" }, [[1, 2], [2]]],
+    [{ bytesMax: runs[1].length }, {}, [[1, 2], [2]]],
+  ]) {
+    const { sweep, pass } = openRestorer(options, rebuilt);
+    sweep({ certified: [1, 2, 3] });
+    await pass();
+    t.same([await pass(), await pass()], expected);
+  }
 });
 
 t.test("DA9: holders that lie, repeat another's run or never respond are left out, and busy is no verdict", async (t) => {

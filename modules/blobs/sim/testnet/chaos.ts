@@ -1,12 +1,13 @@
 /** DA11 on real processes: validators lose the chunks of blobs, and a sender encodes one badly. Both need the erasure code. */
 
 import { readdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { createClient } from "../../../../client/modules/client.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { createStream } from "../../../../simulator/trace/streams.ts";
 import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
@@ -28,7 +29,7 @@ const SHARED = {
 const withhold: ProcessScenario = {
   ...SHARED,
   name: "withhold",
-  purpose: "A signer loses its pieces of blobs: all still read and sample them. Then a second one does, and sampling must fail.",
+  purpose: "Validators lose their pieces of blobs, and restore them: all still read and sample. When three lose them, sampling must fail.",
   prepare: () =>
     scriptOf(async (stage, { put, expect }) => {
       await stage.act("kill V3, so that a bare quorum signs", [3], processCommand("kill", 3));
@@ -37,10 +38,16 @@ const withhold: ProcessScenario = {
       await stage.act("kill and restart V1", [1], processCommand("kill", 1), processCommand("restart", 1));
       await loseChunks(stage, 0);
       await stage.goOn();
-      await expect(first, { read: "same", sampled: ["passed"] });
-      await loseChunks(stage, 2);
-      // Nodes still have what they have rebuilt of the first.
-      await expect(second, { read: "unavailable", sampled: ["unavailable"] });
+      for (const blob of [first, second]) await expect(blob, { read: "same", sampled: ["passed"] });
+      // DA15: from here on, only restored chunks are left.
+      await until("V0 and V3 have restored their pieces", async () => [0, 3].every((each) => chunkFilesOf(stage, each).length === 2));
+      for (const validator of [1, 2]) await loseChunks(stage, validator);
+      await expect(second, { read: "same", sampled: ["passed"] });
+      // Nodes still have what they have rebuilt of the others.
+      const third = await put();
+      await until("all have the new blob", async () => [0, 1, 2, 3].every((each) => hasChunks(stage, each, third)));
+      for (const validator of [0, 1, 2]) await loseChunks(stage, validator);
+      await expect(third, { read: "unavailable", sampled: ["unavailable"] });
     }),
 };
 
@@ -111,13 +118,20 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
   };
 }
 
-async function loseChunks(stage: Stage, validator: number): Promise<void> {
-  await stage.act(`V${validator} loses its pieces`, [validator]);
+function chunkFilesOf(stage: Stage, validator: number): readonly string[] {
   const data = join(dirname(stage.files.validators[validator]?.configPath ?? ""), "data");
   const folder = readdirSync(data).find((name) => name.startsWith("blobs-"));
   assert(folder !== undefined, "a validator with blobs has a directory for them");
-  const names = readdirSync(join(data, folder));
-  for (const name of names) rmSync(join(data, folder, name));
+  return readdirSync(join(data, folder)).flatMap((name) => (/^\d+-\d+$/.test(name) ? join(data, folder, name) : []));
+}
+
+const hasChunks = (stage: Stage, validator: number, { number }: PutBlob): boolean =>
+  chunkFilesOf(stage, validator).some((file) => basename(file).startsWith(`${number}-`));
+
+async function loseChunks(stage: Stage, validator: number): Promise<void> {
+  await stage.act(`V${validator} loses its pieces`, [validator]);
+  const names = chunkFilesOf(stage, validator);
+  for (const name of names) rmSync(name);
   stage.count(`V${validator} loses its pieces`, { count: names.length, unit: "files removed" });
 }
 
