@@ -18,7 +18,7 @@ export const blobs = defineModule({
   name: "blobs",
   version: 2,
   added: { 2: { tables: ["space"] } },
-  maturity: "experimental",
+  maturity: "beta",
   gas: { announce: 32, certify: 1_024 },
   hookWork: 8_192,
   needs: [namespaces],

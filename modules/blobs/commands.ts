@@ -17,7 +17,7 @@ type ReadChoice = TrustChoice & JsonChoice;
 export const commands: ModuleCommands = {
   planDefaults: ({ feePerTransaction }) => ({ feePerKib: BigInt(feePerTransaction), certifyMs: 60_000, keepMs: 86_400_000 }),
   add(program) {
-    const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.experimental);
+    const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.application);
     withTrustOptions(parent.command("put"))
       .description("have the validators store a file of up to 1 MiB, and append it to a namespace")
       .argument("<namespace>", "one that you may write")

@@ -38,7 +38,7 @@ export const channels = defineModule({
   name: "channels",
   version: 2,
   added: { 2: { tables: ["contents"], operations: ["channelSubmitContent"] } },
-  maturity: "experimental",
+  maturity: "beta",
   gas: {
     channelOpen: 32,
     channelJoin: 24,

@@ -26,7 +26,7 @@ export const shards = defineModule({
   name: "shards",
   gas: { transfer: 16, move: 32 },
   version: 1,
-  maturity: "experimental",
+  maturity: "beta",
   needs: [markets],
   parameters,
   tables: { schedule: { key: {}, value: schedule, depth: 4 } },

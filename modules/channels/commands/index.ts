@@ -11,7 +11,7 @@ export const commands: ModuleCommands = {
     const parent = program
       .command("channel")
       .description("pay and trade with one provider, off the chain")
-      .helpGroup(HELP_GROUPS.experimental);
+      .helpGroup(HELP_GROUPS.trading);
     addPartyCommands(parent);
     addServiceCommands(parent);
   },
