@@ -252,6 +252,7 @@ export const MODULES: readonly ModuleEntry[] = [
     api: hidden,
     state: () => import("./hidden/state/index.ts"),
     testnet: () => import("./hidden/sim/testnet/index.ts"),
+    chaos: () => import("./hidden/sim/testnet/chaos.ts"),
     commands: () => import("./hidden/commands/index.ts"),
     changes: () => import("./hidden/commands/venue_changes.ts"),
     node: () => import("./hidden/node/index.ts"),
