@@ -8,10 +8,7 @@ import { addServiceCommands } from "./serve.ts";
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), periodMsMin: 3_600_000 }),
   add(program) {
-    const parent = program
-      .command("channel")
-      .description("pay and trade with one provider, off the chain")
-      .helpGroup(HELP_GROUPS.trading);
+    const parent = program.command("channel").description("pay and trade with one provider, off the chain").helpGroup(HELP_GROUPS.trading);
     addPartyCommands(parent);
     addServiceCommands(parent);
   },

@@ -33,7 +33,11 @@ const holderCrash: ProcessScenario = {
       await untilMoreOpened("the sums of an auction are decrypted");
       await stage.act(`kill V${KILLED}`, [KILLED], { type: "process", act: "kill", validator: KILLED });
       await untilMoreOpened("three holders decrypt the sums of an auction");
-      await stage.act(`restart V${KILLED}, which verifies the proofs that it has missed`, [KILLED], { type: "process", act: "restart", validator: KILLED });
+      await stage.act(`restart V${KILLED}, which verifies the proofs that it has missed`, [KILLED], {
+        type: "process",
+        act: "restart",
+        validator: KILLED,
+      });
       await stage.goOn();
       await untilMoreOpened("the sums of a further auction are decrypted");
       const { text = "" } = (await stage.concludeWorkload()).hidden ?? {};
