@@ -26,7 +26,8 @@ async function payNow(side, withdrawal) {
 
 /** The old contract has paid `record`, and has moved. The witnesses have reported neither. */
 async function movedVenue(version: number) {
-  const venue = await openVenue(anvil, { version, witnessCount: 1 });
+  // Version 3 of the module makes no record between the first contract's move and its plan.
+  const venue = await openVenue(anvil, { version, witnessCount: 1, moduleVersion: version + 1 });
   const next = await deploy(anvil, { witnessCount: 1, predecessor: venue });
   const record = venue.withdraw(VENUE, TO, 40n * USD);
   await payNow(venue, record);

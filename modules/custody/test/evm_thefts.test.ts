@@ -18,6 +18,8 @@ t.setTimeout(600_000);
 const [ANN, THIEF] = ["ann", "thief"].map(idOf);
 const [TO, LOOT] = ["c1", "c2"].map((byte) => `0x${byte.repeat(20)}`);
 const [LIMIT, DELAY_MS, DAY_MS] = [TERMS.dailyLimit, TERMS.payDelayMs, 86_400_000];
+/** The stated time for 300 behind a whole limit of 1,000. */
+const WAIT_MS_MAX = 1.3 * (DAY_MS + 2 * DELAY_MS) + 2 * DELAY_MS;
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
 const isPaused = async ({ reader }) => (await reader.summary()).isPaused;
@@ -133,17 +135,16 @@ t.test("CU114: the audit of version 3 wants the contract's daily limit in the mo
   }
 });
 
-t.test("CU110: money in circles delays an honest withdrawal by no more than the stated time", { skip }, async (t) => {
+t.test("CU110: a customer who asks for each refill delays an older withdrawal by nothing", { skip }, async (t) => {
   const venue = await openVenue(anvil, { witnessCount: 1 });
   await venue.credit(ANN, 10_000n * USD);
   await venue.credit(THIEF, (9n * LIMIT) / 4n + 40n * USD);
   const { sign } = venue.witnessOf(venue.witnesses[0]).tasks;
   const own = [venue.withdraw(THIEF, venue.customer, LIMIT)];
   venue.withdraw(ANN, TO, 300n * USD);
-  const waitMsMax = 1.3 * (DAY_MS + 2 * DELAY_MS) + 2 * DELAY_MS;
   let waitedMs = 0;
-  // The thief is faster than the relayer. It takes each refill, and deposits again between its payments.
-  for (; waitedMs <= waitMsMax && (await venue.wallet.balanceOf(TO)) === 0n; waitedMs += 3 * DELAY_MS) {
+  // The thief is faster than the relayer.
+  for (; waitedMs <= WAIT_MS_MAX && (await venue.wallet.balanceOf(TO)) === 0n; waitedMs += 3 * DELAY_MS) {
     if (venue.chain.balanceOf(THIEF) > 45n * USD) own.push(venue.withdraw(THIEF, venue.customer, 40n * USD));
     await sign(signal).then(venue.relay);
     await venue.advance(3 * DELAY_MS);
@@ -151,6 +152,28 @@ t.test("CU110: money in circles delays an honest withdrawal by no more than the 
     await venue.relay();
   }
   t.same([await venue.wallet.balanceOf(TO), waitedMs / 3_600_000], [300n * USD, 10], "after the 7.2 hours of its own refill");
+});
+
+t.test("CU110: money in circles, which keeps the bucket low, starves no withdrawal", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  const pay = ({ id }) => venue.send(venue.customer, payCall(id));
+  await venue.credit(ANN, 10_000n * USD);
+  await venue.credit(THIEF, 4n * LIMIT);
+  venue.withdraw(THIEF, venue.customer, LIMIT);
+  await venue.settle();
+  venue.withdraw(ANN, TO, 300n * USD);
+  // Each six hours it takes the refill, deposits more than the bucket holds, and empties that, before the relayer can act.
+  for (let waitedMs = DAY_MS / 4; waitedMs <= WAIT_MS_MAX && (await venue.wallet.balanceOf(TO)) === 0n; waitedMs += DAY_MS / 4) {
+    const [small, large] = [LIMIT / 4n, LIMIT].map((amount) => venue.withdraw(THIEF, venue.customer, amount));
+    await venue.witness("sign").then(venue.relay);
+    await venue.advance(DAY_MS / 4);
+    await pay(small);
+    await venue.deposit(THIEF, LIMIT + LIMIT / 4n);
+    await pay(large);
+    await venue.relay().then(venue.finalize);
+    await venue.witness("report");
+  }
+  t.equal(await venue.wallet.balanceOf(TO), 300n * USD);
 });
 
 for (const version of [1, 2])
@@ -166,8 +189,9 @@ for (const version of [1, 2])
     const { sign } = venue.witnessOf(venue.witnesses[0], { evm: down, secondEvm: venue.evm }).tasks;
     await sign(signal).then(venue.relay);
     t.same(signedAmountsOf(venue), [900, 600], "the 10 do not pass the 500");
-    await venue.advance(DELAY_MS).then(venue.relay);
-    await venue.advance(DAY_MS / 8);
+    await venue.advance(DELAY_MS);
+    await sign(signal).then(venue.relay);
+    await venue.deposit(ANN, 120n * USD);
     await sign(signal);
     t.same(signedAmountsOf(venue), [900, 600, 500, 10], "the payment is not final, and counts only once");
   });
