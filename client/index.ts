@@ -61,6 +61,7 @@ export { EvmError, type EvmErrorCode } from "../modules/custody/client/evm_error
 export type { DepositPage, DepositView, WithdrawalPage, WithdrawalView } from "../modules/custody/client/history.ts";
 export { type CustodyClient, custody } from "../modules/custody/client/index.ts";
 export type { CustodyStatus, OpenWithdrawal, WithdrawalSignatures } from "../modules/custody/client/reads.ts";
+export type { WithheldDeposit } from "../modules/custody/client/recovery.ts";
 export {
   type CustodyWallet,
   custodyWallet,

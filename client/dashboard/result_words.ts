@@ -49,6 +49,7 @@ const FUNDS: Words = {
   badAddress: "That address cannot receive a withdrawal. Enter your wallet's address.",
   feeAboveMax: "The withdrawal fee has risen. Check the new fee, and withdraw again if you agree.",
   underRepair: "The venue is repairing its books, and your money stays in your account. Try again afterwards.",
+  inDeficit: "The venue has a deficit, and your money stays in your account. Withdraw when it has covered that.",
   accountOwes: "Your account owes money since the venue's repair. Deposit that amount first.",
   "withdrawalNotFound notOwner": "This withdrawal is no longer open. Check Latest transfers.",
   cannotVoid: "This venue cannot cancel withdrawals. Ask its support if yours is not paid.",

@@ -1,7 +1,7 @@
 /** The tables of the index. Their SQL, the types of their rows and their reference page are derived from this file. To add a table or a
  *  column, raise SCHEMA_VERSION and give it that number as `since` (IX5). */
 
-export const SCHEMA_VERSION = 2;
+export const SCHEMA_VERSION = 3;
 
 export interface CellTypes {
   readonly integer: number;
@@ -128,7 +128,7 @@ const HISTORY = {
   ),
   deposits: history("Deposits from the EVM chain, when a quorum of witnesses has reported them.", {
     account,
-    amount: decimal("As the contract received it."),
+    amount: decimal("As the contract received it. `withholdings` has any part that was not credited."),
     asset,
     entry: integer("Its number in the contract's log."),
     undone_height: undone,
@@ -179,6 +179,18 @@ const HISTORY = {
       [],
     ),
     since: 2,
+  },
+  withholdings: {
+    ...history("One row when a part of a deposit replaces forged payments and is not credited, and one when that is reimbursed.", {
+      account,
+      entry: integer("The deposit's number in the contract's log."),
+      status: text("`withheld` or `reimbursed`."),
+      amount: decimal("That part."),
+      asset,
+      payer: nullable(text("Who has paid it. Only for `reimbursed`.")),
+      undone_height: undone,
+    }),
+    since: 3,
   },
 };
 

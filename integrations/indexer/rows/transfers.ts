@@ -60,8 +60,12 @@ export function noteCustody({ ledger, terms, batch }: RowContext, event: EventOf
   const format = (units: bigint): string => decimalOf(units, decimals);
   if (event.name === "deposited") {
     batch.append("deposits", { account: event.account, amount: format(event.amount), asset, entry: event.entry, undone_height: null });
+  } else if (event.name === "withheld" || event.name === "reimbursed") {
+    const { account, entry, name: status } = event;
+    const payer = event.name === "reimbursed" ? event.by : null;
+    batch.append("withholdings", { account, entry, status, amount: format(event.amount), asset, payer, undone_height: null });
   } else if (event.name === "repaired") {
-    for (const table of ["deposits", "withdrawals"]) {
+    for (const table of ["deposits", "withdrawals", "withholdings"]) {
       const sql = `UPDATE ${table} SET undone_height = $1 WHERE height < $1 AND entry > $2 AND undone_height IS NULL`;
       batch.updates.push({ sql, values: [batch.height, event.count] });
     }

@@ -8,6 +8,7 @@ export type EvmErrorCode =
   | "noContract"
   | "declined"
   | "paused"
+  | "deficit"
   | "belowMinimum"
   | "fundsTooLow"
   | "reverted"

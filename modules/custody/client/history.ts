@@ -30,8 +30,11 @@ export interface DepositView {
   /** Its number in the contract's log. */
   readonly entry: number;
   readonly amount: AmountView;
-  /** waiting: the account could not be opened yet; see `retry`. reverted: a repair has undone the entry. */
-  readonly stage: "credited" | "waiting" | "reverted";
+  /** waiting: the account could not be opened yet; see `retry`. reverted: a repair has undone the entry.
+   *  withheld: the account lacks the part `withheld`. reimbursed: the venue has paid it that part since. */
+  readonly stage: "credited" | "waiting" | "reverted" | "withheld" | "reimbursed";
+  /** CU124: the part that has replaced forged payments. */
+  readonly withheld: AmountView;
   /** The part that went to what the account owed after a repair. */
   readonly repaid: AmountView;
   readonly height: Height;
@@ -77,14 +80,30 @@ export async function deposits(context: CustodyContext, given: HistoryOptions = 
   const { waiting = 0n, owed = 0n } = orThrow(await raw.credits.get(where, later), UNREAD).value ?? {};
   const [credited] = waiting === 0n ? [] : orThrow(await raw.events.credited({ where, count: 1 }, later), UNREAD).value.events;
   const repairs = state.repairs === 0 ? [] : orThrow(await raw.events.repaired({ count: 100 }, later), UNREAD).value.events;
-  const views = page.events.map((event): DepositView => {
+  const views = page.events.map(async (event): Promise<DepositView> => {
     const { entry, amount, repaid } = event.fields;
+    // Only a forged payment leads to withholding, and it raises an alarm.
+    const taken = state.version < 3 || state.alarms === 0 ? undefined : await withheldOf(context, event, later);
     const isReverted = repairs.some((repair) => isAfter(repair, event) && repair.fields.count < entry);
     const isWaiting = waiting > 0n && repaid < amount && (credited === undefined || isAfter(event, credited));
-    const stage = isReverted ? "reverted" : isWaiting ? "waiting" : "credited";
-    return { entry, amount: amountOf(state, amount), stage, repaid: amountOf(state, repaid), height: event.height, timeMs: event.timeMs };
+    const stage = isReverted ? "reverted" : (taken?.stage ?? (isWaiting ? "waiting" : "credited"));
+    const parts = { withheld: amountOf(state, taken?.amount ?? 0n), repaid: amountOf(state, repaid) };
+    return { entry, amount: amountOf(state, amount), stage, ...parts, height: event.height, timeMs: event.timeMs };
   });
-  return { deposits: views, waiting: amountOf(state, waiting), owed: amountOf(state, owed), next: page.next, fromHeight: page.fromHeight };
+  const sums = { waiting: amountOf(state, waiting), owed: amountOf(state, owed) };
+  return { deposits: await Promise.all(views), ...sums, next: page.next, fromHeight: page.fromHeight };
+}
+
+/** Undefined if the whole deposit was credited. A repair lets another deposit have the same entry, but in a later block. */
+async function withheldOf(
+  { raw }: CustodyContext,
+  { height, fields: { entry } }: { readonly height: Height; readonly fields: { readonly entry: number } },
+  options: ReadOptions,
+) {
+  const [event] = orThrow(await raw.events.withheld({ where: { entry }, height, count: 1 }, options), UNREAD).value.events;
+  if (event === undefined) return undefined;
+  const [repaid] = orThrow(await raw.events.reimbursed({ where: { entry }, count: 1 }, options), UNREAD).value.events;
+  return { amount: event.fields.amount, stage: repaid !== undefined && isAfter(repaid, event) ? "reimbursed" : "withheld" } as const;
 }
 
 export async function withdrawals(context: CustodyContext, given: HistoryOptions = {}): Promise<WithdrawalPage> {

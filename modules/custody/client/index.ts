@@ -11,14 +11,16 @@ import type { EvmAddress } from "../wire/terms.ts";
 import { cancel, cover, exit, setExit } from "./account.ts";
 import type { CustodyTerms } from "./context.ts";
 import { retry, type WithdrawalReceipt, type WithdrawalRequest, withdraw } from "./customer.ts";
-import { applyRepair, approveRepair, type RepairOutcome } from "./earlier/repair.ts";
+import { applyRepair, approveRepair } from "./earlier/repair.ts";
 import { type DepositPage, deposits, type HistoryOptions, type WithdrawalPage, withdrawals } from "./history.ts";
 import * as reads from "./reads.ts";
+import { type RepairOutcome, reimburse, reopen, type WithheldDeposit, withheld } from "./recovery.ts";
 import { quoteFee, resume, signVoid, stop } from "./safeguards.ts";
 import { type LogReport, type PostedSignature, report, sign, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
 
 export interface CustodyClient {
-  /** The contract, its chain, the fee and the witnesses. Proven, so that no node can send a deposit to another contract. */
+  /** The contract, its chain, the fee and the witnesses. Proven, so that no node can send a deposit to another contract. A
+   *  `custodyWallet` that gets this very object asks the chain for a deficit before each deposit. */
   terms(options?: ReadOptions): Promise<CustodyTerms>;
   /** The terms, the log and the books at one height, as one node reports them. */
   status(options?: ReadOptions): Promise<reads.CustodyStatus>;
@@ -68,9 +70,17 @@ export interface CustodyClient {
   reclaim(options?: OperationOptions): Promise<Receipt>;
   /** Repays from the account's balance what it owes since a repair. */
   repay(options?: OperationOptions): Promise<Receipt>;
-  /** For a witness: votes for the list that `sealstone custody repair draft` has written. The first vote is free. */
+  /** Yields the deposits that have replaced forged payments and are not reimbursed, oldest first. They are one node's word. */
+  withheld(options?: ReadOptions): AsyncGenerator<WithheldDeposit, void, undefined>;
+  /** For the venue: pays what was withheld of a deposit to its account, from the sender's own balance. */
+  reimburse(entry: number, options?: OperationOptions): Promise<Receipt & Pick<WithheldDeposit, "entry" | "account" | "amount">>;
+  /** Ends a repair and releases all held withdrawals, unless a deficit is left. Anybody may send it. It needs version 3. */
+  reopen(options?: OperationOptions): Promise<RepairOutcome>;
+  /** For a witness: votes for the list that `sealstone custody repair draft` has written. The first vote is free. Version 3 has no
+   *  votes, so it sends nothing there. */
   approveRepair(list: RepairList, options?: WitnessOptions): Promise<WitnessOutcome>;
-  /** For the fee account: confirms an approved list, sends its remaining steps, and reopens withdrawals if the deficit allows. */
+  /** For the fee account: confirms an approved list, sends its remaining steps, and reopens withdrawals if the deficit allows.
+   *  In version 3 a list has no steps, and this is `reopen`. */
   applyRepair(list: RepairList, options?: OperationOptions): Promise<RepairOutcome>;
 }
 
@@ -80,7 +90,7 @@ export const custody: ClientExtension<"custody", CustodyClient> = {
   extend(client, session) {
     const context = { client, session, raw: client.use(api).custody };
     return {
-      terms: (options) => reads.proveTerms(context, options),
+      terms: (options) => reads.walletTerms(context, options),
       status: (options) => reads.status(context, options),
       withdraw: (request, options) => withdraw(context, request, options),
       retry: (options) => retry(context, options),
@@ -105,6 +115,9 @@ export const custody: ClientExtension<"custody", CustodyClient> = {
       cover: (amount, options) => cover(context, amount, options),
       reclaim: (options) => client.send([context.raw.operations.reclaim({})], options),
       repay: (options) => client.send([context.raw.operations.repay({})], options),
+      withheld: (options) => withheld(context, options),
+      reimburse: (entry, options) => reimburse(context, entry, options),
+      reopen: (options) => reopen(context, options),
       approveRepair: (list, options) => approveRepair(context, list, options),
       applyRepair: (list, options) => applyRepair(context, list, options),
     };

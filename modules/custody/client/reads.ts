@@ -14,11 +14,12 @@ import type { SignedWithdrawal } from "../wire/typed_data.ts";
 import { hasPosition } from "../wire/votes.ts";
 import { amountOf, type CustodyContext, type CustodyTerms, hashOf, required, stateOf, termsOf, UNREAD, versionOf } from "./context.ts";
 
-type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities" | "owed" | "covered" | "reserve";
+type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities" | "owed" | "covered" | "reserve" | "withheld";
 
 /** `liabilities` = `supply` + `waiting` + `unpaid`, which the contract must cover. `deficit` is the part of it that no entry of the log
  *  backs: credits that a repair has undone, and payments without a record, less what the venue has `covered`. Accounts owe `owed`. The
- *  `reserve` is what has been covered or collected beyond the deficit. */
+ *  `reserve` is what has been covered or collected beyond the deficit. `withheld` is what deposits have lost to forged payments,
+ *  and nobody has reimbursed. */
 export interface CustodyStatus extends CustodyTerms, LogHead, Readonly<Record<Sum, AmountView>> {
   readonly height: Height;
   readonly timeMs: number;
@@ -36,6 +37,8 @@ export interface CustodyStatus extends CustodyTerms, LogHead, Readonly<Record<Su
   readonly stoppedBy: readonly AccountId[];
   /** No withdrawal can be made meanwhile. */
   readonly isUnderRepair: boolean;
+  /** CU123: the chain refuses withdrawals, and wallets refuse deposits. Never before version 3, which goes on with a `deficit`. */
+  readonly hasDeficit: boolean;
 }
 
 /** An unpaid withdrawal. Its amount is in smallest units. */
@@ -79,6 +82,7 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
     reserve: amountOf(terms, positivePartOf(-deficitOf(state))),
     owed: amountOf(terms, state.owed),
     covered: amountOf(terms, state.covered + state.burnt),
+    withheld: amountOf(terms, state.withheld ?? 0n),
   };
   const stopping = witnesses.filter((_, position) => hasPosition(state.stoppingWitnesses, position)).map(({ account }) => account);
   const stoppedBy = [state.stoppingGuardian, ...stopping].filter((account) => account !== NOBODY);
@@ -96,6 +100,7 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
     heldCount,
     stoppedBy,
     isUnderRepair,
+    hasDeficit: state.version >= 3 && sums.deficit.units > 0n,
     ...sums,
   };
 }
@@ -105,6 +110,12 @@ export async function proveTerms(context: CustodyContext, options?: ReadOptions)
   const version = await versionOf(context, options);
   const controls = version < 2 ? NO_CONTROLS : required(orThrow(await context.raw.controls.prove({}, options), UNREAD).value);
   return termsOf(context, { ...stored, ...controls, version }, required(decodeWitnesses(stored.witnesses)));
+}
+
+/** CU123: `askDeficit` is not enumerable, so the terms can still be cloned, compared and posted to a worker. */
+export async function walletTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms> {
+  const askDeficit = async (signal?: AbortSignal): Promise<boolean> => (await status(context, { signal })).hasDeficit;
+  return Object.defineProperty(await proveTerms(context, options), "askDeficit", { value: askDeficit });
 }
 
 export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): Promise<ProvenAt<CustodyLog>> {

@@ -25,6 +25,8 @@ import { switchWallet } from "./wallet_chains.ts";
 interface WalletTerms extends ContractLocation {
   /** Of the module. With it, the wallet refuses a deposit that the chain would not credit. */
   readonly version?: number | undefined;
+  /** CU123: asks the chain whether it has a deficit now. Without it, the wallet knows no chain, and deposits without that check. */
+  readonly askDeficit?: ((signal?: AbortSignal) => Promise<boolean>) | undefined;
 }
 
 /** A deposit into a Sealstone account. */
@@ -34,6 +36,8 @@ export interface WalletDeposit {
   readonly account: string;
   /** In the token's smallest units. */
   readonly amount: bigint;
+  /** Deposits although the chain has a deficit, or cannot be asked. The deposit may then be withheld. */
+  readonly acceptDeficit?: boolean | undefined;
   /** Called before each prompt of the wallet, and again with the transaction's hash. */
   readonly onStage?: ((stage: "approve" | "deposit", transaction: string | undefined) => void) | undefined;
   /** Ends the wait. A transaction that was sent may still be mined. */
@@ -58,7 +62,8 @@ export interface CustodyWallet {
   terms(): Promise<ContractSummary & { readonly decimals: number }>;
   /** In the token's smallest units. */
   balanceOf(address: string): Promise<bigint>;
-  /** Approves exactly the amount if the allowance is too low, and deposits it. Resolves when the deposit is mined. */
+  /** Approves exactly the amount if the allowance is too low, and deposits it. Resolves when the deposit is mined, which is
+   *  before the chain credits or withholds it: `deposits` of the client shows that. */
   deposit(deposit: WalletDeposit): Promise<LoggedDeposit & { readonly transaction: string }>;
   depositStage(transaction: string): Promise<WalletDepositStage>;
   withdrawalStage(id: string): Promise<ContractStage>;
@@ -94,7 +99,7 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
     return { ...summary, decimals: await decimalsOf(provider, summary.token) };
   }
 
-  async function deposit({ amount, onStage, signal, ...given }: WalletDeposit): ReturnType<CustodyWallet["deposit"]> {
+  async function deposit({ amount, acceptDeficit, onStage, signal, ...given }: WalletDeposit): ReturnType<CustodyWallet["deposit"]> {
     const [from, account] = [addressOf(given.from, "The sender"), bytes32Of(given.account, "The account")];
     if (KEYLESS.test(account)) throw new EvmError("badInput", REFUSALS.BadAccount);
     if (typeof amount !== "bigint") throw new EvmError("badInput", "The amount must be a bigint of the token's smallest units.");
@@ -106,6 +111,8 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
     const balance = await readToken(token, calldataOf("balanceOf(address)", from));
     if (balance < amount) throw new EvmError("fundsTooLow", `${from} has only ${formatUnits(balance, decimals)} of the token.`);
     async function send(stage: "approve" | "deposit", to: string, data: string) {
+      // An approval can take half an hour, so each transaction has its own check.
+      if (acceptDeficit !== true) await requireNoDeficit(location, signal);
       await checkChain();
       const gas = `0x${(await gasFor(provider, { from, to, data })).toString(16)}`;
       signal?.throwIfAborted();
@@ -150,6 +157,15 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
     },
     withdrawalStage: (id) => checkChain().then(() => reader.withdrawalStage(id)),
   };
+}
+
+/** CU123: the one place that refuses a deposit for the site, the command and the SDK. */
+async function requireNoDeficit({ askDeficit }: WalletTerms, signal: AbortSignal | undefined): Promise<void> {
+  const hasDeficit = await askDeficit?.(signal).catch(() => {
+    signal?.throwIfAborted();
+    throw new EvmError("unanswered", "Nothing was deposited, since the venue could not be asked whether it has a deficit. Try again.");
+  });
+  if (hasDeficit) throw new EvmError("deficit", "Nothing was deposited, since the venue has a deficit. Wait until it has covered that.");
 }
 
 /** A gas limit for the call, or the contract's refusal. An exact estimate is too little if another transaction changes the bucket first.

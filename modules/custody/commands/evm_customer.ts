@@ -1,6 +1,7 @@
 /** A customer's commands: `custody deposit` and `custody withdraw`. */
 
 import { setTimeout as wait } from "node:timers/promises";
+import type { AmountView } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { checkIsAccount } from "../../../client/rekey/deposits.ts";
@@ -29,6 +30,7 @@ export const CUSTOMER_COMMANDS: CommandTable = {
       "<amount>": "in whole units, such as 12.50",
       "--to <account>": { about: "64 hex digits, or on a testnet an index; default: yours", parse: resolveAccount },
       "--wait": "wait until it is credited, and not only until it is mined; a new account needs that to get its exit address",
+      "--accept-deficit": "deposit although the venue has a deficit, as for covering it; the deposit may then be withheld",
       ...EVM_KEY,
       ...EVM_NODE,
       ...KEY,
@@ -46,25 +48,32 @@ export const CUSTOMER_COMMANDS: CommandTable = {
         if (decimals !== terms.decimals)
           throw usageFailure(`the token has ${decimals} decimals, and ${terms.symbol} has ${terms.decimals}`);
         const onStage = (stage: string, hash: string | undefined): void => void (hash && warn(`Sent ${hash} (${stage}).`));
-        const mined = await wallet.deposit({ from: signer.address, account, amount: unitsOf(input.amount, decimals), onStage });
+        const amount = unitsOf(input.amount, decimals);
+        const mined = await wallet.deposit({ from: signer.address, account, amount, acceptDeficit: input.acceptDeficit, onStage });
         let { entry } = mined;
+        let withheld: AmountView | undefined;
         if (input.wait === true)
           await until("the deposit is mined, but not credited yet", async () => {
             const now = await wallet.depositStage(mined.transaction);
             if (now.stage !== "finalized") return false;
             ({ entry } = now);
-            return (await client.status()).count >= entry;
+            const { count, height } = await client.status();
+            if (count < entry) return false;
+            for await (const each of client.withheld({ minHeight: height })) if (each.entry === entry) withheld = each.amount;
+            return true;
           });
         const { text } = amountOf(terms, mined.amount);
         const next = input.wait === true ? "The chain has applied it." : "It is credited once the EVM chain has finalized it.";
+        const lost = withheld && `${withheld.text} of it is withheld, since it has replaced forged payments`;
         const exitAddress = own.account === undefined || terms.version < 2 ? undefined : await keepExitAddress(own, signer.address);
         if (own.account === undefined && terms.version >= 2)
           warn("A deposit with --to sets no exit address. The account does that by `sealstone custody set-exit`.");
         print(
           input,
-          { ...mined, entry, ...(exitAddress && { exitAddress }) },
-          `Deposited ${text} for ${account}, as entry ${entry}. ${next}`,
+          { ...mined, entry, ...(exitAddress && { exitAddress }), ...(withheld && { withheld: withheld.units }) },
+          `Deposited ${text} for ${account}, as entry ${entry}. ${lost === undefined ? next : `${lost}.`}`,
         );
+        if (lost !== undefined) throw new CommandFailure("safety", `${lost}. Do not repeat it; ask the venue to reimburse entry ${entry}`);
       })(),
   }),
   "custody withdraw": command({

@@ -9,10 +9,14 @@ import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { custody } from "../client/index.ts";
+import type { WithheldDeposit } from "../client/recovery.ts";
 import { deploymentHashOf } from "./deploy_files.ts";
 import { auditCustody, type CustodyAudit } from "./evm/audit.ts";
 import { requireOwnCode } from "./evm/deploy.ts";
+import { collect } from "./evm/service.ts";
 import { EVM_NODE, failing, providerOf } from "./evm_options.ts";
+
+const WITHHELD_SHOWN = 20;
 
 export const status = command({
   about: "compare the logs, the witnesses and the books with the contract; exit code 129 if the books disagree, 128 for other problems",
@@ -25,13 +29,26 @@ export const status = command({
   run: (input, ending) =>
     failing(async () => {
       const evm = await providerOf(input);
-      const audit = await auditCustody({ evm, custody: clientOf(input).use(custody).custody });
+      const client = clientOf(input).use(custody).custody;
+      const audit = await auditCustody({ evm, custody: client });
+      const withheld = audit.chain.withheld.units === 0n ? [] : await collect(client.withheld({ minHeight: audit.chain.height }));
       const transaction = input.deployment === undefined ? undefined : await deploymentHashOf(input.deployment);
       if (transaction !== undefined) await requireOwnCode(evm, { contract: audit.chain.contract, transaction });
-      print(input, audit, describeAudit(audit) + (transaction === undefined ? "" : "\nThe contract has the code of this release."));
+      const code = transaction === undefined ? "" : "\nThe contract has the code of this release.";
+      print(input, { ...audit, withheld }, describeAudit(audit) + code + describeWithheld(withheld));
       if (audit.problems.length > 0) ending.exitCode = audit.booksAgree ? EXIT_CODES.liveness : EXIT_CODES.safety;
     })(),
 });
+
+function describeWithheld(deposits: readonly WithheldDeposit[]): string {
+  if (deposits.length === 0) return "";
+  const rows = deposits
+    .slice(0, WITHHELD_SHOWN)
+    .map(({ entry, account, from = "unknown", amount }) => [`${entry}`, account, from, amount.text]);
+  const more = deposits.length > WITHHELD_SHOWN ? `\n--json lists all ${deposits.length}.` : "";
+  const advice = "These deposits have replaced forged payments. Repay honest senders by `sealstone custody reimburse ENTRY`.";
+  return `\n\n${advice}\n${formatTable([["Entry", "Account", "Sender", "Withheld"], ...rows])}${more}`;
+}
 
 function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): string {
   const shown = (units: bigint): string => `${formatUnits(units, chain.decimals)} ${chain.symbol}`;
@@ -48,6 +65,7 @@ function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): st
     ["Waiting credits", chain.waiting.text],
     ["Unpaid", `${chain.unpaid.text} in ${chain.openCount} withdrawals; ${contract.pendingCount} requests are pending`],
     ...(chain.deficit.units > 0n ? [["Deficit", `${chain.deficit.text}; accounts owe ${chain.owed.text}`]] : []),
+    ...(chain.hasDeficit ? [["", "withdrawals and deposits are refused until it is covered"]] : []),
     ["Surplus", shown(surplus)],
     ...(contract.surplus ? [["Plain transfers", `${shown(contract.surplus)}, which can be returned`]] : []),
     [

@@ -1,9 +1,10 @@
-/** The commands that need no EVM node: a customer's ways out, the stop of credits, and the venue's cover. */
+/** The commands that need no EVM node: a customer's ways out, the stop of credits, and the venue's steps after a theft. */
 
-import { ACCOUNT, KEY } from "../../../node/cli/command_input.ts";
+import { ACCOUNT, integer, KEY } from "../../../node/cli/command_input.ts";
 import { command, commandsOf } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { print } from "../../../node/cli/trading.ts";
+import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { custody } from "../client/index.ts";
 import { checksummed } from "../crypto/address.ts";
 
@@ -68,6 +69,25 @@ export const SAFEGUARD_COMMANDS: CommandTable = {
       return { receipt, deficit: (await client.status({ minHeight: receipt.height })).deficit };
     },
     text: ({ deficit }) => `covered; the deficit is now ${deficit.text}`,
+  }),
+  "custody reopen": command({
+    about: "end a repair and release the held withdrawals, once no deficit is left; anybody may send it",
+    input: KEY,
+    examples: ["custody reopen --seed-file venue.seed"],
+    async run(input, ending) {
+      const outcome = await (await signerOf(input)).reopen();
+      const isOpen = outcome.deficit.units === 0n;
+      print(input, outcome, isOpen ? "Withdrawals are open." : `The deficit is ${outcome.deficit.text}. Cover it, and run this again.`);
+      if (!isOpen) ending.exitCode = EXIT_CODES.safety;
+    },
+  }),
+  "custody reimburse": send({
+    about: "pay what was withheld of a deposit to its account, from your own balance",
+    input: { "<entry>": { about: "the deposit's entry, which `custody status` lists", parse: integer(1, Number.MAX_SAFE_INTEGER) } },
+    examples: ["custody reimburse 4711 --seed-file venue.seed"],
+    run: (client, { entry }) => client.reimburse(entry),
+    text: ({ amount, account }) => `reimbursed ${amount.text} to ${account}`,
+    json: ["entry", "account", "amount"],
   }),
   "custody reclaim": send({
     about: "for the fee account: get what has been covered or collected beyond the deficit",

@@ -50,6 +50,7 @@ function Books({ state, money }: Props) {
     ["Held withdrawals", numberText(state.heldCount)],
     ["Owed by accounts", money(state.owed)],
     ["Covered by the venue", money(state.covered + state.burnt)],
+    ["Withheld of deposits", money(state.withheld ?? 0n)],
     ["Current withdrawal fee", money(presentFeeOf(state, state.quotedFee))],
     ["Largest withdrawal", money(state.withdrawalMax)],
   ] as const;
@@ -64,7 +65,11 @@ function Books({ state, money }: Props) {
       {state.isUnderRepair && (
         <p role="alert" class="warn">
           A repair is under way, so nobody can withdraw.{" "}
-          {state.isApproved ? "Its list is approved, and must be applied." : "The witnesses must approve its list."}
+          {state.version > 2
+            ? "It can end once no deficit is left."
+            : state.isApproved
+              ? "Its list is approved, and must be applied."
+              : "The witnesses must approve its list."}
         </p>
       )}
       {alarms > 0 && (
@@ -75,6 +80,7 @@ function Books({ state, money }: Props) {
       {deficit > 0n && (
         <p role="alert" class="warn">
           No deposit backs {money(deficit)} of these books. The venue must cover that in the contract.
+          {state.version > 2 && " Until then nobody can withdraw, and deposits may be withheld."}
         </p>
       )}
       <Facts facts={facts} />

@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { generateSeed } from "../../../client/index.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { addToJson, startLocal } from "../../../test/released/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
@@ -17,7 +18,7 @@ import { draftWindDown } from "../commands/wind_down/draft.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { idOf } from "../sim/chain.ts";
 import { deploy, EXIT_DELAY_MS, FUNDS, keyOf, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
-import { openVenue } from "./evm_venue.ts";
+import { clientOn, openVenue } from "./evm_venue.ts";
 
 const ANN = idOf("ann");
 const [TO, EXIT] = ["c1", "c2"].map((byte) => `0x${byte.repeat(20)}`);
@@ -119,6 +120,48 @@ t.test("CU63, CU64, CU65: a plain transfer is returned once, also after a cover 
   await next.advance(TERMS.payDelayMs);
   t.same([await run(...send), await run(...send)], Array(2).fill({ stage: "paid" }));
   t.same([await next.wallet.balanceOf(from), (await next.reader.summary()).balance], [2n * FUNDS - 20n * USD, 22_500_000n]);
+});
+
+t.test("CU120, CU121: a thief who deposits each forged payment again costs a wind-down two daily limits", { skip }, async (t) => {
+  for (const moduleVersion of [2, 3]) {
+    const venue = await openVenue(anvil, { moduleVersion });
+    const { ledger } = venue.chain;
+    const [thief, limit] = [idOf("thief"), TERMS.dailyLimit];
+    await venue.credit(ANN, 5_000n * USD);
+    const { height } = ledger;
+    const ids = ["a", "b", "c", "d", "e"].map(idOf);
+    for (const id of ids) await venue.request({ ...(await venue.reader.summary()), id, to: venue.customer, amount: limit });
+    await venue.advance(TERMS.payDelayMs);
+    for (const id of ids) {
+      if (id !== ids[0]) await venue.deposit(thief, limit);
+      await venue.send(venue.relayer, payCall(id));
+    }
+    const shortfallOf = ({ file, summary }) => (file.total - summary.balance) / USD;
+    const unapplied = await draftWindDown(ledger, venue.evm);
+    t.same([shortfallOf(unapplied), unapplied.caveats.withheld.map(({ entry }) => entry)], [2_000n, [6, 8, 10]]);
+    await venue.finalize();
+    await venue.witness("report");
+    t.equal(shortfallOf(await draftWindDown(ledger, venue.evm)), 2_000n);
+    if (moduleVersion === 3) continue;
+    venue.chain.send(thief, [operation("transfer", { account: ANN, asset: 1, amount: 3n * limit })]);
+    const named = Number(/--height (\d+)/.exec(await draftWindDown(ledger, venue.evm).catch(String))[1]);
+    t.ok(named >= height);
+    t.equal(shortfallOf(await draftWindDown(venue.chain.ledgerAt(named), venue.evm)), 2_000n);
+  }
+});
+
+t.test("CU121: after a false entry, the draft names the block before it", { skip }, async (t) => {
+  const venue = await openVenue(anvil);
+  await venue.credit(ANN, 50n * USD);
+  const heights = [];
+  for (const amount of [7n * USD, 8n * USD]) {
+    const { count, logHash } = await venue.client.status();
+    const entries = [{ kind: "deposit", subject: ANN, amount, address: TO }];
+    for (const { address } of venue.witnesses.slice(0, 3)) await clientOn(venue.chain, idOf(address)).report({ count, logHash, entries });
+    heights.push(venue.chain.ledger.height - 1);
+  }
+  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm), { code: "otherLog", message: `--height ${heights[0]},` });
+  t.equal((await draftWindDown(venue.chain.ledgerAt(heights[0]), venue.evm)).file.total, 150n * USD);
 });
 
 /** Runs a validator, on whose chain a customer deposits 100, sets its exit address, and withdraws 10 and 20. Only the 10 are paid. */

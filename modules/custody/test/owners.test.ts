@@ -13,11 +13,13 @@ import { idOf } from "../../margin/sim/fixture.ts";
 import { MemberChain, idOf as memberOf } from "../../members/test/member_chain.ts";
 import { steps } from "../../programs/sim/script.ts";
 import { PARAMETERS, ProgramsFixture, SCRIPT } from "../../programs/test/fixture.ts";
-import { TERMS as ROLLUP, Fixture as RollupFixture } from "../../rollups/test/fixture.ts";
+import { TERMS as ROLLUP, ASSET as ROLLUP_ASSET, Fixture as RollupFixture } from "../../rollups/test/fixture.ts";
 import { ACME, DEPOSIT, openFixture, USD } from "../../settlement/test/fixture.ts";
 import { state as statements } from "../../statements/state/index.ts";
+import { windDownOf } from "../client/claims.ts";
 import { exposedAccountsOf } from "../commands/earlier/exposure.ts";
 import { holdingsOf } from "../commands/wind_down/holdings.ts";
+import { caveatsOf, describeCaveats } from "../commands/wind_down/report.ts";
 import { FEE_ASSET } from "../sim/chain.ts";
 import { ANN, fundedFixture } from "./support.ts";
 
@@ -80,6 +82,22 @@ t.test("CU71: a rollup's bond is its claimant's, and a stake its challenger's", 
   fixture.must("liar", "dispute", { claim, step: 1, root: "7".repeat(64) });
   t.ok(chain.balanceOf("liar") < before);
   t.same(lockedOf(chain.ledger, ["claimant", "liar"].map(chain.account)), [ROLLUP.bond, before - chain.balanceOf("liar")]);
+});
+
+t.test("CU122: the draft names a rollup's escrow, which goes to the owner, and channels, whose payments it lacks", async (t) => {
+  function caveatsIn(ledger, asset) {
+    const leaves = Array.from(holdingsOf(ledger, asset), ([account, amount]) => ({ account, amount, to: `0x${"1".repeat(40)}` }));
+    return caveatsOf(ledger, { file: windDownOf({ decimals: 0 }, leaves), asset, withheld: [] });
+  }
+  const rollup = new RollupFixture();
+  rollup.send("claimant", "deposit", { amount: 70_000n });
+  const escrow = caveatsIn(rollup.chain.ledger, ROLLUP_ASSET);
+  t.match(escrow, { inModules: [{ module: "rollups", amount: /^70\d{3}$/ }], inChannels: /^0$/ }, "with its fees");
+  t.match(describeCaveats(escrow), { length: 1, 0: /rollups +70.*no command lets a holder prove/s });
+  const chain = openLedger();
+  const keys = { clientKey: "1".repeat(64), providerKey: "2".repeat(64) };
+  chain.as("client").channelOpen({ ...CHANNEL, ...keys, provider: chain.account("provider"), amount0: 25n, amount1: 0n });
+  t.match(describeCaveats(caveatsIn(chain.ledger, CHANNEL.asset0)), { length: 1, 0: /^Channels hold 25\. .*without the payments/ });
 });
 
 t.test("CU71: the deposit of a watched account is its own", async (t) => {

@@ -1,4 +1,4 @@
-/** The manual's recovery by its commands, on one real validator with one witness. The EVM side is the model of the contract. */
+/** The manual's recovery in version 2 by its commands, on one real validator with one witness. The EVM side is the model of the contract. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ const folder = createFolder(t);
 const section = `{ evmChainId: 1, contract: ${DEPLOYMENT.contract}, witnesses: [${ADDRESS}] }`;
 const venue = folder.write("venue.yaml", `validators: 1\nchain: { heartbeat: 200ms }\ncustody: ${section}\nfees:\nmodules: { rent: {} }`);
 const pathOf = (name) => join(venue, "..", name);
-const { directory, chainId } = await initNetwork(pathOf("net"), { venue });
+const { directory, chainId } = await initNetwork(pathOf("net"), { venue, revision: "2" });
 const [config, passphrase] = ["config.json", "passphrase"].map((file) => join(directory, "127.0.0.1", "v0", file));
 addToJson(config, { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });
 const [ANN, THIEF, VENUE] = ["a1", "b2", "c3"].map((byte) => folder.write(`${byte}.seed`, byte.repeat(32)));
@@ -47,7 +47,7 @@ async function run(...words) {
   return json;
 }
 
-const PAGE_LINES = blocksOf("docs/venue/custody-recovery.md").flatMap(({ text }) => text.replaceAll("\\\n", " ").split("\n"));
+const PAGE_LINES = blocksOf("docs/operate/custody-version-2.md").flatMap(({ text }) => text.replaceAll("\\\n", " ").split("\n"));
 
 /** Runs the page's command that begins with these words, with `values` in place of its examples. */
 function runOfPage(command, values) {

@@ -51,7 +51,7 @@ export const CHAPTERS: readonly Chapter[] = [
         "network closed-network install deploy node monitoring validators slashing signer standby state-sync pruning restore new-chain fast-finality shared-checks",
       ),
       ...inFolder("concepts", "builders"),
-      ...inFolder("operate", "builder upgrades releases"),
+      ...inFolder("operate", "builder upgrades releases custody-version-2"),
     ],
   },
   {

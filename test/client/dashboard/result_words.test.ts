@@ -31,7 +31,7 @@ const OUT_OF_REACH = {
   "the venue": `termsOutOfRange sameAsset notVenue assetNotRegistered assetAdmitted assetWithoutUnit marketNumberWrong notApproved notGuardian
     feedNotFound contractExists badListing badTerms notHalted badLastDay alreadySegregated repaymentTooHigh badTick badPrice alreadyRepaid`,
   "witnesses and repairs": `notWitness badEntries reportAhead logMismatch nothingNew staleRound creditsStopped mayNotStop notStopped noReserve
-    noRepair staleList wrongStep deficitLeft reportEarly`,
+    noRepair staleList wrongStep deficitLeft reportEarly noLists nothingWithheld`,
   evictions: "badAccounts nothingToEvict archiveFull",
 };
 const unreachable = Object.values(OUT_OF_REACH).flatMap((names) => names.split(/\s+/));

@@ -107,6 +107,7 @@ t.test("transfers: each state that delays money has one notice, and an ordinary 
   const cases = [
     [{ transfers: { isUnderRepair: false }, evm: { phase: "open" } }, /^$/],
     [{ transfers: { isUnderRepair: true } }, /^The venue is repairing/],
+    [{ transfers: { hasDeficit: true } }, /^The venue has a deficit/],
     [{ evm: { phase: "open", heldUntilMs: 1 } }, /^The venue has replaced its witnesses/],
     [{ evm: { phase: "moving", exitAtMs: 1 } }, /may move all funds/],
     [{ evm: { phase: "windingDown", exitAtMs: 1 } }, /^The venue is closing/],

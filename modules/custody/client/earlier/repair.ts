@@ -1,4 +1,5 @@
-/** CU25, CU26: approves the list of a repair, carries it out, and reopens withdrawals. */
+/** CU25, CU26: approves the list of a repair of version 2, carries it out, and reopens withdrawals. It is frozen.
+ *  CU125: in version 3 only the reopening is left. */
 
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../../client/modules/interface.ts";
@@ -10,19 +11,18 @@ import { linkSteps, stepHashOf } from "../../crypto/hashes.ts";
 import { deficitOf, isStopped } from "../../wire/books.ts";
 import type { RepairList } from "../../wire/repair_list.ts";
 import { approvalSequenceOf, isSameApproval } from "../../wire/votes.ts";
-import { type CustodyContext, refusal, stateOf, UNREAD } from "../context.ts";
-import { type CustodyStatus, status } from "../reads.ts";
+import { type CustodyContext, refusal, stateOf, UNREAD, versionOf } from "../context.ts";
+import { status } from "../reads.ts";
+import { outcomeOf, type RepairOutcome, reopen } from "../recovery.ts";
 import { standingOf } from "../safeguards.ts";
 import { send, type WitnessOptions, type WitnessOutcome } from "../witness.ts";
-
-/** The state after a list. While `isUnderRepair` holds, the `deficit` is above what the list allows. */
-export type RepairOutcome = Pick<CustodyStatus, "isUnderRepair" | "deficit" | "owed" | "height">;
 
 const STEPS_IN_TRANSACTION = 8;
 
 export async function approveRepair(context: CustodyContext, list: RepairList, options: WitnessOptions = {}): Promise<WitnessOutcome> {
   const { raw, session } = context;
   const { approval, linked } = await linkOnChain(context, list);
+  if (await hasNoLists(context, list, options.signal)) return "known";
   return send(context, raw.operations.approve(approval), options, async (signal) => {
     const { state, position } = await standingOf(context, signal);
     if (position < 0) throw refusal("notWitness");
@@ -42,6 +42,7 @@ export async function applyRepair(context: CustodyContext, list: RepairList, giv
   const { signal } = given;
   const options = { sealed: false, ...given };
   const { approval, linked } = await linkOnChain(context, list);
+  if (await hasNoLists(context, list, signal)) return reopen(context, given);
   let { state } = await standingOf(context, signal);
   if (state.isUnderRepair && state.progress === list.progress)
     state = await stateOf(context, { signal, minHeight: (await client.send([raw.operations.confirm(approval)], options)).height });
@@ -54,8 +55,14 @@ export async function applyRepair(context: CustodyContext, list: RepairList, giv
   }
   while (state.isUnderRepair ? deficitOf(state) <= state.deficitMax : state.heldCount > 0)
     state = await stateOf(context, { signal, minHeight: (await client.send([raw.operations.reopen({})], options)).height });
-  const { isUnderRepair, deficit, owed, height } = await status(context, { signal, minHeight: state.height });
-  return { isUnderRepair, deficit, owed, height };
+  return outcomeOf(await status(context, { signal, minHeight: state.height }));
+}
+
+/** Throws if the chain has version 3 and the list would take money back, so that nobody believes that it has. */
+async function hasNoLists(context: CustodyContext, list: RepairList, signal: AbortSignal | undefined): Promise<boolean> {
+  if ((await versionOf(context, { signal })) < 3) return false;
+  if (list.steps.length > 0) throw refusal("noLists");
+  return true;
 }
 
 async function linkOnChain({ client }: CustodyContext, list: RepairList): Promise<ReturnType<typeof linkSteps>> {

@@ -1,9 +1,11 @@
-/** `custody repair draft`, `approve` and `apply`. */
+/** `custody repair draft`, `approve` and `apply`, which take false money back in version 2. They are frozen.
+ *  CU125: in version 3 they run with an empty list, so that a script still reopens withdrawals. */
 
 import { readFile, writeFile } from "node:fs/promises";
 import { type InputOf, integer, KEY, type Parse, required } from "../../../../node/cli/command_input.ts";
 import { command, commandsOf } from "../../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../../node/cli/commands.ts";
+import { warn } from "../../../../node/cli/outcome.ts";
 import { asUsage, print } from "../../../../node/cli/trading.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../../node/command/failure.ts";
 import { formatTable } from "../../../../node/command/result.ts";
@@ -11,8 +13,10 @@ import { decodeText } from "../../../../node/config/text_file.ts";
 import type { NodeModuleEntry } from "../../../../node/modules/entry.ts";
 import { formatUnits, parseUnits } from "../../../../types/assets/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { custody } from "../../client/index.ts";
+import type { CustodyState } from "../../api.ts";
+import { type CustodyClient, custody } from "../../client/index.ts";
 import { linkSteps } from "../../crypto/hashes.ts";
+import { uncoveredOf } from "../../wire/books.ts";
 import { type RepairList, repairListSchema } from "../../wire/repair_list.ts";
 import { type Draft, draftRepair } from "./draft.ts";
 import { overviewOf } from "./gains.ts";
@@ -20,6 +24,11 @@ import { pricesOf, unpricedOf } from "./prices.ts";
 
 const { signerOf } = commandsOf((client) => client.use(custody).custody);
 const CHARGES_SHOWN = 20;
+const NO_LISTS =
+  "Version 3 of custody takes no money back, so it has no charges and no approvals, and allows no deficit. " +
+  "Cover the deficit, and run `sealstone custody reopen`.";
+
+const hasLists = async (client: CustodyClient): Promise<boolean> => (await client.terms()).version < 3;
 
 const itemsOf = (text: string): readonly string[] => text.replace(/\s*=\s*/g, "=").match(/[^\s,;]+/g) ?? [];
 const accounts: Parse<readonly AccountId[]> = (text, { name }) => itemsOf(text).map((each) => accountOf(each, name));
@@ -48,7 +57,7 @@ const DRAFT = {
 } as const;
 
 export const repairCommands = (modules: readonly NodeModuleEntry[]): CommandTable => ({
-  "custody repair": { about: "take false money back after a repair's plan, and reopen withdrawals" },
+  "custody repair": { about: "for version 2 of the module: take false money back after a repair's plan, and reopen withdrawals" },
   "custody repair draft": command({
     about: "compute from a node's data who has gained since the false entry, what is taken back, and the loss that is left",
     input: DRAFT,
@@ -61,13 +70,13 @@ export const repairCommands = (modules: readonly NodeModuleEntry[]): CommandTabl
     examples: ["custody repair approve list.json --seed-file witness-1/account.seed"],
     async run(input) {
       const list = await readList(input.file);
-      const outcome = await (await signerOf(input)).approveRepair(list);
+      const client = await signerOf(input);
+      const outcome = await client.approveRepair(list);
       const { firstStep } = linkSteps(list).approval;
-      print(
-        input,
-        { outcome, list: firstStep },
-        `Approved the list ${firstStep}. Once a quorum has, the venue runs \`sealstone custody repair apply\`.`,
-      );
+      const text = (await hasLists(client))
+        ? `Approved the list ${firstStep}. Once a quorum has, the venue runs \`sealstone custody repair apply\`.`
+        : `Nothing was sent. ${NO_LISTS}`;
+      print(input, { outcome, list: firstStep }, text);
     },
   }),
   "custody repair apply": command({
@@ -76,8 +85,12 @@ export const repairCommands = (modules: readonly NodeModuleEntry[]): CommandTabl
     examples: ["custody repair apply list.json --seed-file venue.seed"],
     async run(input) {
       const list = await readList(input.file);
-      const outcome = await (await signerOf(input)).applyRepair(list);
-      const next = outcome.isUnderRepair ? "Draft another list, or cover the deficit and run this again." : "Withdrawals are open again.";
+      const client = await signerOf(input);
+      const isListed = await hasLists(client);
+      if (!isListed) warn(NO_LISTS);
+      const outcome = await client.applyRepair(list);
+      const advice = isListed ? "Draft another list, or cover the deficit and run this again." : "Cover the deficit and run this again.";
+      const next = outcome.isUnderRepair || (!isListed && outcome.deficit.units > 0n) ? advice : "Withdrawals are open again.";
       print(input, outcome, `The deficit is ${outcome.deficit.text}, and accounts owe ${outcome.owed.text}. ${next}`);
     },
   }),
@@ -88,9 +101,14 @@ async function draft(input: InputOf<typeof DRAFT>, modules: readonly NodeModuleE
   // It loads most of a node, which no other command should wait for.
   const { ledgerAt } = await import("../wind_down/stored_ledger.ts");
   const now = await ledgerAt(input.config, modules, input.height);
-  const { isUnderRepair, sinceHeight, decimals } = asUsage(() => overviewOf(now));
+  const state = asUsage(() => overviewOf(now));
+  const { isUnderRepair, sinceHeight, decimals } = state;
   if (!isUnderRepair) throw usageFailure(`no repair is under way at height ${now.height}; use data from after the repair's plan`);
   const since = input.since ?? sinceHeight;
+  if (state.version > 2) {
+    warn(NO_LISTS);
+    return write(input, emptyDraftOf(state), { since, height: now.height, decimals });
+  }
   if (since === 0) throw usageFailure("give --since: the block that applied the first false entry, which its event `deposited` shows");
   if (since > now.height) throw usageFailure(`--since must be at most ${now.height}`);
   const prices = asUsage(() => pricesOf(now, input.prices ?? []));
@@ -99,19 +117,26 @@ async function draft(input: InputOf<typeof DRAFT>, modules: readonly NodeModuleE
   const drafted = asUsage(() => draftRepair({ ...comparison, suspects: input.suspects, spared: input.spare, deficitAllowed }));
   const unpriced = drafted.list.steps.length === 0 ? [] : unpricedOf(comparison);
   if (unpriced.length > 0) throw usageFailure(`give --prices for the assets that have changed hands: ${unpriced.join(", ")}`);
+  await write(input, drafted, { since, height: now.height, decimals });
+}
+
+/** The venue bears the whole deficit. */
+function emptyDraftOf(state: CustodyState): Draft {
+  const list = { chainId: state.chainId, progress: state.progress, deficitMax: 0n, unbacked: 0n, openings: [], steps: [] };
+  const deficit = uncoveredOf(state);
+  return { list, charges: [], deficit, burnt: 0n, inAssets: 0n, held: 0n, atRisk: 0n, loss: deficit };
+}
+
+async function write(
+  input: InputOf<typeof DRAFT>,
+  drafted: Draft,
+  { decimals, ...heights }: Readonly<Record<"since" | "height" | "decimals", number>>,
+): Promise<void> {
   await writeFile(input.out, `${JSON.stringify(repairListSchema.write(drafted.list), undefined, 1)}\n`, { flag: "wx" }).catch(
     (cause: unknown) => {
       throw new CommandFailure("environment", `--out cannot be written: ${messageOf(cause)}`, { cause });
     },
   );
-  report(input, drafted, { since, height: now.height, decimals });
-}
-
-function report(
-  input: InputOf<typeof DRAFT>,
-  drafted: Draft,
-  { decimals, ...heights }: Readonly<Record<"since" | "height" | "decimals", number>>,
-): void {
   const shown = (units: bigint): string => formatUnits(units, decimals);
   const sums = (["deficit", "burnt", "inAssets", "held", "atRisk", "loss"] as const).map((name) => [name, shown(drafted[name])]);
   const summary = { ...heights, list: linkSteps(drafted.list).approval.firstStep, ...Object.fromEntries(sums) };

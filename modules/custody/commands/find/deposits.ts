@@ -1,6 +1,7 @@
 /** CU89: finds deposits, and says where each stands. */
 
-import { amountOf } from "../../client/context.ts";
+import { orThrow } from "../../../../client/modules/errors.ts";
+import { amountOf, UNREAD } from "../../client/context.ts";
 import { ask, PAGE_MAX, wordsOf } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { DepositView } from "../../client/history.ts";
@@ -17,6 +18,8 @@ const APPLIED: Readonly<Record<DepositView["stage"], Standing>> = {
   credited: standing("credited", "nobody", "The account has got it."),
   waiting: standing("waiting", "customer", "The account could not be opened from it. Deposit more, or open the account and send `retry`."),
   reverted: standing("reverted", "nobody", "A repair has undone it, since the contract did not have this entry."),
+  withheld: standing("withheld", "venue", "Only the venue can repay that, by `sealstone custody reimburse`. Give it the entry."),
+  reimbursed: standing("reimbursed", "nobody", "The venue has repaid that to the account."),
 };
 
 export function depositsIn(logs: readonly EvmLog[]): readonly Deposit[] {
@@ -73,10 +76,12 @@ export async function describeDeposits(search: Search, deposits: readonly Deposi
 const isViewOf = (view: DepositView, { entry, amount }: Deposit): boolean =>
   view.entry === entry && view.amount.units === amount && view.stage !== "reverted";
 
-const appliedOf = ({ stage, repaid }: DepositView): Standing =>
-  stage === "credited" && repaid.units > 0n
-    ? { ...APPLIED.credited, detail: `${repaid.text} of it has repaid the account's debt.` }
-    : APPLIED[stage];
+function appliedOf({ stage, repaid, withheld }: Pick<DepositView, "stage" | "repaid" | "withheld">): Standing {
+  const usual = APPLIED[stage];
+  if (stage === "withheld" || stage === "reimbursed")
+    return { ...usual, detail: `${withheld.text} of it has replaced forged payments, and was not credited. ${usual.detail}` };
+  return stage === "credited" && repaid.units > 0n ? { ...usual, detail: `${repaid.text} of it has repaid the account's debt.` } : usual;
+}
 
 const historyOf = async (search: Search, account: string): Promise<readonly DepositView[]> =>
   (await collect(pagesOf(search, (page) => search.custody.deposits({ account, ...page })))).flatMap(({ deposits }) => deposits);
@@ -85,14 +90,19 @@ const isSameLog = async ({ reader, status }: Search): Promise<boolean> =>
   (await reader.entries({ after: status.count, max: 0, at: "latest" })).logHash === status.logHash;
 
 async function withoutEvent(search: Search, entry: number): Promise<Standing> {
-  const { reader, status, summary } = search;
+  const { raw, reader, status, summary } = search;
   if (!(await isSameLog(search)))
     return standing("blocked", "venue", "The module's log differs from this EVM node's. Run `sealstone custody status`.");
+  const minHeight = status.height;
+  const row = status.withheld.units === 0n ? undefined : orThrow(await raw.withheld.get({ entry }, { minHeight }), UNREAD).value;
+  if (row !== undefined) return appliedOf({ stage: "withheld", withheld: amountOf(status, row.amount), repaid: amountOf(status, 0n) });
   if (entry <= status.count) return standing("applied", "nobody", "The module has applied it, but this node shows no event of its credit.");
   if (summary.windDown !== undefined) return standing("claim", "customer", "The venue winds down. Use `sealstone custody claim`.");
-  if (entry <= (await reader.entries({ after: entry, max: 0, at: "finalized" })).count)
-    return reportingOf(search, "finalized", "Its block is finalized.");
-  return standing("mined", "evm", "Its block is not finalized yet.");
+  const isFinalized = entry <= (await reader.entries({ after: entry, max: 0, at: "finalized" })).count;
+  const usual = isFinalized
+    ? reportingOf(search, "finalized", "Its block is finalized.")
+    : standing("mined", "evm", "Its block is not finalized yet.");
+  return status.hasDeficit ? { ...usual, detail: `${usual.detail} The venue has a deficit, so it may be withheld instead.` } : usual;
 }
 
 /** The deposits of the contract's log after an entry, newest first. */

@@ -4,8 +4,10 @@ import { orThrow } from "../../../../client/modules/errors.ts";
 import { amountOf, UNREAD } from "../../client/context.ts";
 import { type ContractStage, isOperating } from "../../client/contract.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
+import { signableOf } from "../../wire/signing_order.ts";
 import { addressOf, quorumOf } from "../../wire/terms.ts";
 import { dateOf, describePhase } from "../evm/audit.ts";
+import { collect } from "../evm/service.ts";
 import { isFrozen, whyUnpayable } from "../evm/token.ts";
 import { type FoundTransfer, pagesOf, reportingOf, type Search, type Standing, standing } from "./context.ts";
 
@@ -102,10 +104,25 @@ async function obstacleOf({ evm, reader, status, summary }: Search, record: With
   return record.amount > summary.balance ? standing("blocked", "venue", "The contract holds less than its amount.") : undefined;
 }
 
-async function progressOf({ reader, status }: Search, { signatures }: WithdrawalSignatures, onContract: ContractStage): Promise<Standing> {
+/** CU110: whether the witnesses' queue has reached this withdrawal. Only one that a quorum has signed can be paid already. */
+async function isSignable({ custody, reader, status, summary }: Search, id: string): Promise<boolean> {
+  const open = await collect(custody.open());
+  const settled = new Set<string>();
+  const limits = { ...summary, isSettled: (each: string) => settled.has(each), isUnpayable: () => false };
+  const isReached = (): boolean => signableOf(open, limits).some((each) => each.id === id);
+  if (isReached()) return true;
+  for (const each of open)
+    if (each.signatures.length >= status.quorum && (await reader.withdrawalStage(each.id)).stage === "paid") settled.add(each.id);
+  return isReached();
+}
+
+async function progressOf(search: Search, { id, signatures }: WithdrawalSignatures, onContract: ContractStage): Promise<Standing> {
+  const { reader, status } = search;
   if (onContract.stage === "delayed") return standing("delayed", "time", `It can be paid from ${dateOf(onContract.payableAtMs)}.`);
   if (onContract.stage === "limited") return standing("limited", "time", "It waits until the daily limit has refilled.");
   if (onContract.stage === "due") return standing("due", "relayer", "Its delay has passed, and anybody can have it paid.");
+  if (signatures.length < status.quorum && !(await isSignable(search, id)))
+    return standing("limited", "time", "It is signed once the daily limit has room for it, after all older withdrawals.");
   if (signatures.length < status.quorum)
     return standing("signing", "witnesses", `It has ${signatures.length} of ${status.quorum} signatures.`);
   const { witnesses } = await reader.roles();

@@ -7,9 +7,10 @@ import { custody } from "../../api.ts";
 import type { ClaimLeaf } from "../../crypto/claim_tree.ts";
 import { isMoveTo, type LogEntry, ZERO_ADDRESS } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
-import { Amounts, sumOf } from "./amounts.ts";
+import { sumOf } from "./amounts.ts";
 import { holdingsOf } from "./holdings.ts";
 import { type ReadLedger, rowsIn } from "./tables.ts";
+import { type ContractFacts, Withholding } from "./withholding.ts";
 
 export interface Withdrawn {
   readonly id: string;
@@ -18,7 +19,7 @@ export interface Withdrawn {
   readonly amount: bigint;
 }
 
-export interface ClaimSources {
+export interface ClaimSources extends ContractFacts {
   readonly asset: number;
   /** The contract's entries after the module's count. */
   readonly entries: readonly LogEntry[];
@@ -37,14 +38,14 @@ interface Part {
   readonly to?: EvmAddress | undefined;
 }
 
-/** `unexplained` is the sum of later payments that match no withdrawal, and `uncollected` what accounts owe beyond all that they have. */
+/** `unexplained` is the sum of later payments that match no withdrawal, and `uncollected` what accounts owe beyond all that they have.
+ *  `withheld` and `unbounded` are those of `Withholding`. */
 export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
-  const { parts, debts, unexplained } = applyLaterEntries(ledger, sources);
   const own: Part[] = Array.from(holdingsOf(ledger, sources.asset), ([account, amount]) => ({ account, amount }));
-  for (const { account, waiting, owed } of rowsIn(ledger, custody, "credits")) {
-    own.push({ account, amount: waiting });
-    debts.add(account, owed);
-  }
+  for (const { account, waiting } of rowsIn(ledger, custody, "credits")) own.push({ account, amount: waiting });
+  const books = new Withholding(ledger, own, sources);
+  const { parts, unexplained } = applyLaterEntries(ledger, books, sources);
+  const { debts, withheld, unbounded } = books;
   const exits = new Map(rowsIn(ledger, custody, "exits").map(({ account, address }) => [account, addressOf(address)]));
   const isPayable = (to: EvmAddress | undefined): boolean => to !== undefined && to !== ZERO_ADDRESS && !sources.unpayable.includes(to);
   const leaves: readonly ClaimLeaf[] = [...own, ...parts].map(({ account, amount, to }) => ({
@@ -52,7 +53,7 @@ export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
     to: [exits.get(account), to].find(isPayable) ?? sources.trustee,
     amount: amount - debts.take(account, amount),
   }));
-  return { leaves, unexplained, uncollected: sumOf(debts.holders) };
+  return { leaves, unexplained, uncollected: sumOf(debts.holders), withheld, unbounded };
 }
 
 export function withdrawalsIn({ moduleEvents = [] }: ExecutionResult): readonly Withdrawn[] {
@@ -62,31 +63,41 @@ export function withdrawalsIn({ moduleEvents = [] }: ExecutionResult): readonly 
   );
 }
 
-function applyLaterEntries(ledger: ReadLedger, { entries, laterWithdrawals, unpayable }: ClaimSources) {
+function applyLaterEntries(ledger: ReadLedger, books: Withholding, { entries, laterWithdrawals, successors = [] }: ClaimSources) {
   const byId = (records: readonly Withdrawn[]) => new Map(records.map((record) => [record.id, record]));
   const held = byId(rowsIn(ledger, custody, "held"));
   const open = byId([...rowsIn(ledger, custody, "withdrawals"), ...held.values()]);
   const later = byId(laterWithdrawals);
   const parts: Part[] = [];
-  const debts = new Amounts();
+  const count = rowsIn(ledger, custody, "log")[0]?.count ?? 0;
   let unexplained = 0n;
-  for (const entry of entries) {
+  for (const [at, entry] of entries.entries()) {
     const { kind, subject, amount, address } = entry;
-    if (kind === "deposit") parts.push({ account: subject as AccountId, amount, to: address });
-    if ((kind !== "payment" && kind !== "void") || unpayable.some((contract) => isMoveTo(entry, contract))) continue;
+    if (kind === "cover") books.cover(amount);
+    if (kind === "deposit") {
+      const account = subject as AccountId;
+      parts.push({ account, amount: books.deposit({ entry: count + at + 1, account, amount, from: address }), to: address });
+    }
+    if ((kind !== "payment" && kind !== "void") || successors.some((contract) => isMoveTo(entry, contract))) continue;
     const record = open.get(subject) ?? later.get(subject);
     // The first contract logs no recipient.
     const isPaid = kind === "payment" && record?.amount === amount && (address === undefined || address === addressOf(record.to));
-    if (!isPaid) unexplained += amount;
+    if (!isPaid) {
+      unexplained += amount;
+      books.lose(amount);
+    }
     if (record === undefined) continue;
     const isBurnt = open.delete(subject);
     later.delete(subject);
-    if (isBurnt && !isPaid) parts.push({ account: record.account, amount: record.amount });
-    if (!isBurnt && isPaid) debts.add(record.account, amount);
+    if (isBurnt && !isPaid) {
+      parts.push({ account: record.account, amount: record.amount });
+      books.credit(record.account, record.amount);
+    }
+    if (!isBurnt && isPaid) books.charge(record.account, amount);
   }
   // A thief may have made the withdrawal that its account has cancelled.
   const cancelled = new Set(rowsIn(ledger, custody, "voids").flatMap(({ id, isCancelled }) => (isCancelled ? id : [])));
   for (const { id, account, amount, to } of open.values())
     parts.push({ account, amount, to: held.has(id) || cancelled.has(id) ? undefined : addressOf(to) });
-  return { parts, debts, unexplained };
+  return { parts, unexplained };
 }

@@ -22,6 +22,7 @@ import { address, EVM_NODE, failing, providerOf, signerOf } from "../evm_options
 import { sumOf } from "./amounts.ts";
 import { type Withdrawn, withdrawalsIn } from "./claims.ts";
 import { draftWindDown } from "./draft.ts";
+import { describeCaveats } from "./report.ts";
 
 const FILE = { "<file>": "what `custody wind-down` has written" } as const;
 const WIND_DOWN = {
@@ -76,7 +77,7 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
   const laterWithdrawals: Withdrawn[] = [];
   const ledger = await ledgerAt(input.config, modules, input.height, (result) => laterWithdrawals.push(...withdrawalsIn(result)));
   const options = { contract: input.contract, isHeightChosen: input.height !== undefined, laterWithdrawals };
-  const { file, summary, unexplained, uncollected } = await draftWindDown(ledger, evm, options);
+  const { file, summary, unexplained, uncollected, caveats } = await draftWindDown(ledger, evm, options);
   const shown = (units: bigint): string => formatUnits(units, file.decimals);
   if (input.out !== undefined)
     await writeFile(input.out, formatWindDown(file), { flag: "wx" }).catch((cause: unknown) => {
@@ -100,7 +101,8 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
     shortfall: shown(file.total > funds ? file.total - funds : 0n),
     proposal: proposed === undefined ? "none" : isSame ? "same" : "different",
   };
-  print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
+  const table = formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`]));
+  print(input, { ...result, ...caveats }, [table, ...describeCaveats(caveats)].join("\n\n"));
   if (result.proposal === "different")
     throw usageFailure("the owner has proposed other claims; compare the height and the lines of its file");
 }

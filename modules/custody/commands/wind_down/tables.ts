@@ -6,6 +6,7 @@ import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { ModuleApi, Values } from "../../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
+import { custody } from "../../api.ts";
 
 export type ReadLedger = Pick<Ledger, "modules" | "query" | "service">;
 
@@ -16,6 +17,9 @@ export function rowsIn<A extends ModuleApi, Name extends keyof A["tables"] & str
   const table = activeOf(ledger, api)?.tables[name];
   return (table === undefined ? [] : rowsOf(table)) as (ValuesOf<A["tables"][Name]["key"]> & ValuesOf<A["tables"][Name]["value"]>)[];
 }
+
+/** The entries that custody keeps, oldest first. */
+export const journalIn = (ledger: ReadLedger) => rowsIn(ledger, custody, "journal").sort((left, right) => left.entry - right.entry);
 
 /** Undefined if the chain lacks the module, or the query finds nothing. */
 export function queryIn<A extends ModuleApi, Name extends keyof A["queries"] & string>(

@@ -6,6 +6,7 @@ import { SaveSeed } from "../../../../client/dashboard/customers/save_seed.tsx";
 import { connectedWallet } from "../../../../client/dashboard/customers/secrets.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
 import { addressesOf, type Wallet } from "../../../../client/dashboard/customers/wallets.ts";
+import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { custodyWallet, type WalletDeposit } from "../../client/wallet.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
@@ -14,6 +15,7 @@ import { AmountField } from "./amount_field.tsx";
 import { moneyOf, shortAddress, type TransfersContext, unitsOf } from "./context.ts";
 import type { Payer } from "./evm_side.ts";
 import { depositStages, Stages } from "./stages.tsx";
+import type { Transfers, TransfersTask } from "./tasks.ts";
 
 export function Deposit({ context, onPayer }: { readonly context: TransfersContext; readonly onPayer: (payer: Payer) => void }) {
   const { session, login, terms, asset, payer, times } = context;
@@ -59,18 +61,25 @@ export function Deposit({ context, onPayer }: { readonly context: TransfersConte
 }
 
 function DepositForm({ context, payer }: { readonly context: TransfersContext; readonly payer: Payer }) {
-  const { session, login, terms, asset, evm, sent } = context;
+  const { node, session, login, terms, asset, evm, sent } = context;
   const [text, setText] = useState("");
   const [step, setStep] = useState("");
   const { run, isBusy, outcome } = useAction({ expires: true });
   const { wallet, address } = payer;
+
+  /** CU123: the page's own copy of the transfers may be old. */
+  async function askDeficit(): Promise<boolean> {
+    const now = await runTask<Transfers>(node, { type: "transfers", account: login.account } satisfies TransfersTask);
+    if (!now.ok) throw new TypeError(now.reason);
+    return now.hasDeficit;
+  }
 
   async function deposit(): Promise<Done> {
     const amount = unitsOf(asset, text);
     setStep(`Confirm in ${wallet.name}…`);
     await session.check(login);
     await connectedWallet({ type: "wallet", rdns: wallet.rdns, name: wallet.name, address });
-    const contract = custodyWallet(wallet.provider, terms);
+    const contract = custodyWallet(wallet.provider, { ...terms, askDeficit });
     await contract.switchChain();
     await session.note({ payer: address });
     const waiting = new AbortController();

@@ -19,7 +19,7 @@ export interface EvmTimes {
   readonly payDelayMs: number;
 }
 
-export interface EvmSide extends EvmTimes, Pick<ContractSummary, "phase" | "exitAtMs" | "heldUntilMs"> {
+export interface EvmSide extends EvmTimes, Pick<ContractSummary, "phase" | "exitAtMs" | "heldUntilMs" | "available"> {
   /** The token's symbol, or else its address. */
   readonly token: string;
   readonly tokenAddress: string;

@@ -7,7 +7,7 @@ import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
-import type { WithdrawalView } from "../../client/history.ts";
+import type { DepositView, WithdrawalView } from "../../client/history.ts";
 import { custodyWallet } from "../../client/wallet.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { checksummed } from "../../crypto/address.ts";
@@ -20,7 +20,14 @@ import type { CancelTask, Transfers } from "./tasks.ts";
 const EVERY_MS = 3_000;
 /** After this long, a deposit's transaction may have been replaced or dropped. */
 const LATE_MS = 180_000;
-const DEPOSIT_WORDS = { credited: "Credited", waiting: "Held until your account can be opened", reverted: "Reverted on its chain" };
+const LIMITED = "waits for the daily limit";
+const DEPOSIT_WORDS: Readonly<Record<DepositView["stage"], string>> = {
+  credited: "Credited",
+  waiting: "Held until your account can be opened",
+  reverted: "Reverted on its chain",
+  withheld: "Withheld",
+  reimbursed: "Repaid by the venue",
+};
 const WITHDRAWAL_WORDS: Readonly<Record<WithdrawalView["stage"], string>> = {
   signing: "Being signed",
   signed: "On its way",
@@ -105,13 +112,13 @@ function WithdrawalProgress({ context, withdrawal }: { readonly context: Transfe
   // Without a wallet the contract cannot be asked, so the delay is estimated, and the payment shows only once it is final.
   const leftMs = (seen !== undefined && "payableAtMs" in seen ? seen.payableAtMs : timeMs + times.payDelayMs) - Date.now();
   const [at, time] = ((): readonly [number, string | undefined] => {
-    if (stage === "signing") return [0, `${signatures} of ${quorum}`];
+    if (stage === "signing") return [0, amount.units > (context.evm?.available ?? amount.units) ? LIMITED : `${signatures} of ${quorum}`];
     if (seen === undefined) return leftMs > 0 ? [1, leftText(leftMs)] : [2, "shown here once it is final"];
     if (seen.stage === "unrequested") return [1, "waits for the relayer"];
     if (seen.stage === "delayed") return [1, leftText(leftMs)];
     return [
       seen.stage === "paid" ? 3 : 2,
-      seen.stage === "paused" ? "the contract is paused" : seen.stage === "limited" ? "waits for the daily limit" : undefined,
+      seen.stage === "paused" ? "the contract is paused" : seen.stage === "limited" ? LIMITED : undefined,
     ];
   })();
   const isPaid = seen?.stage === "paid";
@@ -150,9 +157,15 @@ function CancelButton({ context: { node, session }, id }: { readonly context: Tr
 const leftText = (ms: number): string => (ms > 15_000 ? `${aboutText(ms)} left` : "soon");
 
 export function History({ context: { asset, transfers } }: { readonly context: TransfersContext }) {
-  const deposits = (transfers?.deposits ?? []).map(({ timeMs, amount, stage }) => ({
+  const deposits = (transfers?.deposits ?? []).map(({ timeMs, amount, stage, withheld }) => ({
     timeMs,
-    cells: ["Deposit", `+${moneyOf(asset, amount.units)}`, "", "", DEPOSIT_WORDS[stage]],
+    cells: [
+      "Deposit",
+      `+${moneyOf(asset, amount.units)}`,
+      "",
+      "",
+      DEPOSIT_WORDS[stage] + (withheld.units > 0n ? `: ${moneyOf(asset, withheld.units)}` : ""),
+    ],
   }));
   const withdrawals = (transfers?.withdrawals ?? []).map(({ timeMs, amount, fee, to, stage }) => ({
     timeMs,

@@ -16,7 +16,7 @@ export interface TransfersTask {
 }
 
 /** One node's word. Amounts are in smallest units. */
-export interface Transfers extends Pick<CustodyStatus, "version" | "token" | "canVoid" | "isUnderRepair"> {
+export interface Transfers extends Pick<CustodyStatus, "version" | "token" | "canVoid" | "isUnderRepair" | "hasDeficit"> {
   readonly ok: true;
   readonly areCreditsStopped: boolean;
   /** The last entry of the contract's log that the chain has applied. */

@@ -27,8 +27,9 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
     if (max === undefined || cost === undefined || transfers === undefined)
       return { isDone: false, text: "Your balance is not known yet. Try again in a moment." };
     if (amount > max) return { isDone: false, text: `You can withdraw up to ${context.balanceText(max)} from there at once.` };
-    const { withdrawalFee: feeMax, isUnderRepair } = transfers;
+    const { withdrawalFee: feeMax, isUnderRepair, hasDeficit } = transfers;
     if (isUnderRepair) return { isDone: false, text: "You can withdraw again when the repair has ended." };
+    if (hasDeficit) return { isDone: false, text: "You can withdraw again when the venue has covered its deficit." };
     // The source must not change under the form while its funds move.
     setFrom(source?.name ?? "");
     const done = await session.withSeed(
