@@ -10,6 +10,8 @@ export interface Account {
   readonly id: AccountId;
   /** The key that signs, if the account has changed it. */
   readonly signingKey?: AccountId | undefined;
+  /** As in `Signer`. */
+  readonly earlierKeys?: readonly Account[] | undefined;
   /** Ed25519 over `message`, 64 bytes. */
   sign(message: Uint8Array): Uint8Array;
   /** A pseudorandom function under a secret of the account, with 64 bytes of output. With it, an encrypted transaction stays secret even
@@ -30,22 +32,29 @@ export function accountFromSeed(seed: Uint8Array): Account | undefined {
 export interface RecoveryKey {
   readonly seed: Uint8Array;
   readonly account?: AccountId | undefined;
+  /** The seeds that the account has had before, which still read its private accounts. They count only with a changed key. */
+  readonly earlierSeeds?: readonly Uint8Array[] | undefined;
 }
 
-/** The text that `createClient` and `--seed-file` take: the seed in hex, and for an account that has changed its key `SEED:ACCOUNT`. */
-export const formatRecoveryKey = ({ seed, account }: RecoveryKey): string =>
-  account === undefined || account === accountFromSeed(seed)?.id ? toHex(seed) : `${toHex(seed)}:${account}`;
+/** The text that `createClient` and `--seed-file` take: the seed in hex, and for an account that has changed its key `SEED:ACCOUNT`.
+ *  Earlier seeds follow, each behind a colon. */
+export const formatRecoveryKey = ({ seed, account, earlierSeeds = [] }: RecoveryKey): string =>
+  account === undefined || account === accountFromSeed(seed)?.id
+    ? toHex(seed)
+    : [toHex(seed), account, ...earlierSeeds.map((each) => toHex(each))].join(":");
 
 /** AK7: undefined for any other text. */
 export function parseRecoveryKey(text: string): RecoveryKey | undefined {
   const parts = text.split(":").map((part) => parseId(part));
-  const [seed, account] = parts;
-  return seed === undefined || parts.length > 2 || parts.includes(undefined) ? undefined : { seed: fromHex(seed), account };
+  if (parts.includes(undefined)) return undefined;
+  const [seed, account, ...earlier] = parts as [string, ...AccountId[]];
+  return { seed: fromHex(seed), account, ...(earlier.length > 0 && { earlierSeeds: earlier.map(fromHex) }) };
 }
 
 export function accountOfRecoveryKey(key: RecoveryKey | undefined): Account | undefined {
   const own = key && accountFromSeed(key.seed);
-  return own === undefined || key?.account === undefined ? own : { ...own, id: key.account, signingKey: own.id };
+  if (own === undefined || key?.account === undefined) return own;
+  return { ...own, id: key.account, signingKey: own.id, earlierKeys: key.earlierSeeds?.flatMap((seed) => accountFromSeed(seed) ?? []) };
 }
 
 /** A seed for a new account. Whoever has it can spend; store it encrypted. */

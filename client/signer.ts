@@ -17,6 +17,8 @@ export interface Signer {
   readonly id: string;
   /** The key that signs, if the account has changed it. */
   readonly signingKey?: AccountId | undefined;
+  /** Keys that the account has had before. They only derive the view keys of private accounts that were opened with them. */
+  readonly earlierKeys?: readonly Signer[] | undefined;
   /** Returns the 64-byte Ed25519 signature (RFC 8032, no prehash) of `message`. It is called once for each transaction. */
   sign(message: Uint8Array<ArrayBuffer>): Signature | Promise<Signature>;
   /** As in `Account`. Without it, encryption relies on the random number generator alone. */

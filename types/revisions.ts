@@ -195,6 +195,11 @@ export const CHANGES = {
     modules: ["kernel"],
     without: "Up to three empty blocks follow each block with sealed transactions, and the next order waits behind them.",
   },
+  presentKeys: {
+    revision: 3,
+    modules: ["rekey"],
+    without: "After a change of keys, the old key still signs an account's hidden offers, private payments and calls of rollups.",
+  },
   quietBandStays: {
     revision: 3,
     modules: ["markets"],

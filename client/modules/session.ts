@@ -124,7 +124,8 @@ export function signerOf(account: ClientOptions["account"]): Session["signer"] {
   if (account === undefined) return undefined;
   if (typeof account === "object" && account !== null && "sign" in account) {
     const signingKey = account.signingKey === undefined ? undefined : idOf(account.signingKey, "account.signingKey");
-    return { id: idOf(account.id, "account.id"), signingKey, hedge: account.hedge, sign: (message) => signatureOf(account, message) };
+    const { hedge, earlierKeys } = account;
+    return { id: idOf(account.id, "account.id"), signingKey, earlierKeys, hedge, sign: (message) => signatureOf(account, message) };
   }
   const key = typeof account === "string" ? parseRecoveryKey(account) : { seed: account };
   const signer = key?.seed instanceof Uint8Array ? accountOfRecoveryKey(key) : undefined;

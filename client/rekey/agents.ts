@@ -8,6 +8,7 @@ import { orUndefined } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError } from "../modules/errors.ts";
 import type { ReadOptions } from "../modules/interface.ts";
+import { builderUnbond } from "../operations.ts";
 
 const AGENTS_PER_TRANSACTION = 256;
 /** All that the site's two subaccounts can have. */
@@ -19,10 +20,14 @@ export async function revocationsOf(client: Client, id: AccountId, options: Read
   return { agents: agents.map(({ key }) => key), operations: [...agents.map(revocationOf), ...(await leavingOf(client, id, options))] };
 }
 
-/** X10: the orders of an account that serves somebody concern that one's subaccount. Empty if it serves nobody. */
+/** Operations that end the account's own roles. X10: the orders of an account that serves somebody concern that one's subaccount.
+ *  AK15: a builder's first key could bid away its bond. */
 export async function leavingOf(client: Client, id: AccountId, options: ReadOptions): Promise<readonly Operation[]> {
   const service = await client.read(async (rpc) => orUndefined(await rpc.agent(id)), options);
-  return service === undefined ? [] : [serve(undefined)];
+  const asset = (await client.chain()).genesis.parameters.feeAsset;
+  const { builder } = await client.read((rpc) => rpc.account({ account: id, asset }, { nonces: 0 }), options);
+  const isBuilding = typeof builder === "object" && builder.unbondingHeight === undefined;
+  return [...(service === undefined ? [] : [serve(undefined)]), ...(isBuilding ? [builderUnbond()] : [])];
 }
 
 /** Returns their ids, once a node lists no other. Throws ClientError. */

@@ -10,6 +10,8 @@ import type { OperationOptions, ReadOptions } from "../modules/interface.ts";
 import { accountOf, idOf, type Session, signerOf } from "../modules/session.ts";
 import { type Signer, signatureOf } from "../signer.ts";
 import { endAgents, leavingOf, revocationsOf } from "./agents.ts";
+import { checkChange, keyEntriesOf, privateAccountsOf } from "./holdings.ts";
+import { UNREAD } from "./present_key.ts";
 
 /** Each key is given like `account` of `createClient`. */
 export interface KeyChangeRequest {
@@ -19,6 +21,8 @@ export interface KeyChangeRequest {
   readonly secondKey?: Signer | Uint8Array | string | undefined;
   /** The second key sends the change and pays for it. A thief cannot prevent that by emptying the main account. */
   readonly secondKeyPays?: boolean | undefined;
+  /** Changes the key in spite of the reason "oldKeyNeeded". So a thief cannot hold the change up by opening a private account. */
+  readonly force?: boolean | undefined;
 }
 
 /** An account's id, and the public key that signs for it. */
@@ -32,23 +36,26 @@ export interface ChangedKey extends AccountKey {
   /** The `account` for further clients. This one can no longer send. */
   readonly signer: Signer;
   readonly endedAgents: readonly AccountId[];
+  /** The rollups whose inbox got the new key. */
+  readonly rollups: readonly number[];
 }
 
 /** The methods of `client.rekey`. */
 export interface RekeyClient {
   /** Gives the account a new key, and ends all its agents. Its id and all that it has stay. After an error, call it again with the
    *  same key: it sends only what is missing. After the reason "agentsRemain" the key has already changed.
-   *  The chain removes the exit address of custody, so set that again with the new key. */
+   *  The chain removes the exit address of custody, so set that again with the new key. A builder is unbonded.
+   *  With the reason "oldKeyNeeded" it refuses a change that would lock the owner out of private money, or leave the old key in power. */
   change(request: KeyChangeRequest, options?: OperationOptions): Promise<ChangedKey>;
   /** Ends the rights of all agents that a node lists, and returns their ids. It also works on a chain without the module. */
   endAgents(options?: ReadOptions): Promise<readonly AccountId[]>;
+  /** Whether the account has hidden accounts or private transfers. A new key then needs the present one among its `earlierSeeds`. */
+  hasPrivateAccounts(options?: ReadOptions): Promise<boolean>;
   /** The proven key of an account, by default the client's. */
   keyOf(options?: ReadOptions & { readonly account?: string | undefined }): Promise<AccountKey>;
   /** The proven account of a public key. A retired key can no longer sign for it. */
   accountOf(key: string, options?: ReadOptions): Promise<AccountKey & { readonly isRetired: boolean }>;
 }
-
-const UNREAD = { what: "The account's key could not be proven" } as const;
 
 /** The extension that moves an account to a new key: `createClient(options).use(rekey)`. */
 export const rekey: ClientExtension<"rekey", RekeyClient> = {
@@ -58,6 +65,7 @@ export const rekey: ClientExtension<"rekey", RekeyClient> = {
     return {
       change: (request, options) => change({ client, session }, request, options),
       endAgents: (options) => endAgents(client, options),
+      hasPrivateAccounts: async (options = {}) => (await privateAccountsOf(client, accountOf(session, undefined), options)).length > 0,
       async keyOf(options) {
         const account = accountOf(session, options?.account);
         return { account, key: orThrow(await raw.accounts.prove({ account }, options), UNREAD).value?.key ?? account };
@@ -76,7 +84,7 @@ async function change(
   request: KeyChangeRequest,
   options: OperationOptions = {},
 ): Promise<ChangedKey> {
-  checkKeys(request, ["to", "secondKey", "secondKeyPays"], "change({ to: newSeed })");
+  checkKeys(request, ["to", "secondKey", "secondKeyPays", "force"], "change({ to: newSeed })");
   const { signal } = options;
   const account = accountOf(session, undefined);
   const next = signerOf(request.to);
@@ -95,6 +103,8 @@ async function change(
     // AK3: nobody could reach that money afterwards.
     const { units, cold } = await client.balance({ account: key, signal });
     if (units !== 0n || cold !== undefined) throw inputError(api.errors.keyInUse.advice);
+    const from = session.signer as Signer;
+    if (request.force !== true) await checkChange(client, { from, to: signer }, { signal });
     const message = new Uint8Array(keyChangeSigningBytes({ chainId, account, key }));
     const consent = new Uint8Array(await signatureOf(signer, message));
     const approver = payer === undefined ? secondKey : session.signer;
@@ -115,21 +125,23 @@ async function change(
   const before = orThrow(await raw.accounts.prove({ account }, { signal }), UNREAD);
   const { height, agents } = before.value?.key === key ? { height: before.height, agents: [] } : await send(next);
   const signer = { ...next, id: account, signingKey: key };
-  const others = await endRemaining(clientFor(signer), { minHeight: height, signal });
-  return { account, key, signer, endedAgents: [...agents, ...others] };
+  const rest = await endRemaining(clientFor(signer), { minHeight: height, signal });
+  return { account, key, signer, endedAgents: [...agents, ...rest.agents], rollups: rest.rollups };
 }
 
-/** AK6: only after the change is the list final, since the old key can add no agent. */
-async function endRemaining(client: Client & { readonly account: AccountId }, options: ReadOptions): Promise<readonly AccountId[]> {
+/** AK6: only after the change is the list final, since the old key can add no agent. AK13: and rollups get the new key. */
+async function endRemaining(client: Client & { readonly account: AccountId }, options: ReadOptions) {
   try {
     const agents = await endAgents(client, options);
     const leaving = await leavingOf(client, client.account, options);
     if (leaving.length > 0) await client.send(leaving, { sealed: false, signal: options.signal });
-    return agents;
+    const { numbers, operations } = await keyEntriesOf(client, options);
+    if (operations.length > 0) await client.send(operations, { atomic: false, sealed: false, signal: options.signal });
+    return { agents, rollups: numbers };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const advice = "Keep the new key, see that the main account can pay fees, and repeat the change with the same keys.";
-    const message = `The account has its new key, but agents may remain (${error.reason}). ${advice}`;
+    const message = `The account has its new key, but agents may remain, and rollups may still take the old key (${error.reason}). ${advice}`;
     throw new ClientError(message, { type: "read", reason: "agentsRemain", advice, cause: error });
   }
 }

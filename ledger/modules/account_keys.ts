@@ -1,13 +1,15 @@
-/** The kernel's side of changed keys: it finds the account for which a key signs (AK1), and tells the module `rekey` what only the kernel
- *  knows (AK3, AK4). */
+/** The kernel's side of changed keys: it finds the account for which a key signs (AK1) and the key of an account (AK11), and tells the
+ *  module `rekey` what only the kernel knows (AK3, AK4). */
 
+import { KEY_WORK } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { rekey } from "../../types/modules/rekey.ts";
 import { copyWords, readInteger } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ID_WORDS, idWords } from "../tables/record_layout.ts";
+import { ID_WORDS, idText, idWords } from "../tables/record_layout.ts";
 import type { ResolveKey } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
+import type { Frame } from "./frame.ts";
 import type { StoredModule } from "./module_tree.ts";
 
 /** The callbacks `secondKeys` of a module that protects an account against its own key. */
@@ -36,10 +38,25 @@ export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState
   },
 });
 
+const storeOf = (modules: readonly StoredModule[], table: keyof typeof rekey.tables) =>
+  modules.find(({ api }) => api.id === rekey.id && api.name === rekey.name)?.stores[rekey.tables[table].number];
+
+/** AK11. It reads the table itself, so it sees a change earlier in the same transaction, and forgets one that is rolled back. */
+export function presentKeyOf(account: AccountId, { state, frame }: { readonly state: LedgerState; readonly frame: Frame }): AccountId {
+  const accounts = state.changes.presentKeys ? storeOf(state.tree.modules, "accounts") : undefined;
+  if (accounts === undefined) return account;
+  frame.charge(KEY_WORK);
+  const slot = accounts.find(idWords(account));
+  if (slot === 0) return account;
+  const row = new Uint32Array(rekey.tables.accounts.value.words);
+  accounts.readValue(slot, row, 0);
+  return idText<AccountId>(row, 0);
+}
+
 /** Undefined on a chain without the module. It reads the table itself, so rollbacks and restores need no care. */
 export function keyResolverOf(active: readonly { readonly stored: StoredModule }[]): ResolveKey | undefined {
-  const stored = active.find(({ stored: { api } }) => api.id === rekey.id && api.name === rekey.name)?.stored;
-  const keys = stored?.stores[rekey.tables.keys.number];
+  const modules = active.map(({ stored }) => stored);
+  const keys = storeOf(modules, "keys");
   if (keys === undefined) return undefined;
   const key = new Uint32Array(ID_WORDS);
   const row = new Uint32Array(rekey.tables.keys.value.words);

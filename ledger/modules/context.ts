@@ -179,6 +179,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly isVerified: () => boolean;
   /** Verifies a signature with the ledger's suite. From revision 1 on it costs 64 work (GW4). */
   readonly verifyEd25519: VerifyEd25519;
+  /** AK11: the public key that signs for an account now. Verify an account's signature against this, never against its id. */
+  readonly keyOf: (account: AccountId) => AccountId;
   /** MK44: whether `job`, a statement with its proof, holds. Ask once, after the cheap checks. `charge` records that the module's budget
    *  for verifying was used. It runs first, and again after the rollback if the operation fails. GW8: it may also run in place of
    *  the operation, on a later state than the handler saw, so it must read what it changes. */

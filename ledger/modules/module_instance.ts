@@ -10,6 +10,7 @@ import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Movement } from "../bank/movement_journal.ts";
 import { idText } from "../tables/record_layout.ts";
 import { attemptOf, meteringOf, verifierOf, workOf } from "../work/module_work.ts";
+import { presentKeyOf } from "./account_keys.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
 import type { EventLog } from "./event_log.ts";
@@ -194,6 +195,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
     isProven: environment.isProven,
     keySharing: environment.keySharing,
     isSuspended: environment.isSuspended,
+    keyOf: (account) => presentKeyOf(account, environment),
     verifyEd25519: verifierOf(state.options.backends?.verifyEd25519 ?? verifyEd25519, work, frame),
     sender: {
       get id() {

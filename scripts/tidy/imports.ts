@@ -75,8 +75,9 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 
 /** Outside `modules/`, only these import a module. */
 const MODULE_IMPORTERS = ["integrations", "integrations/indexer", "cli", "scripts", "test"];
-/** The SDK's index exports the modules' clients, and the markets' client names expired series from the events of options. */
-const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts"];
+/** The SDK's index exports the modules' clients. The markets' client names expired series from the events of options. A change of keys
+ *  looks into the modules that use an account's key, on whichever of them a chain has. */
+const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts", "client/rekey/holdings.ts"];
 /** All that a file contains which only keeps a released path working. */
 const RELEASED_PATH = /^\/\*\* A released path\. \*\/\s(export \* from|import) "[^"]+";\n$/;
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];

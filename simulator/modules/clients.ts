@@ -11,7 +11,8 @@ import type { WorkloadContext } from "../workload/module_workload.ts";
 import { sealOperations } from "../workload/sealed_workload.ts";
 import { type Changes, type Composed, compose } from "../workload/sending.ts";
 import type { Outcome } from "../workload/simulated_client.ts";
-import type { WorkloadKeys } from "./declared.ts";
+import { ChangingKeys } from "./changing_keys.ts";
+import { isCombined, type WorkloadKeys } from "./declared.ts";
 import { namesModule } from "./named.ts";
 
 export interface ClientOptions {
@@ -40,6 +41,7 @@ type OnDone = (done: Done) => void;
 export const LATE = Height.of(10_000_000);
 const FIRST_DERIVED_CLIENT = 100_000;
 const CLIENTS_PER_MODULE = 1_000;
+const KEY_CHANGE_PAUSE_US_MAX = 4_000_000;
 
 /** The same accounts for the same seed and name, so that genesis and traffic agree on them. */
 export function actorsFrom({ scenario, ed25519 }: WorkloadKeys, name: string, count: number): readonly [Actor, ...Actor[]] {
@@ -62,6 +64,7 @@ export class Clients {
   readonly #context: WorkloadContext;
   readonly #settings: Settings;
   readonly #actors: Actor[];
+  #keys: ChangingKeys | undefined;
   #newestBlock = { timeMs: 0, atUs: 0 };
 
   constructor(context: WorkloadContext, settings: Settings) {
@@ -103,6 +106,17 @@ export class Clients {
     });
   }
 
+  /** AK18: on a simulated chain with `rekey`, these actors change their keys again and again. Returns them as they sign outside
+   *  transactions. A run of all modules leaves that out, since its scripts sign with first keys. */
+  changeKeys(actors: readonly Actor[]): readonly Actor[] {
+    const [context, { stream }] = [this.#context, this];
+    if (context.nodes === undefined || !namesModule(context.scenario, "rekey") || isCombined(context.scenario)) return actors;
+    const keys = new ChangingKeys(context, { stream, newestLedger: () => newestLedgerOf(context) });
+    this.#keys = keys;
+    for (const actor of actors) this.repeat(0, KEY_CHANGE_PAUSE_US_MAX, (atUs) => this.send(actor, keys.changeOf(actor), atUs));
+    return actors.map((actor) => keys.add(actor));
+  }
+
   /** Signs and submits one transaction, and follows it until it has an outcome. */
   send(actor: Actor, slots: Slots, atUs: number, onDone?: OnDone): Composed {
     const composed = this.compose(actor, slots);
@@ -121,7 +135,7 @@ export class Clients {
   /** For a client that submits in a way of its own. */
   compose(actor: Actor, slots: Slots, changes: Changes = {}): Composed {
     const { congestionFactor, neverExpires } = this.#settings;
-    return compose(this.#context.workload, actor, slots, {
+    return compose(this.#context.workload, this.#keys?.senderOf(actor) ?? actor, slots, {
       ...(congestionFactor !== undefined && { feeMax: BigInt(this.#feeOf(slots)) }),
       ...(neverExpires === true && { expiryHeight: LATE }),
       ...changes,

@@ -45,6 +45,8 @@ export interface TestOracleContext {
   readonly used: readonly string[];
   /** The run's signature backend. */
   readonly verifyEd25519: CheckedCluster["verifyEd25519"];
+  /** The signatures that the auditor's ledger has found valid while it executed the last block. */
+  readonly accepted: readonly { readonly publicKey: Uint8Array; readonly message: Uint8Array }[];
 }
 
 export interface TestOracle {

@@ -26,7 +26,7 @@ import { operationsOf } from "../combined/operations.ts";
 import { isCombined, statesOf } from "../modules/declared.ts";
 import { switchesOf } from "./genesis.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
-import { type AuditedRun, firstDefined, type ModelHooks, type TestOracle } from "./module_model.ts";
+import { type AuditedRun, firstDefined, type ModelHooks, type TestOracle, type TestOracleContext } from "./module_model.ts";
 import { type AuditedBlock, type AuditedTransaction, KEYGEN_RECEIPT, type Prediction, type Predictor } from "./prediction.ts";
 import { encodeTransaction } from "./transaction_bytes.ts";
 
@@ -38,6 +38,7 @@ export class ReplayPredictor implements Predictor {
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
   readonly #testOracles: readonly TestOracle[];
+  readonly #accepted: TestOracleContext["accepted"][number][] = [];
   /** What the audit of the modules' funds has found, if anything (MK51). */
   #violation: string | undefined;
 
@@ -66,14 +67,19 @@ export class ReplayPredictor implements Predictor {
     const audit = auditWith(({ detail }) => {
       this.#violation = detail;
     });
-    this.#ledger = createLedger({ ...options, audit });
+    const verifyEd25519: typeof cluster.verifyEd25519 = (publicKey, message, signature) => {
+      const isValid = cluster.verifyEd25519(publicKey, message, signature);
+      if (isValid) this.#accepted.push({ publicKey: publicKey.slice(), message: message.slice() });
+      return isValid;
+    };
+    this.#ledger = createLedger({ ...options, backends: { ...options.backends, verifyEd25519 }, audit });
     const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
     this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
     const names = states.map(({ api }) => api.name);
     const context = { ledger: this.#ledger, openLedger, options, scenario, used: names, verifyEd25519: cluster.verifyEd25519 };
-    this.#testOracles = used.flatMap((each) => each.createTestOracle?.(context) ?? []);
+    this.#testOracles = used.flatMap((each) => each.createTestOracle?.({ ...context, accepted: this.#accepted }) ?? []);
   }
 
   /** Only read it. */
@@ -90,6 +96,7 @@ export class ReplayPredictor implements Predictor {
     const ordered = [...lane, ...block.transactions.slice(lane.length)];
     const executable = this.#executableOf(block, ordered);
     for (const testOracle of this.#testOracles) testOracle.prepare?.(executable);
+    this.#accepted.length = 0;
     const result = this.#ledger.execute(executable);
     const receipts = new Map<string, ModelReceipt>(result.receipts.map((receipt) => [receipt.hash, receipt]));
     const results = [...(result.bundle ?? [])];

@@ -9,6 +9,8 @@ export const WORK_BASE = 64;
 /** GW4: an Ed25519 check, and one side of a recorded movement. */
 export const SIGNATURE_WORK = 64;
 export const MOVEMENT_WORK = 20;
+/** AK11: looking up the present key of an account. */
+export const KEY_WORK = 2;
 /** GW16: what the block is charged beside that for adding the side to its statement. */
 export const STATEMENT_WORK = 20;
 

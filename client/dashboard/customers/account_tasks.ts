@@ -1,6 +1,7 @@
 /** Finds the account of a login (LG2), its cold money (LG10), and moves it to a new key (LG9). It runs in the worker. */
 
 import type { AccountId } from "../../../types/ids.ts";
+import { ClientError } from "../../modules/errors.ts";
 import { rekey } from "../../rekey/index.ts";
 import type { Verdict } from "../proof/questions.ts";
 import type { Node, Tasks } from "../proof/worker.ts";
@@ -12,7 +13,10 @@ export type AccountTask =
   | { readonly type: "mainBalance"; readonly account: AccountId; readonly asset: number; readonly hasRent: boolean }
   | { readonly type: "coldMoney"; readonly account: AccountId; readonly assets: readonly number[] }
   | { readonly type: "revive"; readonly seed: string; readonly assets: readonly number[] }
-  | { readonly type: "changeKey"; readonly seed: string; readonly to: string };
+  | { readonly type: "changeKey"; readonly seed: string; readonly to: string; readonly force: boolean };
+
+/** `canForce`: the change was refused by AK14, and the customer may insist. */
+export type Moved = Done & { readonly canForce?: boolean };
 
 type Task<Type> = Extract<AccountTask, { readonly type: Type }>;
 
@@ -46,7 +50,12 @@ async function revive({ seed, assets }: Task<"revive">, node: Node): Promise<Don
   return { isDone: true, text: "Your money is back in your main account." };
 }
 
-async function changeKey({ seed, to }: Task<"changeKey">, node: Node): Promise<Done> {
-  await clientOf(node, { type: "seed", seed }).use(rekey).rekey.change({ to });
+async function changeKey({ seed, to, force }: Task<"changeKey">, node: Node): Promise<Moved> {
+  try {
+    await clientOf(node, { type: "seed", seed }).use(rekey).rekey.change({ to, force });
+  } catch (error) {
+    if (error instanceof ClientError && error.reason === "oldKeyNeeded") return { isDone: false, text: error.message, canForce: true };
+    throw error;
+  }
   return { isDone: true, text: "Your account has its new key. The old login, its recovery key and all other sessions no longer work." };
 }

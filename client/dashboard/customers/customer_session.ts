@@ -6,6 +6,7 @@ import { after, whileSeen } from "../attention.ts";
 import type { Done, Session, Signed } from "../session.ts";
 import { createStore, type Store } from "../store.ts";
 import { watchAccounts } from "../watch_account.ts";
+import type { Moved } from "./account_tasks.ts";
 import type { Renewal } from "./agent_tasks.ts";
 import { chainTasksOf } from "./chain_tasks.ts";
 import type { Connection } from "./connection.ts";
@@ -37,7 +38,7 @@ export interface CustomerSession extends Session {
   /** LG9: obtains a new key from the customer. It sends nothing. */
   chooseKey(of: Login, choice: LoginChoice): Promise<Secret | LoginError>;
   /** LG9: one prompt for the present key. */
-  moveTo(next: Secret): Promise<Done>;
+  moveTo(next: Secret, how?: { readonly force: boolean }): Promise<Moved>;
 }
 
 /** What a module sends while the owner's seed is at hand: at each renewal of the agents, and after a move to a new key. */
@@ -135,11 +136,11 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
     return done;
   }
 
-  const moveTo = ({ seed: to, ...fields }: Secret): Promise<Done> =>
+  const moveTo = ({ seed: to, ...fields }: Secret, { force = false } = {}): Promise<Moved> =>
     withLogin("Confirm the move with your present login", async (own, seed) => {
       // Whoever has the old key may have the old agents too.
       const next = { ...fields, agents: await createAgents(venue), tillMs: 0 };
-      const done = await inTurn(() => chain.send({ type: "changeKey", seed, to }));
+      const done = await inTurn(() => chain.send({ type: "changeKey", seed, to, force }));
       if (!done.isDone) return done;
       await change(() => next);
       const { isDone, text } = await upkeep({ venue, node: await chain.node(), login: next, seed: to, hasMoved: true });

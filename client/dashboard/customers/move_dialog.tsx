@@ -30,6 +30,12 @@ export function MoveDialog({ venue, session, login, onClose }: MoveProps) {
     return { isDone: true, text: "" };
   }
   const choose = (choice: LoginChoice): void => run(() => obtain(choice));
+  const [isRefused, setRefused] = useState(false);
+  async function move(secret: Secret): Promise<Done> {
+    const done = await session.moveTo(secret, { force: isRefused });
+    if (done.canForce === true) setRefused(true);
+    return done;
+  }
   const hasMoved = next !== undefined && next.signingKey === login.signingKey;
   return (
     <Dialog title="Move to a new key" onClose={onClose}>
@@ -56,8 +62,8 @@ export function MoveDialog({ venue, session, login, onClose }: MoveProps) {
         <RecoveryKey
           seed={next.seed}
           publicKey={next.signingKey}
-          next={isBusy ? "Moving…" : "Move my account"}
-          onSaved={() => run(() => session.moveTo(next))}
+          next={isBusy ? "Moving…" : isRefused ? "Move anyway" : "Move my account"}
+          onSaved={() => run(() => move(next))}
         />
       )}
       {outcome}

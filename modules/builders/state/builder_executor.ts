@@ -16,6 +16,7 @@ import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
+import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { BUILDER_CODES } from "../codes.ts";
@@ -41,6 +42,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
   readonly #builders: BuilderStore;
   readonly #buildersMax: number;
   readonly #state: KernelState;
+  readonly #reader: TransactionReader;
   readonly #words: Uint32Array;
   readonly #feeAsset: number;
   readonly #bondMin = new Uint32Array(AMOUNT_WORDS);
@@ -59,6 +61,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     this.#builders = builders;
     this.#buildersMax = buildersMax;
     this.#state = state;
+    this.#reader = reader;
     this.#words = reader.words;
     this.#feeAsset = parameters.feeAsset;
     writeAmount(this.#bondMin, 0, parameters.builderBondMin);
@@ -84,7 +87,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (this.#bondSlot === 0) return BUILDER_CODES.buildersOff;
-    if (kind === OPERATION_KINDS.builderRegister) return this.#register(at);
+    if (kind === OPERATION_KINDS.builderRegister) return this.#hasChangedKey() ? MODULE_CODES.vetoed : this.#register(at);
     for (let word = at + OPERATION.asset; word < at + OPERATION.words; word++) if (this.#words[word] !== 0) return CODES.reservedField;
     if ((this.#words[at] as number) >>> 16 !== 0) return CODES.reservedField;
     return kind === OPERATION_KINDS.builderUnbond ? this.#unbond() : this.#withdraw();
@@ -145,6 +148,13 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     const { accounts } = this.#state;
     const slot = accounts.find(key);
     return slot === 0 ? 0n : readAmount(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.creditsPosted);
+  }
+
+  /** AK15: the engine verifies a bid against the builder's id, so that must still be the account's key. */
+  #hasChangedKey(): boolean {
+    if (!this.#state.changes.presentKeys) return false;
+    copyWords(this.#key, 0, this.#words, PAYLOAD.sender, ID_WORDS);
+    return this.#reader.resolveKey?.(this.#key, 0) !== undefined;
   }
 
   #register(at: number): number {

@@ -4,6 +4,7 @@ import { formatGrains, formatPrice, formatSize, type TradedAsset } from "../../.
 import { checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
+import { checkKeyCounts } from "../../../client/rekey/deposits.ts";
 import { grainsOf } from "../../margin/client/context.ts";
 import { auctionPricesOf, collarAround, edgesOf } from "../wire/terms.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, refusal, SEND_KEYS } from "./context.ts";
@@ -84,6 +85,8 @@ export async function move(context: HiddenContext, request: HiddenMove): Promise
     const textOf = (grains: number): string => `${formatGrains(traded, grains)} ${traded.symbol}`;
     if (direction === "in") {
       if (!state.stored.isLive) throw refusal("poolRetired");
+      // AK9: an account that exists may need the money to stay solvent.
+      if (state.stored.kind === "margin" && state.member === undefined) await checkKeyCounts(context.client, context.signer);
       const grains = grainsOf(traded, amount, "amount");
       const operation = context.module.operations.deposit(depositOf(state.wallet, { asset, grains }));
       return { operation, debits: [traded.asset], amount: textOf(grains) };

@@ -8,6 +8,8 @@ import { ClientError, inputError, orThrow, show } from "../../../client/modules/
 import type { ModuleClient, ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
 import type { Session } from "../../../client/modules/session.ts";
 import type { PreparedTransaction } from "../../../client/open.ts";
+import { OLD_SEED_ADVICE, viewSignersOf } from "../../../client/rekey/present_key.ts";
+import type { Signer } from "../../../client/signer.ts";
 import { bytesEqual, fromHex } from "../../../types/bytes.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { TAGS } from "../../../types/votes/signing.ts";
@@ -63,7 +65,8 @@ export class HiddenContext extends MarketsContext {
   readonly #session: Session;
   /** The catalog's entries whose symbols and decimals are proven. */
   readonly #provenMarkets = new WeakSet<MarketInfo>();
-  #viewKey: Uint8Array | undefined;
+  /** The present key's first. */
+  #viewKeys: readonly Uint8Array[] | undefined;
 
   constructor(client: Client, session: Session) {
     super(client);
@@ -140,8 +143,13 @@ export class HiddenContext extends MarketsContext {
     }
   }
 
-  async sign(message: Uint8Array): Promise<Uint8Array> {
-    return new Uint8Array((await this.#session.signer?.sign(new Uint8Array(message))) ?? []);
+  get signer(): Signer {
+    if (this.#session.signer === undefined) throw inputError("Give an `account` to `createClient`.");
+    return this.#session.signer;
+  }
+
+  sign(message: Uint8Array): Promise<Uint8Array> {
+    return signBy(this.signer, message);
   }
 
   /** Sends the operation that `prepare` makes, and returns its receipt with the other fields. */
@@ -205,25 +213,31 @@ export class HiddenContext extends MarketsContext {
 
   async #restore(stored: ProvenPool, account: NotedAccount | undefined): Promise<Wallet> {
     const { chainId } = await this.client.chain();
-    this.#viewKey ??= await this.#deriveViewKey();
+    this.#viewKeys ??= await Promise.all(viewSignersOf(this.signer).map(deriveViewKey));
     const scope = { chainId, pool: stored.pool, key: fromHex(stored.key) };
-    const wallet = restoreWallet({ scope, owner: this.account, viewKey: this.#viewKey }, account);
-    if (wallet !== undefined) return wallet;
-    const advice = "Try another node. If all agree, the note was written by another wallet or signer: use that one.";
+    for (const viewKey of this.#viewKeys) {
+      const wallet = restoreWallet({ scope, owner: this.account, viewKey }, account);
+      // AK12: the next note is for the present key alone.
+      if (wallet !== undefined) return { ...wallet, viewKey: this.#viewKeys[0] as Uint8Array };
+    }
+    const advice = `Try another node. If all agree, the note was written by another wallet or signer: use that one. ${OLD_SEED_ADVICE}`;
     throw new ClientError(`The note of your account in pool ${stored.pool} does not open it. ${advice}`, {
       type: "read",
       reason: "wrongNote",
       advice,
     });
   }
+}
 
-  async #deriveViewKey(): Promise<Uint8Array> {
-    const [first, second] = [await this.sign(TAGS.hiddenView), await this.sign(TAGS.hiddenView)];
-    if (first.length === 64 && bytesEqual(first, second)) return viewKeyOf(first);
-    throw inputError(
-      "Hidden accounts need a signer that always gives one signature for one message (RFC 8032), since their notes' key comes from it.",
-    );
-  }
+const signBy = async (signer: Signer, message: Uint8Array): Promise<Uint8Array> =>
+  new Uint8Array((await signer.sign(new Uint8Array(message))) ?? []);
+
+async function deriveViewKey(signer: Signer): Promise<Uint8Array> {
+  const [first, second] = [await signBy(signer, TAGS.hiddenView), await signBy(signer, TAGS.hiddenView)];
+  if (first.length === 64 && bytesEqual(first, second)) return viewKeyOf(first);
+  throw inputError(
+    "Hidden accounts need a signer that always gives one signature for one message (RFC 8032), since their notes' key comes from it.",
+  );
 }
 
 /** The error that the chain would give, before anything is signed. */

@@ -5,6 +5,7 @@ import { wholeNumberOf } from "../../../client/markets/context.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
+import { proveModuleKey } from "../../../client/rekey/present_key.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { Mismatch } from "../../../types/schema/index.ts";
 import { type Band, edgesOf, type Factors, PERCENT, POSITION_LOTS_LIMIT, percentOf } from "../wire/terms.ts";
@@ -65,8 +66,10 @@ export async function deal(context: HiddenContext, request: HiddenDeal): Promise
     const { state, lots, band } = terms;
     const first = await requireMatch(context, terms, offered);
     requireBand(state, { change: changeAt(lots, offered.value), band });
-    const input = completeDeal(state.wallet, { offer: offered, first }, band);
-    if (input === undefined) throw refusal("badSignature", "The offer was changed, or its proof is false. Ask for a new one.");
+    const key = await proveModuleKey(context.client, offered.first, { minHeight: context.proven.minHeight, signal: request.signal });
+    const input = completeDeal(state.wallet, { offer: offered, first, key }, band);
+    if (input === undefined)
+      throw refusal("badSignature", "The offer was changed, its signer has another key now, or its proof is false. Ask for a new one.");
     return { operation: context.module.operations.deal(input), counterparty: offered.first };
   });
 }

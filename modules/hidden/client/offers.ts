@@ -56,14 +56,14 @@ export function proposeDeal(wallet: Wallet, proposal: Proposal, band: Band): { o
   return { offer, message: signedBytesOf(offer, terms) };
 }
 
-/** Returns undefined if the offer's signature or proof is false. */
+/** Returns undefined if the offer's signature or proof is false. `key` signs for the first party (AK11); default: its id. */
 export function completeDeal(
   wallet: Wallet,
-  { offer, first }: { readonly offer: Offer; readonly first: Pick<StoredMember, "size" | "cash"> },
+  { offer, first, key }: { readonly offer: Offer; readonly first: Pick<StoredMember, "size" | "cash">; readonly key?: AccountId },
   band: Band,
 ): HiddenInput<"deal"> | undefined {
   const { terms } = termsOf(wallet, offer);
-  if (!verifyEd25519(fromHex(offer.first), signedBytesOf(offer, terms), offer.signature)) return undefined;
+  if (!verifyEd25519(fromHex(key ?? offer.first), signedBytesOf(offer, terms), offer.signature)) return undefined;
   const firstBand = { centre: offer.firstCentre, lotValue: offer.firstLotValue, rate: offer.firstRate };
   const sides = {
     first: sideOf({ size: fromHex(first.size), cash: fromHex(first.cash) }, firstBand),

@@ -6,6 +6,7 @@ import { query as queryOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { decodePayload } from "../../../types/modules/layout.ts";
@@ -138,7 +139,8 @@ export class HiddenTestOracle implements TestOracle {
       inputs.set(hash, operation.input);
       const note = operation.input.note instanceof Uint8Array ? decodeNote(operation.input.note) : undefined;
       const code = receipts.at(position)?.operationCodes[0];
-      this.#budget.follow(operation, { code, timeMs, bucketMs, isListed });
+      const sender = this.#ledger.query("accountOfKey", operation.sender as AccountId);
+      this.#budget.follow({ ...operation, sender }, { code, timeMs, bucketMs, isListed });
       if (code === hidden.errors.badProof.code) this.#count("badProof");
       check(note?.isFalse !== true || code !== 0, `ZK3, HO3: a false ${operation.name} of ${operation.sender} was accepted`);
       check(

@@ -77,7 +77,7 @@ export class HiddenWorkload implements ModuleWorkload {
     });
     const { stream } = this.#clients;
     const tools = { chainId: workload.chainId, random: (length: number) => stream.bytes(length), rangeProver: nodes && proveToken };
-    this.#crowd = new Crowd(tools, stream, this.#actors);
+    this.#crowd = new Crowd(tools, stream, this.#clients.changeKeys(this.#actors));
     this.#shares = nodes && new ShareCheck(scenario, nodes);
     for (let index = 0; index < OWNERS; index++)
       this.#repeat(nodes === undefined ? PAUSE_US.real : PAUSE_US.simulated, () => this.#act(index));

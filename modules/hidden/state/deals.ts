@@ -37,7 +37,7 @@ export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcom
   const firstBand = { centre: input.firstCentre, lotValue: input.firstLotValue, rate: input.firstRate };
   if (!isBandValid(second.pool, firstBand) || !isBandValid(second.pool, input)) return "badBand";
   const signed = offerSigningBytes(context.chainId, { ...input, second: second.key.owner });
-  if (!context.verifyEd25519(fromHex(input.first), signed, input.signature)) return "badSignature";
+  if (!context.verifyEd25519(fromHex(context.keyOf(input.first)), signed, input.signature)) return "badSignature";
   const cash = fromHex(input.cash);
   const versionOf = ({ key, account }: Member) => ({ owner: key.owner, version: account.version });
   const terms = { scope: scopeOf(context, second), first: versionOf(first), second: versionOf(second), size, cash, expiresAtMs };

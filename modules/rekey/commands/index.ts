@@ -1,16 +1,20 @@
 /** `sealstone rekey change`, `show` and `end-agents` (AK6). */
 
 import { existsSync, writeFileSync } from "node:fs";
-import { type Account, type AccountId, ClientError, formatRecoveryKey, generateSeed, rekey } from "../../../client/index.ts";
+import process from "node:process";
+import { type Account, ClientError, formatRecoveryKey, generateSeed, rekey } from "../../../client/index.ts";
+import { parseRecoveryKey, type RecoveryKey } from "../../../client/keys.ts";
+import { testnetSeed } from "../../../client/testnet.ts";
 import { readAccount } from "../../../node/cli/account.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
 import { ACCOUNT, KEY, required } from "../../../node/cli/command_input.ts";
 import { command, commandsOf } from "../../../node/cli/command_table.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { readTextFile } from "../../../node/config/text_file.ts";
 
 const { read, signerOf } = commandsOf((client) => client.use(rekey).rekey);
 
@@ -23,6 +27,7 @@ export const commands: ModuleCommands = {
         "--out <file>": required("the file for the new key, which --seed-file takes from then on"),
         "--second-key-file <file>": "the account's second key, if guards protect it",
         "--second-key-pays": "the second key sends the change, for an account that a thief keeps empty",
+        "--force": "change the key even if the old one would go on signing in a module, or is needed to read private money",
         ...KEY,
       },
       examples: ["rekey change --seed-file alice.seed --out alice-2.seed"],
@@ -32,13 +37,18 @@ export const commands: ModuleCommands = {
         const client = clientOf(input, signer).use(rekey).rekey;
         // On a chain without the module this fails before a file is written.
         await client.keyOf();
-        const to = await newKeyIn(input.out, signer.id);
-        const { account, key, endedAgents } = await client.change({ to, secondKey, secondKeyPays: input.secondKeyPays }).catch(explain);
+        const earlierSeeds = (await client.hasPrivateAccounts()) ? await seedsOf(input) : [];
+        const to = await newKeyIn(input.out, { account: signer.id, earlierSeeds });
+        const { secondKeyPays, force } = input;
+        const { account, key, endedAgents, rollups } = await client.change({ to, secondKey, secondKeyPays, force }).catch(explain);
         const text = `The account ${account} now has the key in ${input.out}. Back that file up. Agents ended: ${endedAgents.length}.`;
         const advice =
           "A change removes the exit address. If the chain has custody, set it again with `sealstone custody set-exit`.\n" +
           "If somebody else had the old key, check your open orders and your withdrawals.";
-        print(input, { account, key, seedFile: input.out, endedAgents }, `${text}\n${advice}`);
+        const lines = [text, ...(rollups.length > 0 ? [`Rollups that got the new key: ${rollups.join(", ")}.`] : []), advice];
+        if (to.earlierKeys !== undefined)
+          lines.push("The file also has the old seed, which reads your private accounts. So can a thief, until you close and reopen them.");
+        print(input, { account, key, seedFile: input.out, endedAgents, rollups }, lines.join("\n"));
       },
     }),
     "rekey show": read({
@@ -61,18 +71,27 @@ export const commands: ModuleCommands = {
 };
 
 function explain(error: unknown): never {
-  throw error instanceof ClientError && error.reason === "agentsRemain" ? usageFailure(printable(error.message)) : error;
+  if (!(error instanceof ClientError)) throw error;
+  if (error.reason === "oldKeyNeeded") throw usageFailure(`${printable(error.message)} To change the key anyway, add --force.`);
+  throw error.reason === "agentsRemain" ? usageFailure(printable(error.message)) : error;
+}
+
+/** AK12: the signer's seed and its earlier ones. None for an encrypted key file, whose seed must not be written in the clear. */
+async function seedsOf({ from, seedFile }: SignerChoice): Promise<readonly Uint8Array[]> {
+  if (from !== undefined) return [testnetSeed(Number(from))];
+  const key = parseRecoveryKey(seedFile === undefined ? (process.env.SEALSTONE_SEED ?? "") : await readTextFile(seedFile, "seed"));
+  return key === undefined ? [] : [key.seed, ...(key.earlierSeeds ?? [])];
 }
 
 /** AK7: the recovery key is on disk before the chain learns of it. The file of an interrupted run is used again. */
-async function newKeyIn(file: string, account: AccountId): Promise<Account> {
-  const text = `${formatRecoveryKey({ seed: generateSeed(), account })}\n`;
+async function newKeyIn(file: string, kept: Omit<RecoveryKey, "seed">): Promise<Account> {
+  const text = `${formatRecoveryKey({ ...kept, seed: generateSeed() })}\n`;
   try {
     if (!existsSync(file)) writeFileSync(file, text, { mode: 0o600, flag: "wx", flush: true });
   } catch (cause) {
     throw new CommandFailure("environment", `${file} cannot be written: ${messageOf(cause)}`, { cause });
   }
   const key = await readAccount(file);
-  if (key.id !== account) throw usageFailure(`${file} has the key of another account; name a new file`);
+  if (key.id !== kept.account) throw usageFailure(`${file} has the key of another account; name a new file`);
   return key;
 }

@@ -7,6 +7,7 @@ import { createTestOracle } from "./test_oracle.ts";
 import { ownersOf, startKeyWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
+  directory: import.meta.dirname,
   genesis: (keys) => (namesModule(keys.scenario, rekey.name) ? { spenders: ownersOf(keys) } : undefined),
   startWorkload: (context) => (namesModule(context.scenario, rekey.name) ? startKeyWorkload(context) : undefined),
   createTestOracle,

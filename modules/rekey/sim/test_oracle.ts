@@ -4,12 +4,14 @@ import type { Ledger } from "../../../ledger/ledger.ts";
 import { rowsOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
-import type { AccountId } from "../../../types/ids.ts";
+import { bytesEqual, toHex } from "../../../types/bytes.ts";
+import { type AccountId, Height } from "../../../types/ids.ts";
 import { decodePayload } from "../../../types/modules/layout.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { TRANSACTION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
+import { TAGS } from "../../../types/votes/signing.ts";
 import { rekey } from "../api.ts";
 import { type Change, KeysModel } from "./model.ts";
 
@@ -19,7 +21,22 @@ const RESULTS = new Map([
   [rekey.errors.keyInUse.code, "keyInUse"],
 ]);
 
-export function createTestOracle({ ledger, verifyEd25519 }: TestOracleContext): TestOracle {
+/** AK18: a consent is verified before AK3 refuses its key, and a dispute replays a call under the key of its time. */
+const PAST_TAGS = [TAGS.keyChange, TAGS.rollupCall];
+
+/** AK18: whichever module has asked, no message of the protocol may count under a key that was retired before the block. */
+function findOldKey({ ledger, accepted }: TestOracleContext, model: KeysModel): string | undefined {
+  if (!ledger.query("changesAt", Height.of(ledger.height - 1)).presentKeys) return undefined;
+  for (const { publicKey, message } of accepted) {
+    const tag = Object.entries(TAGS).find(([, each]) => !PAST_TAGS.includes(each) && bytesEqual(each, message.subarray(0, each.length)));
+    const key = toHex<AccountId>(publicKey);
+    if (tag !== undefined && model.accountOf(key) === undefined) return `AK11: the retired key ${key} has signed a valid ${tag[0]}`;
+  }
+  return undefined;
+}
+
+export function createTestOracle(context: TestOracleContext): TestOracle {
+  const { ledger, verifyEd25519 } = context;
   const model = new KeysModel(ledger.chainId, verifyEd25519);
 
   function findError(transaction: ParsedTransaction, { code, operationCodes }: TransactionReceipt): string | undefined {
@@ -41,6 +58,8 @@ export function createTestOracle({ ledger, verifyEd25519 }: TestOracleContext): 
 
   return {
     follow({ transactions }, { receipts, moduleEvents }) {
+      const theft = findOldKey(context, model);
+      if (theft !== undefined) return theft;
       const events = sourcedEventsOf(rekey, moduleEvents);
       for (const [at, transaction] of Array.from(transactions).entries()) {
         const receipt = receipts.at(at) as TransactionReceipt;

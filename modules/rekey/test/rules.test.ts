@@ -180,5 +180,8 @@ t.test("AK7: a recovery key names its account, in any spelling", async (t) => {
   for (const each of [text, `\ufeff${text.toUpperCase()}\r\n`, `0x${text.replace(":", " : 0x")}`])
     t.match(accountOfRecoveryKey(parseRecoveryKey(each)), { id: alice, signingKey: first.id });
   t.equal(formatRecoveryKey({ seed, account: first.id }), "01".repeat(32));
-  for (const each of ["", text.slice(0, -1), text.slice(0, 65), `${text}:${alice}`]) t.equal(parseRecoveryKey(each), undefined);
+  for (const each of ["", text.slice(0, -1), text.slice(0, 65), `${text}:`, `${text}:12`]) t.equal(parseRecoveryKey(each), undefined);
+  const longer = formatRecoveryKey({ seed, account: alice, earlierSeeds: [2, 3].map((byte) => new Uint8Array(32).fill(byte)) });
+  t.equal(longer, `${text}:${"02".repeat(32)}:${"03".repeat(32)}`);
+  t.match(accountOfRecoveryKey(parseRecoveryKey(longer)), { signingKey: first.id, earlierKeys: [{ id: second.id }, { id: third.id }] });
 });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { checkLogin } from "../../../client/dashboard/customers/secrets.ts";
-import { accountFromSeed, closeAccount, generateSeed, privateTransfers, rollup, serve, setAgent } from "../../../client/index.ts";
+import { accountFromSeed, closeAccount, generateSeed, serve, setAgent } from "../../../client/index.ts";
 import { checkIsAccount } from "../../../client/rekey/deposits.ts";
 import { startSiteChain } from "../../../test/client/dashboard/site_chain.ts";
 import { until } from "../../../test/released/local_nodes.ts";
@@ -69,16 +69,14 @@ t.test("AK6: the first transaction alone ends the agents and the account's own s
   await t.resolves(clientOf(signer).markets.buy(ORDER));
 });
 
-t.test("AK6, AK9, LG9: an agent that leaves does not stop the change, and no deposit goes where the new key cannot spend", async (t) => {
+t.test("AK6, AK9, LG9: an agent that leaves does not stop the change, and no deposit goes to the new key's own id", async (t) => {
   const { old, thief } = await newVictim();
   let leaving: Promise<unknown> | undefined;
   const { signer, key } = await old.rekey.change({ to: generateSeed() }, { onSigned: () => (leaving ??= thief.send([serve(undefined)])) });
-  const owner = clientOf(signer).use(rollup).use(privateTransfers);
+  const owner = clientOf(signer);
   await t.resolves(owner.markets.buy(ORDER));
   for (const { account } of [old, thief]) await t.resolves(checkIsAccount(owner, account));
   await t.rejects(checkIsAccount(owner, key), /only a key of the account/);
-  await t.rejects(owner.rollup.connect(1).deposit("1 USD"), /old key/);
-  await t.rejects(owner.private.deposit({ amount: "1", asset: "USD" }), /old key/);
   const chain = { accountOfKey: owner.rekey.accountOf };
   await t.resolves(checkLogin({ account: old.account, signingKey: key }, chain));
   for (const account of [old.account, key]) await t.rejects(checkLogin({ account }, chain), /key has changed/);

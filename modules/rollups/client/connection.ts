@@ -6,7 +6,8 @@ import { fail } from "../../../client/modules/failures.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { createLimiter } from "../../../client/modules/limiter.ts";
 import { idOf, type Session } from "../../../client/modules/session.ts";
-import { checkHasFirstKey } from "../../../client/rekey/deposits.ts";
+import { checkKeyCounts } from "../../../client/rekey/deposits.ts";
+import { provePresentKey } from "../../../client/rekey/present_key.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
@@ -77,6 +78,7 @@ export interface Rollup {
 
 export const INBOX_FUEL = 1_000_000;
 const CALL_FUEL = 200_000;
+const SEQUENCER_KEY_MS = 60_000;
 const PASSING: readonly string[] = ["busy", "behind", "rateExceeded"] satisfies routes.CallRefusal["reason"][];
 
 export const notFound = (rollup: number): ClientError => inputError(`The chain has no rollup ${rollup}. See: sealstone rollup show`);
@@ -112,6 +114,7 @@ export class Connection implements Rollup {
   });
   /** The inbox entries that must have run before a call. Undefined: to be read from the chain. */
   #after: number | undefined;
+  #sequencerKey: { readonly key: Uint8Array; readonly untilMs: number } | undefined;
 
   constructor({ client, session }: { readonly client: Client; readonly session: Session }, rollup: number, options: RollupConnectOptions) {
     checkKeys(options, ["sequencer", "methods"], 'connect(1, { sequencer: "https://…" })');
@@ -123,7 +126,7 @@ export class Connection implements Rollup {
   }
 
   async deposit(text: string, { method = "deposit", args, ...options }: Parameters<Rollup["deposit"]>[1] = {}): Promise<Receipt> {
-    checkHasFirstKey(this.#signer);
+    await checkKeyCounts(this.#client, this.#signer);
     const payment = await amountOf(this.#client, text);
     if (payment.amount === 0n) throw inputError("A deposit is more than 0.");
     return this.#queue({ ...payment, method, args }, options);
@@ -137,7 +140,7 @@ export class Connection implements Rollup {
     return this.#inTurn(async () => {
       checkKeys(options, ["fuel", "nonce", "signal"], "call(method, args, { fuel: 500000 })");
       const [signer, { signal }] = [this.#signer, options];
-      const [{ ask, scope, key }, methods, assets] = await Promise.all([this.#sequencer(), this.#methods(), this.#assets()]);
+      const [{ ask, scope }, methods, assets] = await Promise.all([this.#sequencer(), this.#methods(), this.#assets()]);
       const [input, after] = [await inputOf(this.#client, methods, method, args), await this.#queued()];
       const nonce = options.nonce ?? (await ask(routes.nonceRoute, { account: signer.id }, { signal })).nonce;
       const fields = { sender: signer.id, nonce, fuel: fuelOf(options.fuel ?? CALL_FUEL), method, input };
@@ -146,7 +149,10 @@ export class Connection implements Rollup {
       const unsigned = encodeCall(fields);
       const call = withSignature(unsigned, new Uint8Array(await signer.sign(new Uint8Array(callSigningBytes(scope, unsigned)))));
       const receipt = await submit(ask, { call, nonce, after, signal });
-      if (!verifyEd25519(key, receiptSigningBytes(scope, call, receipt), receipt.signature)) throw inDoubt("wrongReceipt", nonce);
+      const isSigned = await this.#isBySequencer(receiptSigningBytes(scope, call, receipt), receipt.signature).catch((cause: unknown) => {
+        throw cause instanceof ClientError ? inDoubt(cause.reason, nonce, cause) : cause;
+      });
+      if (!isSigned) throw inDoubt("wrongReceipt", nonce);
       const { batch, index, output, signature } = succeeded(receipt, "executed");
       return { batch, index, nonce, call, signature, output, result: resultOf(assets, { methods, method, output }) };
     });
@@ -186,8 +192,16 @@ export class Connection implements Rollup {
     return this.#after;
   }
 
-  /** The sequencer's key is proven, since receipts are checked with it. */
-  async #meet(): Promise<{ readonly ask: AskSequencer; readonly scope: RollupScope; readonly key: Uint8Array }> {
+  /** AK16: the sequencer's present key is proven, and again once it is old or a signature does not fit it. */
+  async #isBySequencer(message: Uint8Array, signature: Uint8Array): Promise<boolean> {
+    const known = this.#sequencerKey;
+    if (known !== undefined && performance.now() < known.untilMs && verifyEd25519(known.key, message, signature)) return true;
+    const key = fromHex(await provePresentKey(this.#client, idOf<AccountId>((await this.#terms()).sequencer, "sequencer")));
+    this.#sequencerKey = { key, untilMs: performance.now() + SEQUENCER_KEY_MS };
+    return verifyEd25519(key, message, signature);
+  }
+
+  async #meet(): Promise<{ readonly ask: AskSequencer; readonly scope: RollupScope }> {
     const [{ sequencer: url }, rollup] = [this.#options, this.#rollup];
     if (typeof url !== "string") throw inputError('This needs the sequencer: connect(rollup, { sequencer: "https://…" }).');
     const record = await this.#terms();
@@ -195,7 +209,7 @@ export class Connection implements Rollup {
     const served = await ask(routes.sequencerRoute, {});
     if (served.chainId !== chainId || served.rollup !== rollup)
       throw inputError(`This sequencer serves rollup ${served.rollup} of chain ${served.chainId}, not rollup ${rollup} of this one.`);
-    return { ask, scope: { chainId, rollup }, key: fromHex(idOf<AccountId>(record.sequencer, "sequencer")) };
+    return { ask, scope: { chainId, rollup } };
   }
 
   async #describe(): Promise<string> {
@@ -232,10 +246,11 @@ async function submit(
 
 /** A sequencer that has seen a signed call can run it, whatever it has responded. */
 function inDoubt(reason: string, nonce: number, cause?: unknown): ClientError {
-  const advice =
+  const again =
     reason === "nonceUsed"
       ? `A call with the nonce ${nonce} has run, which may be this one. Look at the state before you call again.`
       : `The sequencer may still run it. Call again with the nonce ${nonce}, so that it cannot run twice.`;
+  const advice = reason === "badSignature" ? `A rollup learns a changed key from any deposit or \`send\`. ${again}` : again;
   return new ClientError(`The call has no receipt (${reason}). ${advice}`, { type: "unfinished", reason, advice, cause });
 }
 

@@ -83,11 +83,16 @@ async function replicaOptionsOf(text: string, choice: ReplicaChoice, role: strin
     chainId: choice.chain,
     checkpoint: checkpointOf(withLastingTrust(choice)),
     feeCap: feeCapOf(),
-    ...(choice.from === undefined ? await readKey(choice.seedFile) : { seed: testnetSeed(Number(choice.from)) }),
+    ...(choice.from === undefined ? await presentKeyIn(choice.seedFile) : { seed: testnetSeed(Number(choice.from)) }),
     directory: choice.data ?? `rollup-${rollup}-${role}`,
     importFile: choice.import,
     onEvent: (event) => print(event, choice),
   };
+}
+
+async function presentKeyIn(seedFile: string | undefined) {
+  const { seed, account } = await readKey(seedFile);
+  return { seed, account };
 }
 
 const claimsOf = ({ claims }: ReplicaChoice, fallback: number): number =>

@@ -108,7 +108,6 @@ async function checkFunds({ chain, record, report }: OpenReplica): Promise<numbe
 /** Resolves when it listens. */
 export async function startSequencer(options: SequencerOptions): Promise<RollupService & { readonly url: string }> {
   checkKeys(options, [...KEYS, "claims", "host", "port", "batchMs"], "startSequencer({ rollup, seed, directory })");
-  if (options.account !== undefined) throw inputError("A sequencer signs receipts with its first key, so it cannot use a changed one.");
   const { claims: claimsMax = 4, host = "127.0.0.1", port = 0, batchMs = 250 } = options;
   const parts = await openReplica(options);
   const { follower, record, ending } = parts;

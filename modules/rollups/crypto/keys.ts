@@ -1,7 +1,7 @@
 /** OR5: where storage slots, nonces, balances and the outbox stand in a rollup's tree. OR9: the proof of an outbox entry. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { fromHex } from "../../../types/bytes.ts";
+import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { createLayout } from "../../../types/modules/layout.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -54,6 +54,19 @@ export function exitBytes(exit: RollupExit): Uint8Array {
 
 /** The nonce of the account's next call. */
 export const nonceOf = (tree: Tree, account: AccountId): number => countIn(readTree(tree, nonceKey(account)));
+
+/** AK13: an account's leaf has its nonce, and behind it the key that signs its calls. Zeros there stand for the account's id. */
+export const senderBytes = (nonce: number, key: Uint8Array): Uint8Array => concatBytes([countBytes(nonce), key]);
+export const storedKeyIn = (value: Uint8Array): Uint8Array => value.subarray(8, 40);
+
+export function signerIn(value: Uint8Array, account: AccountId): Uint8Array {
+  const key = storedKeyIn(value);
+  return key.some((byte) => byte !== 0) ? key : fromHex(account);
+}
+
+/** The key that signs the account's calls. */
+export const signerOf = (tree: Tree, account: AccountId): Uint8Array => signerIn(readTree(tree, nonceKey(account)), account);
+
 /** The deposits of an asset that the program has not paid out. */
 export const depositsOf = (tree: Tree, asset: number): bigint => amountIn(readTree(tree, balanceKey(asset)));
 export const outboxCountOf = (tree: Tree): number => countIn(readTree(tree, OUTBOX_COUNT_KEY));

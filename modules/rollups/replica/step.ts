@@ -3,14 +3,14 @@
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
-import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { asciiBytes, bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts";
 import * as keys from "../crypto/keys.ts";
 import { hasLeaf, readTree, type Tree, writeTree } from "../crypto/tree.ts";
 import type { BatchData, InboxEntry, RollupExit, RollupScope } from "../wire/entries.ts";
-import { callAt, callSigningBytes, decodeCall } from "../wire/entries.ts";
+import { callAt, callSigningBytes, decodeCall, KEY_METHOD } from "../wire/entries.ts";
 import { CALL_KEYS_MAX, LEAF_FUEL } from "../wire/terms.ts";
 
 /** What is the same in all steps of a rollup. */
@@ -19,6 +19,8 @@ export interface Machine extends RollupScope {
   /** OR15: the leaves that its tree may have for free. 0 or left out: the state has no bound. */
   readonly freeLeaves?: number;
   readonly verifyEd25519: VerifyEd25519;
+  /** AK13: a chain below revision 3 queues no keys, and takes a witness without the sender's leaf for a call with a false signature. */
+  readonly hasNoKeys?: boolean;
 }
 
 /** A signed call as its bytes, or an inbox entry. */
@@ -46,22 +48,37 @@ const STATE_FULL = `the rollup's state is full; send the call through the inbox,
 /** A batch's inbox entries run before its calls. */
 export const entryAt = ({ inbox, calls }: BatchData, index: number): Entry => inbox[index] ?? callAt(calls, index - inbox.length);
 
-/** `timeMs` is that of the entry's batch. OR30: `isCallVerified` skips the check of the call's own signature, and no check of the program. */
-export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number, { isCallVerified = false } = {}): StepResult {
+/** OR30: the key under which the caller has verified the call's own signature. If that is still the sender's, the step does not verify it
+ *  again. No check of the program is skipped. */
+export interface Verified {
+  readonly verifiedKey?: Uint8Array | undefined;
+}
+
+/** `timeMs` is that of the entry's batch. */
+export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number, { verifiedKey }: Verified = {}): StepResult {
   const bought = entry instanceof Uint8Array ? 0 : 1 + Math.floor(entry.fuel / LEAF_FUEL);
   const draft = new Draft(tree, { free: machine.freeLeaves ?? 0, bought });
-  if (!(entry instanceof Uint8Array)) return execute(machine, draft, entry, timeMs);
+  if (!(entry instanceof Uint8Array)) return entry.method === KEY_METHOD ? setKey(draft, entry) : execute(machine, draft, entry, timeMs);
   const call = decodeCall(entry);
   if (call === undefined) return draft.result("malformed");
-  const isSigned = isCallVerified || machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, entry), call.signature);
-  if (!isSigned) return draft.result("badSignature");
   const key = keys.nonceKey(call.sender);
-  if (keys.countIn(draft.read(key)) !== call.nonce) return draft.result("badNonce");
+  const signer = machine.hasNoKeys === true ? fromHex(call.sender) : keys.signerIn(draft.read(key), call.sender);
+  const isVerified = verifiedKey !== undefined && bytesEqual(verifiedKey, signer);
+  if (!isVerified && !machine.verifyEd25519(signer, callSigningBytes(machine, entry), call.signature)) return draft.result("badSignature");
+  const sender = draft.read(key);
+  if (keys.countIn(sender) !== call.nonce) return draft.result("badNonce");
   const before = draft.mark();
-  draft.write(key, keys.countBytes(call.nonce + 1));
+  draft.write(key, keys.senderBytes(call.nonce + 1, keys.storedKeyIn(sender)));
   if (!draft.isOverfull()) return execute(machine, draft, { ...call, asset: 0, amount: 0n }, timeMs);
   draft.rollBack(before);
   return { ...draft.result("stateFull"), message: STATE_FULL };
+}
+
+/** AK13. It adds at most the one leaf that every inbox entry buys (OR15). */
+function setKey(draft: Draft, { sender, input }: InboxEntry): StepResult {
+  const key = keys.nonceKey(sender);
+  draft.write(key, keys.senderBytes(keys.countIn(draft.read(key)), input));
+  return draft.result("ok");
 }
 
 /** OR15: whether a signed call may add a leaf to this tree. */

@@ -83,8 +83,10 @@ export class ModelRollup {
     const sender = bytes.subarray(0, 32);
     const message = Buffer.concat([padded(Buffer.from("sls/rollup/1"), 16), hex(chainId), bytesOf(rollup, 4), bytes.subarray(0, 192)]);
     const [key, nonce] = [keyOf(1, sender), bytes.readBigUInt64LE(32)];
-    if (!verifyEd25519(sender, message, bytes.subarray(192)) || numberIn(cells.get(key)) !== nonce) return undefined;
-    cells.set(key, bytesOf(nonce + 1n, 8));
+    const leaf = cells.get(key) ?? Buffer.alloc(8);
+    const signer = leaf.length > 8 ? leaf.subarray(8) : sender;
+    if (!verifyEd25519(signer, message, bytes.subarray(192)) || leaf.readBigUInt64LE(0) !== nonce) return undefined;
+    cells.set(key, Buffer.concat([bytesOf(nonce + 1n, 8), leaf.subarray(8)]));
     return { sender: sender.toString("hex") as Call["sender"], asset: 0, amount: 0n, method, input };
   }
 
@@ -92,10 +94,11 @@ export class ModelRollup {
     const add = (key: string, change: bigint): void => {
       if (change !== 0n) cells.set(key, bytesOf(numberIn(cells.get(key)) + change, 16));
     };
-    const [own, given] = [keyOf(0, hex(sender)), padded(input, 40)];
+    const [own, signer, given] = [keyOf(0, hex(sender)), keyOf(1, hex(sender)), padded(input, 40)];
     const named = given.readBigUInt64LE(0);
     add(keyOf(2, bytesOf(asset, 8)), amount);
     if (method === "init") cells.set(keyOf(0, Buffer.of(255)), hex(sender));
+    else if (method === "set-key") cells.set(signer, Buffer.concat([padded(cells.get(signer) ?? Buffer.of(), 8), input]));
     else if (method === "touch" && given.readUInt8(0) <= 12) cells.set(keyOf(0, Buffer.of(1)), bytesOf(timeMs, 8));
     else if (method === "deposit" && amount > 0n && asset === this.#terms.asset) add(own, amount);
     else if ((method === "move" || method === "withdraw") && named <= numberIn(cells.get(own))) {

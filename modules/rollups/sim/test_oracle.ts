@@ -4,11 +4,12 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
+import { activeOf, rowsOf } from "../../../simulator/modules/reading.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
+import { rekey } from "../../../types/modules/rekey.ts";
 import { rollups } from "../api.ts";
 import { bankCode } from "./bank_program.ts";
 import { ModelRollup } from "./model.ts";
@@ -33,6 +34,9 @@ export class RollupTestOracle implements TestOracle {
   readonly #code: string;
   readonly #chains = new Map<number, ModelChain>();
   readonly #pages = new Set<string>();
+  /** The accounts that had a changed key before this block, where rollups must learn of it. */
+  #changed: ReadonlySet<string> = new Set();
+  #lastQueued: EventOf<"queued"> | undefined;
   #created: EventOf<"created"> | undefined;
   #fees = 0n;
   #nowMs = 0;
@@ -54,31 +58,42 @@ export class RollupTestOracle implements TestOracle {
       const error = event.module === rollups.id ? this.#note(event, moment, active.parameters as Prices) : undefined;
       if (error !== undefined) return error;
     }
+    const { ledger } = this.#context;
+    if (ledger.query("changesAt", ledger.height).presentKeys)
+      this.#changed = new Set(rowsOf(ledger, rekey, "accounts").map(({ account }) => account));
     return this.#findStateError(active);
   }
 
   #note({ event, payload }: ModuleEvent, moment: Moment, { recordFee, gasFee }: Prices): string | undefined {
     const layout = Object.values(rollups.events)[event];
     const [name, fields] = [layout?.name as EventName, layout?.decode(payload, 0) as never];
-    const { rollup, entry, fuel, input }: EventOf<"queued"> = fields;
+    const { rollup, entry, fuel, method, input }: EventOf<"queued"> = fields;
     const page = name === "exited" ? `${rollup} ${entry >> 9}` : undefined;
     if (["created", "queued", "batched"].includes(name) || (page !== undefined && !this.#pages.has(page))) this.#fees += recordFee;
     if (page !== undefined) this.#pages.add(page);
     if (name === "queued") this.#fees += ((BigInt(fuel) + 499n) / 500n) * gasFee;
+    if (name === "queued" && !this.#followsKey(fields)) return "AK13: an account with a changed key has queued an entry without it";
     if (name === "created") {
       this.#created = fields;
       return undefined;
     }
+    // The entry of `init` says who is honest, so the model of a creator with a changed key knows nobody.
     if (this.#created !== undefined) {
       const { ledger, verifyEd25519 } = this.#context;
       // OR15: the block that creates the rollup decides.
       const freeLeaves = ledger.query("changesAt", ledger.height).boundedRollupState ? 1_048_576 : 0;
       const terms = { chainId: ledger.chainId, rollup, asset: this.#asset, freeLeaves, verifyEd25519 };
       const model = this.#created.code === this.#code ? new ModelRollup(terms) : undefined;
-      this.#chains.set(rollup, new ModelChain(this.#created, model, honestIn(input)));
+      this.#chains.set(rollup, new ModelChain(this.#created, model, honestIn(method === "init" ? input : new Uint8Array())));
       this.#created = undefined;
     }
     return this.#chains.get(rollup)?.[name](fields, moment);
+  }
+
+  #followsKey(entry: EventOf<"queued">): boolean {
+    const last = this.#lastQueued;
+    this.#lastQueued = entry;
+    return entry.method === "set-key" || !this.#changed.has(entry.sender) || (last?.method === "set-key" && last.sender === entry.sender);
   }
 
   #findStateError({ account, tables: untyped }: ActiveModule): string | undefined {

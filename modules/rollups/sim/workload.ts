@@ -57,7 +57,9 @@ class RollupWorkload {
     this.#nodes = nodes;
     // Installing the code takes congestion fees to their highest.
     this.#clients = clientsOf(context, rollups, { openMax: OPEN_MAX, congestionFactor: 1_024 });
-    this.#cast = castOf(context);
+    const cast = castOf(context);
+    const [alice, bob] = this.#clients.changeKeys([cast.alice, cast.bob]) as [Actor, Actor];
+    this.#cast = { ...cast, alice, bob };
   }
 
   schedule(): void {

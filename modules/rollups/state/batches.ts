@@ -5,7 +5,7 @@ import type { RollupRecord } from "../api.ts";
 import { callsRootOf } from "../crypto/calls_root.ts";
 import { inboxHashAfter } from "../crypto/inbox_hash.ts";
 import { withBound } from "../earlier/bounds.ts";
-import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../wire/entries.ts";
+import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel, keyEntryOf } from "../wire/entries.ts";
 import { BATCH_ENTRIES_MAX, CALL_BYTES, FUEL_BURST_MS, FUEL_PER_SECOND_MIN, fuelDrawnBy, inboxFeeOf, stakeOf } from "../wire/terms.ts";
 import { type Context, type Input, nowOf, takeFee } from "./context.ts";
 
@@ -58,11 +58,11 @@ export function create(context: Context, { fuel, input, ...terms }: Input<"creat
   emit.created({ ...terms, rollup, creator: sender });
   const fuels = { queuedFuel: 0n, takenFuel: 0n, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
   const empty = withBound(context, rollup, { ...terms, ...NOTHING_YET, ...fuels, chainId: context.chainId });
-  const record = enqueue(context, rollup, empty, { sender, asset: 0, amount: 0n, fuel, method: "init", input });
+  const record = enqueueWithKey(context, rollup, empty, { sender, asset: 0, amount: 0n, fuel, method: "init", input });
   return append(
     context,
     record,
-    { rollup, batch: 0, timeMs: block.timeMs, inbox: 1, calls: new Uint8Array() },
+    { rollup, batch: 0, timeMs: block.timeMs, inbox: record.queued, calls: new Uint8Array() },
     { fuel: 0, isForced: false },
   );
 }
@@ -79,7 +79,7 @@ export function send(context: Context, { rollup, ...call }: Input<"send">) {
     const { held, deposited, exited } = tables.escrows.get({ rollup, asset }) ?? { held: 0n, deposited: 0n, exited: 0n };
     tables.escrows.put({ rollup, asset }, { held: held + amount, deposited: BigInt.asUintN(128, deposited + amount), exited });
   }
-  tables.rollups.put({ rollup }, enqueue(context, rollup, record, { ...call, sender: context.sender.id }));
+  tables.rollups.put({ rollup }, enqueueWithKey(context, rollup, record, { ...call, sender: context.sender.id }));
   return "ok";
 }
 
@@ -101,6 +101,12 @@ export function post(context: Context, input: Input<"batch">) {
   const fuels = Array.from({ length: count }, (_, index) => declaredFuelOf(callAt(calls, index)));
   if (!fuels.every(isCallFuel)) return "badFuel";
   return append(context, record, { ...input, timeMs }, { fuel: fuels.reduce((sum, fuel) => sum + fuel, 0), isForced });
+}
+
+/** AK13: a rollup cannot ask the kernel, so the sender's present key goes ahead of its entry. Returns the rollup's next record. */
+function enqueueWithKey(context: Context, rollup: number, record: RollupRecord, call: InboxEntry): RollupRecord {
+  const [{ sender }, key] = [call, context.keyOf(call.sender)];
+  return enqueue(context, rollup, key === sender ? record : enqueue(context, rollup, record, keyEntryOf({ sender, key })), call);
 }
 
 /** Returns the rollup's next record. */

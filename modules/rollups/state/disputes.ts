@@ -100,7 +100,8 @@ export function prove(context: Context, input: Input<"prove">) {
   const program = context.programs.codeOf(open.record.code);
   assert(program !== undefined, "VM6: code is kept for ever");
   const scope = { chainId: open.record.chainId as ChainId, rollup: input.rollup };
-  const machine = { ...scope, program, freeLeaves: freeLeavesOf(context, input.rollup, open.record), verifyEd25519: context.verifyEd25519 };
+  const signing = { verifyEd25519: context.verifyEd25519, hasNoKeys: !context.changes.presentKeys };
+  const machine = { ...scope, ...signing, program, freeLeaves: freeLeavesOf(context, input.rollup, open.record) };
   resolve(context, open, { isDefended: holds(machine, open.dispute, open.shown), isTimeout: false });
   return "ok";
 }

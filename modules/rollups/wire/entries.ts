@@ -33,6 +33,18 @@ export const INBOX_FIELDS = {
 };
 export type InboxEntry = Values<typeof INBOX_FIELDS>;
 
+/** AK13: the method of the inbox entry that gives its sender the key in its input. No call can name it, and no program sees it. */
+export const KEY_METHOD = "set-key";
+
+export const keyEntryOf = ({ sender, key }: Readonly<Record<"sender" | "key", AccountId>>): InboxEntry => ({
+  sender,
+  asset: 0,
+  amount: 0n,
+  fuel: CALL_FUEL_MIN,
+  method: KEY_METHOD,
+  input: fromHex(key),
+});
+
 export const EXIT_FIELDS = { to: t.account, asset: t.u32, amount: t.u128 };
 /** An entry of the outbox. */
 export type RollupExit = Values<typeof EXIT_FIELDS>;

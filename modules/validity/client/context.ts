@@ -5,6 +5,8 @@ import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, ReadOptions, TableClient } from "../../../client/modules/interface.ts";
 import type { Session } from "../../../client/modules/session.ts";
+import { OLD_SEED_ADVICE, viewSignersOf } from "../../../client/rekey/present_key.ts";
+import type { Signer } from "../../../client/signer.ts";
 import { formatUnits, parseUnits } from "../../../client/units.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
 import type { TableApi } from "../../../types/modules/declaration.ts";
@@ -108,23 +110,27 @@ export async function findOwn(context: Context, rollup: Rollup, signal: AbortSig
   if (id === undefined || found?.value === undefined)
     throw inputError(`You have no account in rollup ${rollup.rollup}. A deposit opens one: sealstone private deposit`);
   const { value: record, height } = found;
-  const key = await deriveKey(context, rollup, record.keyNonce);
-  if (record.salt !== 0n && tagOf(key) !== record.tag)
-    throw inputError("The account's view key does not come from this signer. Its signatures must be deterministic, as in RFC 8032.");
+  // AK12: the view key comes from the key that has opened the account.
+  const keys = await Promise.all(viewSignersOf(signerOf(context)).map((signer) => deriveKey(signer, rollup, record.keyNonce)));
+  const key = keys.find((each) => tagOf(each) === record.tag) ?? (record.salt === 0n ? keys[0] : undefined);
+  if (key === undefined)
+    throw inputError(`The view key does not come from this signer, whose signatures must be deterministic (RFC 8032). ${OLD_SEED_ADVICE}`);
   const scope = { chainId: rollup.chainId, rollup: rollup.rollup, shape: rollup.shape, version: rollup.version, id };
   return { rollup, scope, record, key, units: unmaskBalance(key, record) + record.waiting, height };
 }
 
-export const deriveKey = async (context: Context, { createdOn, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
-  viewKeyOf(await sign(context, viewKeySigningBytes(createdOn as ChainId, { rollup, keyNonce })));
+export const deriveKey = async (signer: Signer, { createdOn, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
+  viewKeyOf(await signBy(signer, viewKeySigningBytes(createdOn as ChainId, { rollup, keyNonce })));
 
 export function signerOf({ session }: Context): NonNullable<Session["signer"]> {
   if (session.signer === undefined) throw inputError("Give an `account` to `createClient`.");
   return session.signer;
 }
 
-export const sign = async (context: Context, message: Uint8Array): Promise<Uint8Array> =>
-  new Uint8Array((await signerOf(context).sign(new Uint8Array(message))) as Uint8Array);
+const signBy = async (signer: Signer, message: Uint8Array): Promise<Uint8Array> =>
+  new Uint8Array((await signer.sign(new Uint8Array(message))) as Uint8Array);
+
+export const sign = (context: Context, message: Uint8Array): Promise<Uint8Array> => signBy(signerOf(context), message);
 
 export function unitsOf({ asset }: Rollup, amount: string | bigint): bigint {
   const { decimals } = asset;

@@ -34,7 +34,7 @@ export function createIdentities(source: IdentitySource) {
 }
 
 /** Calls with one key share the task that runs. */
-function shared<T>(): (key: number, task: () => Promise<T>) => Promise<T> {
+export function shared<T>(): (key: number, task: () => Promise<T>) => Promise<T> {
   const running = new Map<number, Promise<T>>();
   return (key, task) => {
     const result = running.get(key) ?? task().finally(() => running.delete(key));

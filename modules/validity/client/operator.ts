@@ -4,17 +4,19 @@
 import { pause } from "../../../client/events.ts";
 import { readBody } from "../../../client/http.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
+import type { ReadOptions } from "../../../client/modules/interface.ts";
 import { proofIntervalOf } from "../api.ts";
 import { buildBatch } from "../crypto/batch_builder.ts";
 import type { CircuitValues } from "../crypto/circuit.ts";
 import { encodeBatch } from "../wire/batch.ts";
 import { OPERATOR_PATH, type OperatorResponse, REQUEST_BYTES_MAX, requestSchema, responseSchema } from "../wire/operator.ts";
 import { type Context, type Rollup, rawOf, retiredRefusal, statusOf } from "./context.ts";
-import { createServing, readAccount, refused, type Service } from "./serving.ts";
-import { type OperatorStore, parseJson, SheetBook } from "./sheet_book.ts";
+import { createKeyReader } from "./owner_keys.ts";
+import { createServing, readKeyed, refused, type Service } from "./serving.ts";
+import { type OperatorStore, parseJson, type Records, SheetBook } from "./sheet_book.ts";
 
-/** What an operator reports while it runs. `dropped`: the transfer batches of these accounts have expired, pay somebody who is leaving, or
- *  no longer fit after an upgrade or a retirement. */
+/** What an operator reports while it runs. `dropped`: the transfer batches of these accounts have expired, pay somebody who is leaving, are
+ *  signed by an old key, or no longer fit after an upgrade or a retirement. */
 export type OperatorEvent =
   | { readonly type: "proving"; readonly batch: number; readonly accounts: number; readonly sheets: number; readonly transfers: number }
   | { readonly type: "settled"; readonly batch: number; readonly transfers: number; readonly proveMs: number; readonly height: number }
@@ -54,7 +56,7 @@ const HEADERS = { "access-control-allow-origin": "*", "access-control-allow-head
 
 export function createOperator(context: Context, rollup: Rollup, store: OperatorStore): Operator {
   const book = new SheetBook(rollup, store);
-  const service: Service = { ...context, book };
+  const service: Service = { ...context, book, keyOf: createKeyReader(context.client) };
   const serve = createServing(service);
 
   async function respond(request: Request): Promise<OperatorResponse> {
@@ -122,14 +124,16 @@ async function followChain(service: Service, { signal, onEvent }: OperatorRun) {
   return { batch: record.batches + 1, lastId: record.lastId, dueAtMs, proofEveryMs, minHeight };
 }
 
+const readRecords = async (service: Service, ids: readonly number[], options: ReadOptions): Promise<Records> =>
+  new Map(await Promise.all(ids.map(async (id) => [id, await readKeyed(service, id, options)] as const)));
+
 /** Returns how long the proof took, or undefined if there was nothing to prove. */
 async function settleNext(service: Service, { prover, signal, onEvent }: OperatorRun, next: NextBatch): Promise<number | undefined> {
   const [{ client, book }, { batch, lastId, dueAtMs, proofEveryMs, minHeight }] = [service, next];
   const { scope } = book;
   // At that height a newer account would look as if it had exited.
   const ids = book.choose().filter((id) => id <= lastId);
-  const records = await Promise.all(ids.map(async (id) => [id, await readAccount(service, id, { minHeight, signal })] as const));
-  const { members, dropped } = book.take(new Map(records), Date.now());
+  const { members, dropped } = book.take(await readRecords(service, ids, { minHeight, signal }), Date.now());
   if (dropped.length > 0) onEvent?.({ type: "dropped", accounts: dropped });
   const [sheets, uncommitted] = [members.flatMap(({ sheet }) => sheet ?? []), new Set(book.uncommitted)];
   if (sheets.length === 0 && !members.some(({ id }) => uncommitted.has(id))) return undefined;
@@ -141,7 +145,12 @@ async function settleNext(service: Service, { prover, signal, onEvent }: Operato
   const proveMs = Date.now() - startedAtMs;
   const operation = rawOf(service, scope).operations.settle({ rollup: scope.rollup, number: batch, batch: encodeBatch({ places, proof }) });
   await pause(Math.max(0, dueAtMs - Date.now()), signal);
-  const send = () => client.send([operation], { sealed: false, signal });
+  const send = () =>
+    client.send([operation], { sealed: false, signal }).catch(async (error: unknown) => {
+      if (error instanceof ClientError && error.reason === "badSignature")
+        book.barSpoilers(members, await readRecords(service, ids, { minHeight: error.receipt?.height, signal }));
+      throw error;
+    });
   const { height } = await send().catch(async (error: unknown) => {
     // The chain's clock may be behind ours, and the proof is still good.
     if (!(error instanceof ClientError) || error.reason !== "tooSoon") throw error;

@@ -2,12 +2,13 @@
 
 import { pause } from "../../../client/events.ts";
 import { request } from "../../../client/http.ts";
+import { publicKeyOf } from "../../../client/rekey/present_key.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
 import { type HashedSheet, hashedTransferBatchOf, isSignedBy, isWellFormed, splitTransferBatches } from "../crypto/transfer_batches.ts";
 import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
 import { OPERATOR_PATH, type OperatorRequest, type OperatorResponse, requestSchema, responseSchema } from "../wire/operator.ts";
-import { type Context, type OwnAccount, type RollupChoice, randomBytes, refusal, sign } from "./context.ts";
+import { type Context, type OwnAccount, type RollupChoice, randomBytes, refusal, sign, signerOf } from "./context.ts";
 
 /** Which rollup a call means, and where its operator is. */
 export interface OperatorChoice extends RollupChoice {
@@ -59,7 +60,8 @@ export async function askOperator(
   const sheets = response.sheets.filter((each) => isWellFormed(scope, each)).map((each) => hashedTransferBatchOf(scope, each));
   // The links from the proven state vouch for the settled ones.
   const { settled, pending } = splitTransferBatches(sheets, record.lastSheet);
-  if (!pending.every((each) => isSignedBy(record.owner, scope, each))) throw unreachable("shows a sheet that you have not signed");
+  const signingKey = publicKeyOf(signerOf(context));
+  if (!pending.every((each) => isSignedBy(signingKey, scope, each))) throw unreachable("shows a sheet that you have not signed");
   return { result: response.result, settled, pending, ids: response.ids ?? [] };
 }
 

@@ -7,6 +7,7 @@ import type { ReadOptions } from "../../../client/modules/interface.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { AccountRecord } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
@@ -16,16 +17,20 @@ import type { OperatorRequest, OperatorResponse, Refusal } from "../wire/operato
 import { SHAPES } from "../wire/shapes.ts";
 import { Challenges } from "./challenges.ts";
 import { type Context, READ, rawOf } from "./context.ts";
-import { createIdentities } from "./identities.ts";
-import { isOpen, type SheetBook } from "./sheet_book.ts";
+import { createIdentities, shared } from "./identities.ts";
+import type { KeyReader } from "./owner_keys.ts";
+import { isOpen, type KeyedRecord, type SheetBook } from "./sheet_book.ts";
 
 export interface Service extends Context {
   readonly book: SheetBook;
+  readonly keyOf: KeyReader;
 }
 
 interface Serving extends Service {
   readonly challenges: Challenges;
   readonly identityOf: ReturnType<typeof createIdentities>;
+  /** Requests share the read of an id's key, so whoever has only a view key makes one at a time. */
+  readonly forKeys: ReturnType<typeof shared<AccountId>>;
   /** Whether an account was open a moment ago. */
   readonly payees: ReturnType<typeof createBoundedMap<number, { readonly atMs: number; readonly isOpen: Promise<boolean> }>>;
   /** The number of requests that are being served, by account. */
@@ -43,6 +48,12 @@ export async function readAccount(service: Service, id: number, options?: ReadOp
   return orThrow(await rawOf(service, scope).accounts.get({ rollup: scope.rollup, id }, options), READ).value;
 }
 
+/** With its owner's present key. */
+export async function readKeyed(service: Service, id: number, options?: ReadOptions): Promise<KeyedRecord | undefined> {
+  const record = await readAccount(service, id, options);
+  return record && { ...record, signingKey: await service.keyOf(record.owner, options) };
+}
+
 export function createServing(service: Service): (asked: OperatorRequest) => Promise<OperatorResponse> {
   const { book } = service;
   const identityOf = createIdentities({
@@ -52,6 +63,7 @@ export function createServing(service: Service): (asked: OperatorRequest) => Pro
   const serving: Serving = {
     ...service,
     identityOf,
+    forKeys: shared(),
     challenges: new Challenges(),
     payees: createBoundedMap(PAYEES_MAX),
     running: new Map(),
@@ -81,7 +93,8 @@ async function respond(serving: Serving, asked: OperatorRequest): Promise<Operat
   }
 }
 
-async function authenticate({ book, challenges, identityOf }: Serving, asked: OperatorRequest): Promise<Refusal | undefined> {
+async function authenticate(serving: Serving, asked: OperatorRequest): Promise<Refusal | undefined> {
+  const { book, challenges, identityOf, forKeys, keyOf } = serving;
   const { id, key, challenge, nonce, signature } = asked;
   if (signature === undefined && book.scope.version !== 1) return "notSigned";
   if (signature !== undefined && !challenges.holds(challenge, Date.now())) return "staleChallenge";
@@ -90,17 +103,19 @@ async function authenticate({ book, challenges, identityOf }: Serving, asked: Op
   const identity = (await find()) ?? (signature === undefined ? await pause(NODE_LAG_MS, undefined).then(find) : undefined);
   if (identity === undefined || !isElement(key) || tagOf(elementOfHex(key)) !== identity.tag) return "wrongKey";
   if (signature === undefined) return undefined;
-  if (!verifyEd25519(fromHex(identity.owner), requestSigningBytes(book.scope.chainId, asked), signature)) return "notSigned";
+  const signingKey = await forKeys(id, () => keyOf(identity.owner));
+  if (!verifyEd25519(fromHex(signingKey), requestSigningBytes(book.scope.chainId, asked), signature)) return "notSigned";
   return challenges.use({ challenge, nonce: `${id} ${nonce}` }, Date.now()) ? undefined : "staleChallenge";
 }
 
 async function serve(serving: Serving, { id, key, payees, sheet, owners }: OperatorRequest): Promise<OperatorResponse> {
   const { book } = serving;
-  const record = await readAccount(serving, id);
+  const record = await readKeyed(serving, id);
   if (record === undefined) return refused("wrongKey");
   // ZK26: a leaving account's key may be public.
   if (record.isExiting) return refused("exiting");
   if (!book.register(id, record, key)) return refused("wrongKey");
+  book.dropIfKeyChanged(id, record);
   const ids = owners && (await Promise.all(owners.map((owner) => readId(serving, owner))));
   const responseOf = (result: OperatorResponse["result"]): OperatorResponse => ({ result, sheets: book.sheetsOf(id), ...(ids && { ids }) });
   const named = new Set([...payees, ...(sheet?.transfers.map(({ payee }) => payee) ?? [])]);

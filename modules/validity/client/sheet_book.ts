@@ -30,8 +30,11 @@ export interface OperatorStore {
   set(id: number, text: string): unknown;
 }
 
+/** AK11: `signingKey` is the owner's present key. Default: its id. */
+export type KeyedRecord = AccountRecord & { readonly signingKey?: string | undefined };
+
 /** Accounts as the chain has them. Undefined: it has exited. */
-export type Records = ReadonlyMap<number, AccountRecord | undefined>;
+export type Records = ReadonlyMap<number, KeyedRecord | undefined>;
 
 interface Entry {
   readonly key: bigint;
@@ -61,6 +64,8 @@ export class SheetBook {
   readonly #entries = new Map<number, Entry>();
   /** Since when each account with pending transfer batches waits, the longest first. */
   readonly #waiting = new Map<number, number>();
+  /** AK17: the accounts whose change of keys has spoilt a proof. */
+  readonly #barred = new Set<number>();
 
   constructor(scope: RollupScope, store: OperatorStore) {
     this.#scope = scope;
@@ -116,12 +121,12 @@ export class SheetBook {
   }
 
   /** For a registered account. The transfer batch follows its last one, or replaces that if it keeps all its payments. */
-  accept(id: number, record: AccountRecord, given: TransferBatch, nowMs: number): "ok" | Refusal {
+  accept(id: number, record: KeyedRecord, given: TransferBatch, nowMs: number): "ok" | Refusal {
     const [entry, scope] = [this.#entries.get(id) as Entry, this.#scopeOf(id)];
-    if (!isWellFormed(scope, given) || !this.#canCarry(id, given)) return "badSheet";
+    if (this.#barred.has(id) || !isWellFormed(scope, given) || !this.#canCarry(id, given)) return "badSheet";
     const sheet = hashedTransferBatchOf(scope, given);
     if (entry.sheets.some(({ link }) => link === sheet.link)) return "ok";
-    if (sheet.expiresAtMs <= nowMs + EXPIRY_MARGIN_MS || !isSignedBy(record.owner, scope, sheet)) return "badSheet";
+    if (sheet.expiresAtMs <= nowMs + EXPIRY_MARGIN_MS || !isSignedBy(record.signingKey ?? record.owner, scope, sheet)) return "badSheet";
     const { settled, pending } = splitTransferBatches(entry.sheets, record.lastSheet);
     const last = pending.at(-1);
     const isReplacing =
@@ -133,6 +138,25 @@ export class SheetBook {
     this.#save(id, { ...entry, lastSheet: record.lastSheet, sheets: [...settled, ...queue].slice(-KEPT_MAX) });
     if (!this.#waiting.has(id)) this.#waiting.set(id, nowMs);
     return "ok";
+  }
+
+  /** AK17: drops the account's waiting transfer batches if an earlier key has signed them. Returns whether it has. */
+  dropIfKeyChanged(id: number, record: KeyedRecord): boolean {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return false;
+    const { settled, pending } = splitTransferBatches(entry.sheets, record.lastSheet);
+    if (!pending.some((sheet) => this.#hasOldKey(id, record, sheet))) return false;
+    this.#save(id, { ...entry, lastSheet: record.lastSheet, sheets: settled });
+    this.#waiting.delete(id);
+    return true;
+  }
+
+  /** AK17: after the chain has refused a signature in a batch of these members. `records` were read since. */
+  barSpoilers(members: readonly Member[], records: Records): void {
+    for (const { id, sheet } of members) {
+      const record = records.get(id);
+      if (record !== undefined && sheet !== undefined && this.#hasOldKey(id, record, sheet as HashedSheet)) this.#barred.add(id);
+    }
   }
 
   /** The accounts to read for a batch: payers in the order of waiting with their payees, and then idle ones. ZK20: from version 2 on, a
@@ -163,6 +187,7 @@ export class SheetBook {
     }
     const [members, dropped]: [Member[], number[]] = [[], []];
     for (const [id, account] of records) {
+      if (account !== undefined && this.dropIfKeyChanged(id, account)) dropped.push(id);
       const [entry, [first]] = [this.#entries.get(id), this.#pending(id)];
       const isDead = entry !== undefined && first !== undefined && !this.#canSettle(entry, account as AccountRecord, first, nowMs);
       if (isDead) this.#save(id, { ...entry, sheets: splitTransferBatches(entry.sheets, entry.lastSheet).settled });
@@ -215,6 +240,11 @@ export class SheetBook {
   #canSettle({ key }: Entry, record: AccountRecord, sheet: HashedSheet, nowMs: number): boolean {
     const isCovered = spendingOf([sheet]) <= unmaskBalance(key, record) + record.waiting;
     return isCovered && sheet.expiresAtMs > nowMs + EXPIRY_MARGIN_MS && sheet.transfers.every(({ payee }) => this.has(payee));
+  }
+
+  /** A first key never comes back, so under it `accept` has verified the transfer batch already. */
+  #hasOldKey(id: number, { owner, signingKey = owner }: KeyedRecord, sheet: HashedSheet): boolean {
+    return signingKey !== owner && !isSignedBy(signingKey, this.#scopeOf(id), sheet);
   }
 
   #scopeOf = (id: number): TransferBatchScope => ({ ...this.#scope, id });

@@ -5,7 +5,7 @@ import { describeUnits } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
-import { checkHasFirstKey } from "../../../client/rekey/deposits.ts";
+import { checkKeyCounts } from "../../../client/rekey/deposits.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
 import { fitsBatch } from "../crypto/transfer_batches.ts";
 import { hexOfElement, numberOfBytes, ZERO_HEX } from "../wire/elements.ts";
@@ -87,13 +87,13 @@ export function balanceOf({ rollup, scope, units, record, height }: OwnAccount):
 
 export async function deposit(context: Context, request: OperatorChoice & { readonly amount: string | bigint }): Promise<PrivateDeposit> {
   checkKeys(request, [...OPERATOR_KEYS, "amount"], 'deposit({ amount: "100", asset: "USD" })');
-  checkHasFirstKey(signerOf(context));
-  const [{ client }, { signal }] = [context, request];
+  const [{ client }, { signal }, signer] = [context, request, signerOf(context)];
+  await checkKeyCounts(client, signer);
   const found = await findRollup(context, request);
   const [{ rollup }, raw, amount] = [found, rawOf(context, found), unitsOf(found, request.amount)];
-  const isNew = (await findId(context, found, signerOf(context).id, signal)) === undefined;
+  const isNew = (await findId(context, found, signer.id, signal)) === undefined;
   const keyNonce = numberOfBytes(randomBytes(SALT_BYTES));
-  const tags = isNew ? [tagOf(await deriveKey(context, found, keyNonce)), tagOf(await deriveKey(context, found, keyNonce))] : [];
+  const tags = isNew ? [tagOf(await deriveKey(signer, found, keyNonce)), tagOf(await deriveKey(signer, found, keyNonce))] : [];
   if (tags[0] !== tags[1]) throw inputError("This signer's signatures are not deterministic, so it could never find its view key again.");
   const opening = tags.slice(0, 1).map((tag) => raw.operations.open({ rollup, tag, keyNonce }));
   const receipt = await client.send([...opening, raw.operations.deposit({ rollup, amount })], { signal, debits: [found.asset.asset] });

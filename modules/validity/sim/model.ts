@@ -136,7 +136,8 @@ function settleOf(context: Context, known: Balances) {
       if (sheet === undefined) continue;
       if (sheet.readBigUInt64LE(32) <= block.timeMs) return "sheetExpired";
       const message = messageOf(context, rollup, row, account.lastSheet);
-      if (!context.verifyEd25519(Buffer.from(account.owner, "hex"), message, sheet.subarray(TERMS_BYTES))) return "badSignature";
+      const key = Buffer.from(context.keyOf(account.owner), "hex");
+      if (!context.verifyEd25519(key, message, sheet.subarray(TERMS_BYTES))) return "badSignature";
     }
     let { escrow } = record;
     if (rows.reduce((left, row) => left - withdrawalOf(row), escrow) < 0n) return "escrowTooSmall";

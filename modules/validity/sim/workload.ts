@@ -38,6 +38,8 @@ export class PrivateWorkload {
   readonly #clients: Clients;
   readonly #stream: Stream;
   readonly #actors: readonly Actor[];
+  /** The same, as they sign transfer batches. */
+  readonly #signers: readonly Actor[];
   /** Two keys of the venue. */
   readonly #people: readonly Actor[];
   /** View keys by their tags. */
@@ -54,6 +56,7 @@ export class PrivateWorkload {
     const actors = [...this.#people, ...this.#actors];
     this.#clients = clientsOf(context, validity, { actors, congestionFactor: 20, firstClient: 12_200, streamName: "private rollup" });
     this.#stream = this.#clients.stream;
+    this.#signers = this.#clients.changeKeys(this.#actors);
   }
 
   start(): void {
@@ -131,7 +134,7 @@ export class PrivateWorkload {
   #settle(ledger: Ledger): readonly Operation[] {
     const [stream, view] = [this.#stream, this.#rollupIn(ledger)];
     const known = view?.accounts.flatMap(({ id, account }): Owner[] => {
-      const [key, actor] = [this.#keys.get(account.tag), this.#actors.find((each) => each.account === account.owner)];
+      const [key, actor] = [this.#keys.get(account.tag), this.#signers.find((each) => each.account === account.owner)];
       const isSkipped = key === undefined || actor === undefined || (account.isExiting && stream.chance(0.7));
       return isSkipped ? [] : [{ id, account, key, sign: actor.sign }];
     });

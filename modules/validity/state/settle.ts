@@ -51,7 +51,8 @@ function checkPlace(context: Context, rollup: number, place: Place) {
   if (sheet === undefined) return { ...place, account };
   if (context.block.timeMs >= sheet.expiresAtMs) return "sheetExpired";
   const message = transferBatchSigningBytes({ chainId: context.chainId, rollup, id }, { ...sheet, previous: account.lastSheet });
-  return context.verifyEd25519(fromHex(account.owner), message, sheet.signature) ? { ...place, account } : "badSignature";
+  const key = fromHex(context.keyOf(account.owner));
+  return context.verifyEd25519(key, message, sheet.signature) ? { ...place, account } : "badSignature";
 }
 
 /** Returns what has left the escrow. */

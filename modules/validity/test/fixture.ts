@@ -90,9 +90,9 @@ export function openFixture({
 
   /** One block. For each transaction, the result of its first slot. */
   function sendAll(plans, afterMs = 1) {
-    const transactions = plans.map(([{ account: sender }, operations]) => {
-      const nonce = nonces.get(sender) ?? 0;
-      nonces.set(sender, nonce + 1);
+    const transactions = plans.map(([{ account, signingKey: sender = account }, operations]) => {
+      const nonce = nonces.get(account) ?? 0;
+      nonces.set(account, nonce + 1);
       const payload = { chainId, sender, nonce, expiryHeight: ledger.height + 1, feeMax: 0n, operations };
       return ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
     });

@@ -3,6 +3,7 @@
 
 import { Buffer } from "node:buffer";
 import { ClientError } from "../../../client/modules/errors.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -36,6 +37,7 @@ export async function openStage(t, { version, people = 10 }) {
     events: [],
     operator: undefined,
     onRead: undefined,
+    onProve: undefined,
   };
   let [random, ended, stopping] = [createStream(1, "stage"), Promise.resolve(), new AbortController()];
   const { getRandomValues } = crypto;
@@ -50,6 +52,7 @@ export async function openStage(t, { version, people = 10 }) {
   const venue = walletOf(fixture.operator);
 
   async function prove(values) {
+    stage.onProve?.();
     const proof = stream.bytes(proofBytesOf(SHAPES.small));
     secrets.set(idOf(proof), values.secrets);
     return proof;
@@ -105,13 +108,14 @@ function clientOf(stage, person) {
   const { ledger } = fixture;
   const answer = (value) => ({ ok: true, value });
   const rpc = { account: async (key) => answer({ available: ledger.query("account", key).record?.available }) };
+  const keyOf = async (key) => answer(activeOf(ledger, { name: "rekey" }).tables.accounts.get(key));
   const client = {
     account: person.account,
     asset: async () => ({ asset: ASSET, symbol: "USD", decimals: 0 }),
     chain: async () => ({ chainId: ledger.chainId, genesis: { parameters: { feeAsset: 1 } } }),
     read: async (ask) =>
       (await ask(rpc, async () => answer({ configured: [], modules: ledger.modules.active.map(({ api }) => api) }))).value,
-    use: (api) => ({ validity: moduleOf(stage, api, person) }),
+    use: (api) => (api.name === "rekey" ? { rekey: { accounts: { get: keyOf } } } : { validity: moduleOf(stage, api, person) }),
     async send(operations) {
       const slots = operations.flatMap((each) => (each.api ? slotsOf(each.api, each.name, each.input) : [each]));
       const reason = fixture.sendSlots(person, slots, PARAMETERS.proofEveryMs);
@@ -126,7 +130,7 @@ function clientOf(stage, person) {
     stage.requests.push({ sender: person.account, body, response });
     return Response.json(response);
   }
-  return [client, { signer: { id: person.account, sign: person.sign }, options: { fetch } }];
+  return [client, { signer: { ...person, id: person.account }, options: { fetch } }];
 }
 
 function moduleOf(stage, api, person) {

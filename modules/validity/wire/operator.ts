@@ -44,7 +44,9 @@ export const REFUSALS = {
   wrongKey: "The operator finds no account with this view key.",
   exiting: "The account is leaving the rollup. Finish with: sealstone private exit",
   payeeUnknown: "A payee is leaving, or has not shown the operator its view key. Its owner does that with: sealstone private deposit 0",
-  badSheet: "The sheet is not signed, does not fit the rollup, or expires too soon. Check this machine's clock.",
+  badSheet:
+    "The sheet is not signed, does not fit the rollup, or expires too soon. Check this machine's clock. " +
+    "After a change of keys during a proof, leave with: sealstone private exit",
   conflict: "The sheet does not continue the account's sheets.",
   insufficientFunds: "The private balance does not cover this and the sheets that wait.",
   queueFull: `${PENDING_MAX} sheets of the account wait already. Try again when one is settled.`,

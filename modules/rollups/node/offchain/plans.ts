@@ -5,7 +5,7 @@ import { concatBytes } from "../../../../types/bytes.ts";
 import { countBytes, countIn, nonceOf } from "../../crypto/keys.ts";
 import type { Tree } from "../../crypto/tree.ts";
 import type { Checkpoint } from "../../replica/checkpoint.ts";
-import { type Entry, type Machine, type StepResult, step } from "../../replica/step.ts";
+import { type Entry, type Machine, type StepResult, step, type Verified } from "../../replica/step.ts";
 import { decodeBatch, encodeBatch } from "../../wire/batch_bytes.ts";
 import { type BatchData, callAt, declaredFuelOf, decodeCall, type InboxEntry } from "../../wire/entries.ts";
 import { CALL_BYTES } from "../../wire/terms.ts";
@@ -69,21 +69,22 @@ export class Plans {
   }
 
   /** Seals the last plan, and begins one with these entries. */
-  begin(timeMs: number, entries: { readonly inbox: readonly InboxEntry[]; readonly call?: Uint8Array | undefined }): Plan {
+  begin(timeMs: number, entries: { readonly inbox: readonly InboxEntry[]; readonly call?: Uint8Array | undefined } & Verified): Plan {
     const [{ inbox, call }, { batches: batch, taken: firstInbox, tree }, { open }] = [entries, this.head, this];
     if (open !== undefined) open.isSealed = true;
     const plan: Plan = { batch, firstInbox, timeMs, inbox, calls: [], results: [], fuel: 0, isSealed: false, logged: 0 };
-    for (const entry of call === undefined ? inbox : [...inbox, call]) this.add(plan, entry, tree);
+    for (const entry of call === undefined ? inbox : [...inbox, call])
+      this.add(plan, entry, { before: tree, verifiedKey: entries.verifiedKey });
     assert(plan.results.length > 0, "OR2: a batch has an entry");
     this.list.push(plan);
     return plan;
   }
 
-  /** `before` is the tree for a plan's first entry. A call must have a valid signature. */
-  add(plan: Plan, entry: Entry, before?: Tree): void {
+  /** `before` is the tree for a plan's first entry. */
+  add(plan: Plan, entry: Entry, { before, verifiedKey }: { readonly before?: Tree } & Verified = {}): void {
     const isCall = entry instanceof Uint8Array;
     const tree = plan.results.length === 0 ? before : plan.results.at(-1)?.tree;
-    plan.results.push(step(this.#machine, tree, entry, plan.timeMs, { isCallVerified: true }));
+    plan.results.push(step(this.#machine, tree, entry, plan.timeMs, { verifiedKey }));
     plan.fuel += isCall ? declaredFuelOf(entry) : entry.fuel;
     if (isCall) plan.calls.push(entry);
   }

@@ -3,9 +3,9 @@
 
 import { sha256 } from "../../../../crypto/hashes.ts";
 import { createRateLimiter, type RateLimiter } from "../../../../p2p/rate_limiter.ts";
-import { fromHex, toHex } from "../../../../types/bytes.ts";
+import { toHex } from "../../../../types/bytes.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
-import { nonceOf } from "../../crypto/keys.ts";
+import { nonceOf, signerOf } from "../../crypto/keys.ts";
 import { hasRoom, type StepResult } from "../../replica/step.ts";
 import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type RollupCall } from "../../wire/entries.ts";
 import { receiptSigningBytes } from "../../wire/receipts.ts";
@@ -188,8 +188,9 @@ export class Sequencer {
     // OR15: a first call that cannot use its nonce would stay valid, and could run later.
     if (this.#isFull(call.fuel) || (nonce === 0 && !hasRoom(machine, head.tree))) return refused("busy");
     // Before the sender's limit, which a forged call must not use up.
-    if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, bytes), call.signature)) return refused("badSignature");
-    return this.#takeShare(call) ? this.#plan(bytes) : refused("rateExceeded");
+    const key = signerOf(head.tree, call.sender);
+    if (!machine.verifyEd25519(key, callSigningBytes(machine, bytes), call.signature)) return refused("badSignature");
+    return this.#takeShare(call) ? this.#plan(bytes, key) : refused("rateExceeded");
   }
 
   get #view(): ChainView {
@@ -215,12 +216,13 @@ export class Sequencer {
     return limiter.take(fuel, nowMs);
   }
 
-  #plan(call: Uint8Array): Promised {
+  /** The inbox entries that come before the call may change its sender's key, so the step is told which key was verified (OR30). */
+  #plan(call: Uint8Array, verifiedKey?: Uint8Array): Promised {
     const plans = this.#plans;
     const fits = ({ calls, fuel }: Plan): boolean => calls.length < BATCH_ENTRIES_MAX && fuel + declaredFuelOf(call) <= this.#batchFuelMax;
     if (plans.open === undefined || !fits(plans.open)) this.#planInbox();
-    if (plans.open !== undefined && fits(plans.open)) plans.add(plans.open, call);
-    else this.#begin({ inbox: [], call });
+    if (plans.open !== undefined && fits(plans.open)) plans.add(plans.open, call, { verifiedKey });
+    else this.#begin({ inbox: [], call, verifiedKey });
     const plan = plans.open as Plan;
     return this.#promise(plan, plan.calls.length - 1);
   }

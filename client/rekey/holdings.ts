@@ -1,0 +1,109 @@
+/** AK14: what an account has in the modules that use its key outside transactions, and what that means for a change of keys. All is one
+ *  node's word. The functions throw ClientError. */
+
+import { hidden } from "../../modules/hidden/api.ts";
+import { rollups } from "../../modules/rollups/api.ts";
+import { validity, validityV1 } from "../../modules/validity/api.ts";
+import type { AccountId } from "../../types/ids.ts";
+import type { Client } from "../modules/client.ts";
+import { ClientError, orThrow } from "../modules/errors.ts";
+import type { ModuleOperation, ReadOptions } from "../modules/interface.ts";
+import { moduleVersion } from "../modules/versions.ts";
+import type { Signer } from "../signer.ts";
+import { hasPresentKeys, publicKeyOf, viewSignersOf } from "./present_key.ts";
+
+/** A hidden account, or one of private transfers. `signs`: its owner signs something for it outside transactions. */
+interface PrivateAccount {
+  readonly name: string;
+  readonly signs: boolean;
+}
+
+const READ = { what: "What the account has in other modules could not be read" } as const;
+const [PAGE, PAGES_MAX] = [100, 100];
+/** It bounds the fees that strangers can cause by creating rollups. */
+const ROLLUPS_MAX = 32;
+/** The least fuel, and a method that has no effects. */
+const EMPTY_CALL = { asset: 0, amount: 0n, fuel: 50_000, method: "describe", input: new Uint8Array(0) } as const;
+
+export const privateAccountsOf = async (client: Client, owner: AccountId, options: ReadOptions): Promise<readonly PrivateAccount[]> =>
+  (await Promise.all([hiddenAccountsOf(client, owner, options), transferAccountsOf(client, owner, options)])).flat();
+
+/** Throws with the reason "oldKeyNeeded" if the change would lock the owner out, or leave the old key in power. */
+export async function checkChange(
+  client: Client,
+  { from, to }: Readonly<Record<"from" | "to", Signer>>,
+  options: ReadOptions,
+): Promise<void> {
+  const owner = from.id as AccountId;
+  const accounts = await privateAccountsOf(client, owner, options);
+  const namesOf = (some: readonly PrivateAccount[]): readonly string[] => some.map(({ name }) => name);
+  if (!(await hasPresentKeys(client, options))) {
+    const used = (await rollupsOf(client, owner, options)).used.map((rollup) => `rollup ${rollup}`);
+    const exposed = [...namesOf(accounts.filter(({ signs }) => signs)), ...used];
+    const advice = "Take your money out of there first. A rollup stays in this list afterwards, so then change anyway.";
+    if (exposed.length > 0) throw refusal(`Below revision 3 the old key would go on signing in ${exposed.join(", ")}.`, advice);
+  }
+  const kept = viewSignersOf(to).map(publicKeyOf);
+  if (accounts.length > 0 && !viewSignersOf(from).every((signer) => kept.includes(publicKeyOf(signer)))) {
+    const advice = "Close those accounts first, or keep all earlier seeds behind the new recovery key: NEWSEED:ACCOUNT:OLDSEED.";
+    throw refusal(`The new key alone could not read your money in ${namesOf(accounts).join(", ")}.`, advice);
+  }
+}
+
+/** AK13: operations that give the account's present key to the rollups that it has used, and to the oldest others, where it may have been
+ *  paid. */
+export async function keyEntriesOf(client: Client & { readonly account: AccountId }, options: ReadOptions) {
+  const { used, oldest } = await rollupsOf(client, client.account, options);
+  const isTaken = oldest.length > 0 && (await hasPresentKeys(client, options));
+  const numbers = isTaken ? [...new Set([...used, ...oldest])].slice(0, ROLLUPS_MAX) : [];
+  const { send } = client.use(rollups).rollups.operations;
+  return { numbers, operations: numbers.map((rollup): ModuleOperation => send({ rollup, ...EMPTY_CALL })) };
+}
+
+const refusal = (why: string, advice: string): ClientError =>
+  new ClientError(`${why} ${advice}`, { type: "notSent", reason: "oldKeyNeeded", advice });
+
+async function hiddenAccountsOf(client: Client, owner: AccountId, options: ReadOptions): Promise<readonly PrivateAccount[]> {
+  if ((await moduleVersion(client, hidden, options)) === 0) return [];
+  const raw = client.use(hidden).hidden;
+  const found: PrivateAccount[] = [];
+  for (let page = 0; page < PAGES_MAX; page++) {
+    const pools = orThrow(await raw.poolsFrom({ from: page * PAGE + 1 }, options), READ).value?.pools ?? [];
+    for (const { pool, kind, isLive } of pools.filter(({ accounts }) => accounts > 0)) {
+      const { value } = orThrow(await raw.accounts.get({ pool, owner }, options), READ);
+      if (value !== undefined) found.push({ name: `hidden pool ${pool}`, signs: isLive && kind === "margin" });
+    }
+    if (pools.length < PAGE) break;
+  }
+  return found;
+}
+
+async function transferAccountsOf(client: Client, owner: AccountId, options: ReadOptions): Promise<readonly PrivateAccount[]> {
+  const version = await moduleVersion(client, validity, options);
+  if (version === 0) return [];
+  const raw = version === 1 ? client.use(validityV1).validity : client.use(validity).validity;
+  const found: PrivateAccount[] = [];
+  for (const { rollup } of orThrow(await raw.status({}, options), READ).value?.rollups ?? []) {
+    const { value } = orThrow(await raw.owners.get({ rollup, owner }, options), READ);
+    if (value !== undefined) found.push({ name: `private rollup ${rollup}`, signs: true });
+  }
+  return found;
+}
+
+/** `used` has the rollups of the account's inbox entries, the newest first. If the node has no events, any rollup may have been used. */
+async function rollupsOf(client: Client, sender: AccountId, options: ReadOptions) {
+  if ((await moduleVersion(client, rollups, options)) === 0) return { used: [], oldest: [] };
+  const raw = client.use(rollups).rollups;
+  const count = orThrow(await raw.status({}, options), READ).value?.rollups ?? 0;
+  const oldest = Array.from({ length: Math.min(count, ROLLUPS_MAX) }, (_, at) => at + 1);
+  const used = new Set<number>();
+  let before: string | undefined;
+  for (let page = 0; page < PAGES_MAX && used.size < count; page++) {
+    const read = await raw.events.queued({ where: { sender }, count: PAGE, before }, options);
+    if (!read.ok) return { used: [...new Set([...used, ...oldest])], oldest };
+    for (const { fields } of read.value.events) used.add(fields.rollup);
+    before = read.value.next;
+    if (before === undefined) break;
+  }
+  return { used: [...used], oldest };
+}
