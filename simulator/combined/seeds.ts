@@ -36,6 +36,9 @@ const KINDS: readonly Kind[] = [
   { chance: 0.25, always: ["shards", "venue"], never: ["guards", "settlement", "bridges"], blockMs: 150 },
 ];
 
+/** By covering seed, the modules that it runs in an earlier version, because their latest one refuses some operations. */
+const EARLIER_VERSIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = { 3: { custody: 2 } };
+
 const RUN_MS = 12_000;
 /** Scenarios have keys of their own for the first two, and the third is for tests. */
 const NOT_SAMPLED: readonly string[] = [revisionModule.name, fastFinality.name, lockers1.name];
@@ -55,7 +58,8 @@ export interface SeedOptions {
 export function expandCombinedSeed(seed: number, { modules, hasConsensus, revision }: SeedOptions): Scenario {
   const stream = createStream(seed, "expand/combined");
   const kind = KINDS[seed % KINDS.length] as Kind;
-  const names = sampleNames(stream, kind, modules);
+  const versions = EARLIER_VERSIONS[seed] ?? {};
+  const names = sampleNames(stream, { ...kind, always: [...(kind.always ?? []), ...Object.keys(versions)] }, modules);
   const admission = kind.admission ?? stream.pick(["votes", "bonds", undefined, undefined]);
   const isAll = kind.chance === 1;
   const hasBridge = names.includes("bridges");
@@ -70,7 +74,11 @@ export function expandCombinedSeed(seed: number, { modules, hasConsensus, revisi
     ...((names.includes("hidden") || stream.chance(0.5)) && { sealing: { perSecond: 2, mix: { valid: 3, failing: 1 } } }),
     ...((kind.admission !== undefined || stream.chance(0.5)) && { builders: [{ bundlesPerSecond: 3 }] }),
     markets: { perSecond: 10 },
-    modules: { perSecond: 10, isCombined: true, genesis: names.map((name) => ({ name })) },
+    modules: {
+      perSecond: 10,
+      isCombined: true,
+      genesis: names.map((name) => ({ name, ...(name in versions && { version: versions[name] }) })),
+    },
     workload: { clients: 1, perSecond: 4, mix: { transfer: 2, linked: 1, pend: 2, invalid: 1 } },
     faults: [{ type: "kill", validator: stream.below(4), at: stream.between(1_000, RUN_MS - 2_000), for: 500 }],
     phases: { faultsMs: RUN_MS },

@@ -282,8 +282,9 @@ export class CustodyFixture {
     return amount;
   }
 
-  /** CU14, and CU16's rule that no withdrawal is both paid and refunded, which would break it. Throws unless it holds. */
-  check(): void {
+  /** CU14, and CU16's rule that no withdrawal is both paid and refunded, which would break it. Throws unless it holds.
+   *  Version 3 may lack `deficit`, which is 0 whenever a record has just become payable (CU100). */
+  check(deficit = this.version < 3 ? 0n : uncoveredOf(this.state)): void {
     if (this.hasDiverged || this.state.isUnderRepair) return;
     const { count, deposited, paid, supply, waiting, unpaid } = this.state;
     const { log, balance } = this.contract;
@@ -293,7 +294,6 @@ export class CustodyFixture {
       .filter(({ kind, amount, subject }) => amount < 2n ** 96n && !(kind === "payment" && /^0{24}/.test(subject)));
     assert(deposited === sumOf(applied, "deposit") && paid === sumOf(applied, "payment"), "CU3: each entry is applied once");
     const held = log.slice(count).reduce((rest, entry) => rest - netOf(entry), balance);
-    const deficit = this.version < 3 ? 0n : uncoveredOf(this.state);
     assert(held + deficit >= supply + waiting + unpaid, `CU14: the contract's ${held} cover ${supply} + ${waiting} + ${unpaid}`);
   }
 

@@ -44,8 +44,11 @@ export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string
   // No reorganisation reverts this one, so the venue can always pay for a plan.
   fixture.deposit(VENUE, 1_000n * DOLLAR);
   for (let step = 0; step < steps; step++) {
-    run[stream.pick(drawn)]();
+    const open = new Set(fixture.open.map(({ id }) => id));
+    const name = stream.pick(drawn);
+    run[name]();
     fixture.check();
+    if ((name === "withdraw" || name === "takeOver") && fixture.open.some(({ id }) => !open.has(id))) fixture.check(0n);
     if (fixture.hasDiverged) seen.add("diverged");
     if (2 * step > steps && stream.chance(0.02)) run.raise();
   }

@@ -1,6 +1,7 @@
-/** CM6: a witness stops and resumes credits, and the debtor of the workload's repair repays. */
+/** CM6: a witness stops and resumes credits, and the workload's debt is repaid or its withheld deposit reimbursed. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -10,7 +11,7 @@ import { ASSET, castOf, DEBT } from "./workload.ts";
 
 export const scripts = (context: ScriptContext): readonly Script[] => [stopBriefly(context), repay(context)];
 
-const untilOpen = () => waitFor((ledger) => stateOf(ledger)?.version === custody.version && stateOf(ledger)?.isUnderRepair === false);
+const untilOpen = () => waitFor((ledger) => (stateOf(ledger)?.version ?? 0) > 1 && stateOf(ledger)?.isUnderRepair === false);
 
 function* stopBriefly(context: ScriptContext): Script {
   const { witnesses, liar } = castOf(context);
@@ -30,5 +31,6 @@ function* repay(context: ScriptContext): Script {
   );
   yield send(payer, operation("transfer", { ...key, amount: DEBT }), slotsOf(custody, "cover", { amount: 1n }));
   if (stateOf(context.ledger())?.owed === DEBT) yield send(debtor, slotsOf(custody, "repay", {}));
+  for (const { entry } of rowsOf(context.ledger(), custody, "withheld")) yield send(payer, slotsOf(custody, "reimburse", { entry }));
   yield send(venue, slotsOf(custody, "reclaim", {}));
 }

@@ -3,7 +3,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
@@ -11,18 +11,19 @@ import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workloa
 import { operation } from "../../../simulator/workload/sending.ts";
 import { Height, ZERO_HASH } from "../../../types/ids.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
-import { custody } from "../api.ts";
+import { type CustodyState, custody } from "../api.ts";
 import { firstLogHashOf, linkSteps } from "../crypto/hashes.ts";
 import type { CustodySettings } from "../wire/parameters.ts";
 import { addressBytesOf, type EvmAddress, quorumOf, type Witness } from "../wire/terms.ts";
 import { approvalSequenceOf } from "../wire/votes.ts";
-import { ContractModel, sumOf } from "./contract.ts";
+import { ContractModel, signatureOf, sumOf } from "./contract.ts";
 import { messageOf, openOf, stateOf, voidsOf } from "./reads.ts";
 import { type Message, reportOf, signaturesOf, voidSignaturesOf } from "./witness.ts";
 
 /** No other client registers it. */
 export const ASSET = 0xc0_57_0d;
-/** The module begins with a repair, whose list charges this to an account without money. */
+/** The module begins with a repair. In version 2, its list charges this to an account without money. In version 3, forged payments
+ *  exceed the limit by this. */
 export const DEBT = 9n;
 const DOLLAR = 1_000_000n;
 const PAUSE_US_MAX = 400_000;
@@ -45,7 +46,9 @@ export function settingsOf(keys: WorkloadKeys): CustodySettings {
   const { witnesses, venue } = castOf(keys);
   const terms = { withdrawalFee: DOLLAR, feeAccount: venue.account, withdrawalMax: 1_000n * DOLLAR };
   const deployment = { evmChainId: 31_337, contract: addressOf(venue) };
-  const repair = { number: 1, count: 0, logHash: firstLogHashOf(deployment) };
+  // CU105: a raise to version 3 that met the repair would be dropped.
+  const isRaised = choicesOf(keys.scenario.modules).some(({ name, version }) => name === custody.name && version === custody.version);
+  const repair = isRaised ? undefined : { number: 1, count: 0, logHash: firstLogHashOf(deployment) };
   return { asset: ASSET, decimals: 6, ...deployment, ...terms, repair, witnesses: witnesses.map(witnessOf) };
 }
 
@@ -87,9 +90,30 @@ class Participants {
 
   /** A chain that begins in version 1 has the first contract. */
   #contractOf(ledger: Ledger): ContractModel {
-    const version = stateOf(ledger)?.version === 1 ? 1 : 2;
-    this.#deployed ??= new ContractModel(settingsOf(this.#context), castOf(this.#context).witnesses.map(addressOf), { version });
+    if (this.#deployed !== undefined) return this.#deployed;
+    const { version } = stateOf(ledger) ?? {};
+    const witnesses = castOf(this.#context).witnesses.map(addressOf);
+    this.#deployed = new ContractModel(settingsOf(this.#context), witnesses, { version: version === 1 ? 1 : 2 });
+    if (version === custody.version) this.#steal(this.#deployed);
     return this.#deployed;
+  }
+
+  /** CU101: a part of the deposit after the theft is withheld. The venue then covers all that was stolen. */
+  #steal(contract: ContractModel): void {
+    const { customers, debtor } = castOf(this.#context);
+    const { withdrawalMax, witnesses } = settingsOf(this.#context);
+    contract.deposit(debtor.account, 2n * withdrawalMax);
+    for (const [index, amount] of [withdrawalMax, DEBT].entries()) {
+      const record = { id: `${index + 1}`.repeat(64), to: addressOf(debtor), amount, count: 0, logHash: contract.hashes[0] as string };
+      contract.request(
+        record,
+        witnesses.map(({ address }) => signatureOf(address, record)),
+      );
+      contract.pay(record.id);
+    }
+    for (const { account } of customers) contract.deposit(account, 5n * DOLLAR);
+    contract.cover(withdrawalMax + DEBT);
+    contract.finalize();
   }
 
   #repeat(act: (ledger: Ledger, atUs: number) => void): void {
@@ -115,9 +139,12 @@ class Participants {
       const signatures = record.signatures.map(({ signature }) => signature);
       contract.request(messageOf(record), signatures);
     }
-    const { count = 0, logHash, supply = 0n, waiting = 0n, unpaid = 0n } = stateOf(ledger) ?? {};
+    const state = stateOf(ledger) as CustodyState;
+    const { count, logHash, supply, waiting, unpaid } = state;
     const applied = contract.log.slice(0, count);
-    const isCovered = sumOf(applied, "deposit") - sumOf(applied, "payment") >= supply + waiting + unpaid;
+    const booked = sumOf(applied, "deposit") + sumOf(applied, "cover") - sumOf(applied, "payment");
+    // Only the theft leaves a deficit, and its cover ends that.
+    const isCovered = booked + (state.covered === 0n ? state.unmatched : 0n) >= supply + waiting + unpaid;
     if (this.violations.length === 0 && (contract.hashes[count] !== logHash || !isCovered))
       this.violations.push(`a contract that backs custody's books at entry ${count} (CU14)`);
   }

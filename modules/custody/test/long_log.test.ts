@@ -64,3 +64,15 @@ t.test("CU13: no list is drafted over a false payment or cover that was too old 
     t.throws(() => fixture.draft({ before }), /too old to undo/, kind);
   }
 });
+
+t.test("CU103: version 3 drops a repair that cannot undo every entry, and takes the deepest one that can", async (t) => {
+  const fixture = fundedFixture({ settings: { witnesses: [W1] }, isModelled: false });
+  const { chain, contract } = fixture;
+  const entry = { kind: "return", subject: ANN, amount: 0n, address: ZERO_ADDRESS };
+  const hashes = [...contract.hashes, ...logHashesOf(contract.hashes[2], [entry])];
+  chain.timeMs += ENTRY_KEPT_MS_MIN;
+  t.equal(flood(fixture, entry, ENTRIES_KEPT + 2), "ok");
+  const repairTo = (count) => fixture.plan({ repair: { number: 1, count, logHash: hashes[count] } });
+  for (const count of [0, 2]) t.match(repairTo(count), /no longer kept.*wind the venue down/);
+  t.same([repairTo(3), fixture.state.count], [undefined, 3]);
+});

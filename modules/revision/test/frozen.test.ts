@@ -9,6 +9,7 @@ import { MODULES } from "../../../test/support/modules.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { declaredWeightsOf } from "../../../types/fees/gas.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
+import { declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { rowRuleOf } from "../../../types/modules/rows.ts";
 import { CHANGES, changesOf, LATEST_REVISION, openAt } from "../../../types/revisions.ts";
 import { t as field } from "../../../types/schema/index.ts";
@@ -223,6 +224,8 @@ t.test("RV5: every released declaration is still there, with its hash", async (t
 function costsHashOf(api) {
   const rows = Object.values(api.tables).map((table) => rowRuleOf(api, table) ?? null);
   const costs = [declaredWeightsOf([api]), rows, api.costs.hookWork ?? null, api.costs.hasCache];
+  const { furtherTables } = declarationToJson(api);
+  if (furtherTables !== undefined) costs.push(furtherTables);
   return toHex(sha256(new TextEncoder().encode(JSON.stringify(costs)))).slice(0, 16);
 }
 

@@ -104,7 +104,8 @@ tap.test("defineModule: each mistake is named with its place and a remedy", asyn
     [{ tables: { a: { key: {}, value: {}, orderd: true } } }, /^tables\.a\.orderd: unknown key \(did you mean "ordered"\?\)$/],
     [{ tables: { a: { key: {}, value: {}, depth: 64 } } }, /^tables\.a\.depth: expected a whole number/],
     [{ tables: { a: { key: { b: t.u8 }, value: { b: t.u8 } } } }, /^tables\.a\.value\.b: has the same name as tables\.a\.key\.b/],
-    [{ tables: many(15, { key: {}, value: {} }) }, /^tables: has 15 entries, and at most 14 are allowed/],
+    [{ tables: many(30, { key: {}, value: {} }) }, /^tables: has 30 entries, and at most 29 are allowed/],
+    [{ tables: { ...many(14, { key: {}, value: {} }), last: { key: {}, value: {}, depth: 25 } } }, /^tables\.last\.depth: .* to 24$/],
     [{ errors: many(129, "Advice.") }, /^errors: has 129 entries, and at most 128 are allowed/],
     [{ errors: { ok: "Advice." } }, /^errors\.ok: .* choose another name$/],
     [{ errors: { a: 3 } }, /^errors\.a: expected a text/],
@@ -117,7 +118,7 @@ tap.test("defineModule: each mistake is named with its place and a remedy", asyn
     test.equal(mistakes.length, 1, `${expected}: ${mistakes}`);
     test.match(mistakes[0], expected);
   }
-  test.same(mistakesOf({ tables: many(14, { key: {}, value: {} }), errors: many(128, "Advice.") }), [], "at the limits");
+  test.same(mistakesOf({ tables: many(29, { key: {}, value: {} }), errors: many(128, "Advice.") }), [], "at the limits");
   test.throws(() => defineModule({ ...LENDING, id: 0, version: 0 }), /of "lending" has 2 mistakes:\n {2}- id: .*\n {2}- version: /);
   test.throws(() => defineModule(undefined), /expected an object/);
 });

@@ -1,0 +1,66 @@
+/** Custody's version 3 after release 0.5.0: that release's chains are raised to it, and that release's client still reads it. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import t from "tap";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { custody } from "../../modules/custody/api.ts";
+import { CustodyChain, DOLLAR } from "../../modules/custody/sim/chain.ts";
+import { VENUE } from "../../modules/custody/sim/fixture.ts";
+import { stateOf } from "../../modules/custody/sim/reads.ts";
+import { fundedFixture } from "../../modules/custody/test/support.ts";
+import { activeOf } from "../../simulator/modules/reading.ts";
+import { fromHex } from "../../types/bytes.ts";
+import { genesisCodec } from "../../types/genesis.ts";
+import { declarationToJson } from "../../types/modules/declaration_json.ts";
+import { unpack } from "./archive.ts";
+import { openLedger, parseChain, replay } from "./ledger_chains.ts";
+import { checkOut, skipWithout, temporaryDirectory } from "./releases.ts";
+
+t.setTimeout(600_000);
+
+/** Raises a copy of the ledger. The recorded chains have the validator of custody's fixture. */
+function raise(recorded, ledger, timeMs) {
+  const copy = openLedger(recorded);
+  copy.restore(ledger.snapshot());
+  const chain = Object.assign(new CustodyChain({ modules: [], isModelled: false }), { ledger: copy, timeMs });
+  const dropped = chain.upgrade(VENUE, [plannedModuleOf(custody, activeOf(ledger, custody).parameters)]);
+  return { dropped, state: stateOf(copy) };
+}
+
+t.test("CU105: recorded chains of release 0.5.0 keep their books in a raise, which is dropped during their repairs", async (t) => {
+  const directory = temporaryDirectory(t);
+  unpack("ledgers_cddae7d0.tar.br", directory);
+  const outcomes = new Set();
+  for (const name of readdirSync(directory).sort()) {
+    const recorded = parseChain(readFileSync(join(directory, name), "utf8"));
+    if (genesisCodec.decode(fromHex(recorded.genesis)).value.name !== "sealstone-custody-chain") continue;
+    const ledger = openLedger(recorded);
+    let wasUnderRepair = false;
+    for (const { block } of replay(recorded, ledger)) {
+      const before = stateOf(ledger);
+      if (before?.version !== 2 || before.isUnderRepair === wasUnderRepair) continue;
+      wasUnderRepair = before.isUnderRepair;
+      const { dropped, state } = raise(recorded, ledger, block.timeMs);
+      outcomes.add(dropped === undefined);
+      if (wasUnderRepair) t.match([dropped, state.version], [/under repair/, 2], name);
+      else t.strictSame(state, { ...before, version: 3, isRestricted: false, timeMs: state.timeMs }, name);
+    }
+  }
+  t.equal(outcomes.size, 2, "both cases occur");
+});
+
+t.test("MK15: release 0.5.0 reads the declaration of version 3, and verifies its proofs", { skip: skipWithout("7a88b491") }, async (t) => {
+  const directory = checkOut(t, "7a88b491", ["package.json", "crypto", "types", "modules/custody/api.ts", "modules/custody/wire"]);
+  const load = (path) => import(pathToFileURL(join(directory, path)).href);
+  const { declarationFromJson } = await load("types/modules/declaration_json.ts");
+  const { verifyTableProof } = await load("crypto/table_proof.ts");
+  const { custody: api } = await load("modules/custody/api.ts");
+  const { api: later } = declarationFromJson(JSON.parse(JSON.stringify(declarationToJson(custody))));
+  const { ledger } = fundedFixture({ isModelled: false }).chain;
+  const { root, modules } = ledger.query("frozenState");
+  const { proof } = modules.prove("custody", "log", {});
+  const verdict = verifyTableProof({ root, api, table: api.tables.log, key: {}, proof, later });
+  t.hasStrict(verdict, { ok: true, value: { count: 2, deposited: 200n * DOLLAR } });
+});
