@@ -1,5 +1,5 @@
 /** Implements `issuing` of a module's context: its own asset (MK29), accounts that are opened from their first payment (MK63), and
- *  what it needs to take false money back (MK79). */
+ *  what its version 2 needs to take false money back (MK79). */
 
 import { assert } from "../../types/assert.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";

@@ -1,5 +1,5 @@
-/** CU6: a record has the log as it is at the end of its block. A repair compares with the state before the block of the false entry, so
- *  the contract must pay no withdrawal of that block. */
+/** CU6: a record has the log as it is at the end of its block. A wind-down starts from the state before the block of the false entry,
+ *  so the contract must pay no withdrawal of that block. */
 
 import { withdrawalIdOf } from "../crypto/hashes.ts";
 import type { LogHead } from "../wire/log.ts";

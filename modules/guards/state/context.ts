@@ -11,7 +11,7 @@ import type { KeyPins } from "./key_pins.ts";
 export type Given = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
 export type GuardsContext = Given & {
   readonly keyPins: KeyPins;
-  /** MK79: true only while a repair runs an operation as a debtor. */
+  /** MK79: true only while a repair of custody's version 2 runs an operation as a debtor. */
   isCollecting: boolean;
 };
 

@@ -1,4 +1,4 @@
-/** MK79: a repair of custody takes false money out of an insurance fund. */
+/** MK79: a repair of custody's version 2 takes false money out of an insurance fund. */
 
 import type { InsuranceFunds } from "../../../ledger/modules/issuing.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";

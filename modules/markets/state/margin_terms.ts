@@ -1,5 +1,4 @@
-/** X420, X423: which contracts may share an account. The markets only keep these terms for the module that clears the contracts, which
- *  has all the 14 tables that a module can have. */
+/** X420, X423: which contracts may share an account. The markets only keep these terms for the module that clears the contracts. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { MarginTerms } from "./margin_terms_service.ts";
