@@ -10,7 +10,7 @@ const given = process.argv.slice(2).map(Number).filter(Number.isInteger);
 
 t.test("CU14: under reorganisations, lying providers and repairs, the contract covers the books at every step", async (t) => {
   const seen = new Set<string>();
-  for (const seed of given.length > 0 ? given : [1, 3, 4, 15, 17]) {
+  for (const seed of given.length > 0 ? given : [1, 3, 9, 15, 17]) {
     t.doesNotThrow(() => {
       for (const name of runSeed(seed)) seen.add(name);
     }, `seed ${seed}`);
