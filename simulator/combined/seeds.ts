@@ -37,7 +37,7 @@ const KINDS: readonly Kind[] = [
 ];
 
 /** By covering seed, the modules that it runs in an earlier version, because their latest one refuses some operations. */
-const EARLIER_VERSIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = { 3: { custody: 2 } };
+const EARLIER_VERSIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = { 2: { custody: 2 } };
 
 const RUN_MS = 12_000;
 /** Scenarios have keys of their own for the first two, and the third is for tests. */
