@@ -44,7 +44,7 @@ const MIB = 2 ** 20;
 const SAMPLED_MAX = 8_192;
 
 async function benchRent({ accounts }: { readonly accounts: number }): Promise<RentBenchReport> {
-  const chain = new RentChain({ balances: [], rent: { rentPerDay: 1, dayMs: DAY_MS }, hasher: await loadHasher() });
+  const chain = new RentChain({ revision: 0, balances: [], rent: { rentPerDay: 1, dayMs: DAY_MS }, hasher: await loadHasher() });
   const keyOf = (index: number) => ({ account: idOf(`account ${index}`), asset: FEE_ASSET });
   const keys = Array.from({ length: accounts }, (_, index) => keyOf(index));
   const slot = (kind: number, key: (typeof keys)[0], amount = 0n): Operation => ({

@@ -73,7 +73,7 @@ t.test("catalog: prices and sizes keep their decimals, and a tick without an exa
 
 t.test("X11, X27: previewOrder refuses, reserves and charges what the ledger does, in every fee tier that is reached", async (t) => {
   const [market] = catalogWith(["ETH", "USD"], {}).markets;
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   const seen = new Set<string>();
   const drawn = fc.tuple(
     fc.integer({ min: 1, max: 5_000 }),

@@ -95,7 +95,7 @@ const LANE: readonly SealedPlan[] = [
 ];
 
 export function ledgerGolden(): LedgerGolden {
-  const fixture = new LedgerFixture({ limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({ revision: 0, limits: LEDGER_LIMITS });
   const genesisRoot = fixture.ledger.root;
   const blocks = SCRIPT.map(([afterMs, transactions]): GoldenBlock => {
     const { receipts, stateRoot } = fixture.run(
@@ -129,7 +129,7 @@ export function ledgerGolden(): LedgerGolden {
 
 /** Registration, a block that Bob built and whose bundle failed, unbonding, and the bond back when its heights have passed. */
 function builtGolden(): LedgerGolden["built"] {
-  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({ revision: 0, genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
   const genesisRoot = fixture.ledger.root;
   const register = operation("builderRegister", { account: CAROL, amount: 5_000n, asset: 0xc0a80001, index: 8_080 });
   const open = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
@@ -146,7 +146,7 @@ function builtGolden(): LedgerGolden["built"] {
 }
 
 function bundledGolden(): LedgerGolden["bundled"] {
-  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({ revision: 0, genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
   const register = operation("builderRegister", { account: CAROL, amount: 5_000n });
   fixture.run([fixture.payload(BOB, [register, operation("openAccount", { asset: FEE_ASSET, account: CAROL })])]);
   const groups = [

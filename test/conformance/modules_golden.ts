@@ -10,7 +10,7 @@ const bytesOfSlots = (slots: readonly Operation[]): Uint8Array[] => slots.map((s
 
 /** A plan is accepted at height 1 and applied at height 3, and the module runs at heights 4 and 5. */
 export function modulesGolden() {
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   const blocks = [
     planOperations(fixture.sign(fixture.plan([PLANNED_NOTES]))),
     write(1),

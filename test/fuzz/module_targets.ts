@@ -26,7 +26,7 @@ import { binaryTarget, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
 
 export function moduleTargets(): readonly Target[] {
-  const fixture = ModuleFixture.withNotes();
+  const fixture = ModuleFixture.withNotes({}, 0);
   fixture.send([...[30, 10, 20, 40].flatMap((number) => write(number)), ...erase(20), ...erase(40)]);
   const snapshot = fixture.ledger.snapshot();
   const records = [

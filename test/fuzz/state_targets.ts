@@ -29,7 +29,7 @@ export function stateTargets(): readonly Target[] {
 }
 
 function ledgerTargets(): readonly Target[] {
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   const events = [
     fixture.mustRun({ open: [[ALICE, rests(1, "sell", 10_000, 500), rests(2, "sell", 10_001, 500)]] }),
     fixture.mustRun({ open: [[BOB, takes(1, "buy", 10_000, 200)]] }),

@@ -33,7 +33,7 @@ import { WIRE_TYPES, type WireType } from "../support/wire_types.ts";
 import { binaryTarget, type Check, roundTrip, type Target } from "./target.ts";
 
 export function wireTargets(): readonly Target[] {
-  const { ledger } = new LedgerFixture();
+  const { ledger } = new LedgerFixture({ revision: 0 });
   const proofs = [ALICE, CAROL].map((account) => ledger.query("accountProof", { account, asset: FEE_ASSET }).proof);
   const responses = samples.syncResponses.map((response) => syncResponseCodec.encode(response));
   const inPlace = roundTrip(acceptedBy(decodeResponseInPlace), (response) => concatBytes(encodeResponseInPlace(response)));

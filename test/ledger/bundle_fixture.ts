@@ -42,11 +42,16 @@ export const builtBy = (builder: AccountId, fields: Partial<BuiltBlock> = {}): B
 
 /** Bob is a builder whose fees go to `recipient`; Carol's account is open, Erin's is not. Under rules 2 accounts and assets cost a deposit. */
 export function bundleFixture(
-  options: { readonly recipient?: AccountId; readonly limits?: Partial<typeof TEST_LIMITS>; readonly rules?: ProtocolRules } = {},
+  options: {
+    readonly recipient?: AccountId;
+    readonly limits?: Partial<typeof TEST_LIMITS>;
+    readonly rules?: ProtocolRules;
+    readonly revision?: number;
+  } = {},
 ): LedgerFixture {
   const limits = { ...TEST_LIMITS, accountsMax: 12, ...options.limits };
   const storage = options.rules === 2 ? ({ rules: 2, accountDeposit: 30n, assetDeposit: 400n, feeBurnPercent: 40 } as const) : {};
-  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n, ...storage }), limits });
+  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n, ...storage }), revision: options.revision, limits });
   fixture.run([fixture.payload(BOB, [register({ account: options.recipient ?? CAROL }), openAccount(CAROL)])]);
   return fixture;
 }

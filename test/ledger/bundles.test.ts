@@ -31,7 +31,7 @@ const linked = { flags: 1 };
 t.test(
   "L21: a group: runs behind the sealed lane and before the unencrypted part, in order, its fees to the builder's recipient",
   async (t) => {
-    const fixture = bundleFixture();
+    const fixture = bundleFixture({ revision: 0 });
     const [fees, carol] = [FEE_ACCOUNT, CAROL].map((id) => available(fixture.ledger, id)) as [bigint, bigint];
     const lane = [fixture.sealed({ sender: ALICE, content: [transfer(VALIDATOR_ACCOUNT, 100n)], fee: 50 })];
     // The validator can pay only with what the lane brought, and the unencrypted part only spends what the bundle left.
@@ -56,8 +56,8 @@ t.test(
 );
 
 t.test("L21: a group that fails: leaves no fee, nonce, record or receipt, and says which transaction failed first and why", async (t) => {
-  const fixture = bundleFixture();
-  const twin = bundleFixture();
+  const fixture = bundleFixture({ revision: 0 });
+  const twin = bundleFixture({ revision: 0 });
   const broke = [fixture.payload(ALICE, [transfer(BOB, 5n)]), fixture.payload(ISSUER, [transfer(BOB, 1n)])];
   const failing = [
     // The first use of a nonce makes a sender's record.
@@ -84,7 +84,7 @@ t.test("L21: a group that fails: leaves no fee, nonce, record or receipt, and sa
 });
 
 t.test("L6 L21: a linked chain that fails inside a group: is taken back first, then what stood before it in the group", async (t) => {
-  const fixture = bundleFixture();
+  const fixture = bundleFixture({ revision: 0 });
   const before = fixture.ledger.snapshot();
   const pend = operation("pend", { asset: FEE_ASSET, account: BOB, amount: 30n, reference: 25 });
   const chain = [transfer(BOB, 3n, linked), { ...pend, ...linked }, openAccount(CAROL)];
@@ -266,7 +266,7 @@ for (const rules of [1, 2] as const) {
     async (t) => {
       Object.assign(tally, { included: 0, failed: 0, changes: 0, shares: 0 });
       const property = fc.property(fc.array(blockPlan, { minLength: 1, maxLength: 5 }), (plans) => {
-        const fixture = bundleFixture({ rules });
+        const fixture = bundleFixture({ revision: 0, rules });
         for (const plan of plans) runPlan(fixture, plan);
         // What a queue of expiries kept wrongly would show only now.
         for (const afterMs of [1_000, 0, 0]) {

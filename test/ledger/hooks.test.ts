@@ -15,7 +15,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
 import { ALICE, BOB, GENESIS_TIME_MS, LedgerFixture, operation, testGenesis, transfer } from "./ledger_fixture.ts";
 
-const fixture = new LedgerFixture();
+const fixture = new LedgerFixture({ revision: 0 });
 const { genesis, chainId } = fixture;
 const slotOf = (kind: number): Operation => ({ ...operation("transfer"), kind });
 

@@ -1,6 +1,7 @@
 /** What ledger tests share: a small genesis, named accounts, and a ledger driven block by block beside its model. */
 
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
 import { strictAudit } from "../../ledger/modules/ledger_audit.ts";
@@ -20,6 +21,7 @@ import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis, GenesisAsset, GenesisBalance } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { buildEnvelope, encodeContent } from "../../types/sealing/envelope.ts";
 import { type KeyId, type OpenResult, SEALING_SIZES, SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import {
@@ -188,8 +190,12 @@ export class LedgerFixture {
   readonly limits: ChainLimits;
   readonly #nonces = new Map<string, number>();
 
-  constructor(options: { readonly genesis?: Genesis; readonly limits?: LedgerLimits; readonly hasher?: PairHasher } = {}) {
-    this.genesis = options.genesis ?? testGenesis();
+  /** The chain has the latest revision, unless `revision` or the plan of the genesis names another. The model gets no hashes
+   *  for the receipt history that a plan brings, so a test that compares state roots with it needs revision 0. */
+  constructor(
+    options: { readonly genesis?: Genesis; readonly revision?: number; readonly limits?: LedgerLimits; readonly hasher?: PairHasher } = {},
+  ) {
+    this.genesis = withRevision(options.genesis ?? testGenesis(), options.revision ?? LATEST_REVISION);
     this.limits = { ...FULL_LIMITS, ...(options.limits ?? TEST_LIMITS) };
     this.chainId = chainIdOf(this.genesis);
     this.ledger = createLedgerWithLimits(

@@ -11,6 +11,7 @@ import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
+import { REVISIONS } from "../../types/revisions.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../support/codes.ts";
@@ -142,7 +143,7 @@ function payloadOf(
 }
 
 function disagreement(fixture: LedgerFixture): string | undefined {
-  if (fixture.ledger.root !== fixture.model.root()) return "root";
+  if (fixture.ledger.modules.revision === 0 && fixture.ledger.root !== fixture.model.root()) return "root";
   if (fixture.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
   for (const id of [...people, FEE_ACCOUNT, ZERO_ACCOUNT]) {
     for (const number of [FEE_ASSET, 9, 0, 1, 2 ** 32 - 1]) {
@@ -170,11 +171,11 @@ const CHAINS = {
 
 for (const [name, genesis] of Object.entries(CHAINS)) {
   t.test(
-    `L1 L5 L9 L23 L24: createLedger, random blocks of ${name}: results, balances, proofs and roots equal the model's, and money is conserved`,
+    `L1 L5 L9 L23 L24: createLedger, random blocks of ${name}: results, balances and proofs equal the model's at every revision, as do roots at 0, and money is conserved`,
     async (t) => {
       const seen = new Set<number>();
-      const property = fc.property(blocks, (plannedBlocks) => {
-        const fixture = new LedgerFixture({ genesis });
+      const property = fc.property(blocks, fc.constantFrom(0, ...REVISIONS), (plannedBlocks, revision) => {
+        const fixture = new LedgerFixture({ revision, genesis });
         for (const { afterMs, plans } of plannedBlocks) {
           const payloads = plans.map((each) => payloadOf(fixture, each));
           const { receipts, expected } = fixture.run([...payloads, ...payloads.slice(0, 1)], afterMs);
@@ -199,7 +200,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
 
   t.test(`L12 L13: restore, random blocks of ${name} before and after: same root, and the same blocks keep both equal`, async (t) => {
     const property = fc.property(blocks, blocks, (first, second) => {
-      const fixture = new LedgerFixture({ genesis });
+      const fixture = new LedgerFixture({ revision: 0, genesis });
       for (const { afterMs, plans } of first)
         fixture.run(
           plans.map((each) => payloadOf(fixture, each)),

@@ -185,7 +185,7 @@ for (const row of OPERATION_ROWS) {
     const deposits =
       row.takesDeposits === true ? ({ rules: 2, accountDeposit: ACCOUNT_DEPOSIT, assetDeposit: ASSET_DEPOSIT } as const) : {};
     const genesis = testGenesis({ builderBondMin: row.takesBuilders === true ? 1_000n : 0n, ...deposits });
-    const fixture = new LedgerFixture({ genesis, limits: { ...TEST_LIMITS, accountsMax: 20, ...row.limits } });
+    const fixture = new LedgerFixture({ revision: 0, genesis, limits: { ...TEST_LIMITS, accountsMax: 20, ...row.limits } });
     for (const [sender, operations] of row.before ?? []) {
       const { receipts } = fixture.run([fixture.payload(sender, operations)], 0);
       t.equal(receipts[0]?.code, 0, "the set-up succeeds");
@@ -257,7 +257,8 @@ const TRANSACTION_ROWS: readonly TransactionRow[] = [
 
 for (const row of TRANSACTION_ROWS) {
   t.test(`L4 L5: ${row.code}: ${row.when}; the nonce is ${row.usesNonce ? "used" : "left"}`, async (t) => {
-    const fixture = row.code === "feeOverflow" ? new LedgerFixture({ genesis: issuedOut }) : new LedgerFixture();
+    const fixture =
+      row.code === "feeOverflow" ? new LedgerFixture({ revision: 0, genesis: issuedOut }) : new LedgerFixture({ revision: 0 });
     if (row.sender === CAROL) fixture.run([fixture.payload(ALICE, [openCarol, transfer(CAROL, 12n)])]);
     for (const nonce of row.used ?? []) fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce })]);
     const payload = fixture.payload(row.sender ?? ALICE, row.operations ?? [transfer(BOB, 1n)], row.overrides);
@@ -311,7 +312,8 @@ for (const row of SEALED_ROWS) {
   t.test(
     `L4 L14 L15: sealed, ${row.code}: ${row.when}; ${row.paid} is paid, the nonce is ${row.usesNonce ? "used" : "left"}`,
     async (t) => {
-      const fixture = row.code === "feeOverflow" ? new LedgerFixture({ genesis: issuedOut }) : new LedgerFixture();
+      const fixture =
+        row.code === "feeOverflow" ? new LedgerFixture({ revision: 0, genesis: issuedOut }) : new LedgerFixture({ revision: 0 });
       const sealed = fixture.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], ...row.plan });
       const result = fixture.ledger.check(sealed.transaction);
       const before = fixture.ledger.query("feeBalance", FEE_ACCOUNT);

@@ -57,7 +57,7 @@ t.test("L2: fees: charged to the sender before the operations and kept when all 
 });
 
 t.test("L3: nonce window: 256 nonces in flight become final in any order, each once", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce: 255 })]);
   const nonces = Array.from({ length: 256 }, (_, index) => 256 + ((index * 77) % 256));
   const payloads = nonces.map((nonce) => fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce }));
@@ -82,8 +82,8 @@ t.test("L3: nonce window: a nonce far above gives up those that fall below the w
 });
 
 t.test("L6: linked chain: a failure takes back transfers, accounts, assets and pending transfers exactly", async (t) => {
-  const fixture = new LedgerFixture({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
-  const twin = new LedgerFixture({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
+  const fixture = new LedgerFixture({ revision: 0, limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
+  const twin = new LedgerFixture({ revision: 0, limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
   for (const each of [fixture, twin]) each.run([each.payload(ALICE, [pend(10n, 50), pend(20n, 60), pend(30n, 70)])]);
   for (const each of [fixture, twin]) each.run([each.payload(BOB, [operation("void", { account: ALICE, index: 1 })])]);
   const linked = { flags: 1 };
@@ -111,7 +111,7 @@ t.test("L6: linked chain: a failure takes back transfers, accounts, assets and p
 });
 
 t.test("L6: within a transaction: operations see accounts that earlier ones opened, and not those of a chain that failed", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   fixture.run([fixture.payload(ISSUER, [operation("openAccount", { asset: 9, account: BOB })])]);
   const open = operation("openAccount", { asset: 9, account: ALICE });
   const spend = transfer(BOB, 1n, { asset: 9 });
@@ -141,7 +141,7 @@ t.test("L8: post: a part moves, the rest is released, and a second post is refus
 });
 
 t.test("L8: expiry: at the first block whose time reaches it, before that block's transactions, a bounded number per block", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   fixture.run([fixture.payload(ALICE, [pend(100n, 50), pend(200n, 40), pend(300n, 50)])]);
   fixture.run([], 39);
   t.equal(available(fixture, ALICE), 100_000n - 19n - 600n, "not before its time");
@@ -154,7 +154,7 @@ t.test("L8: expiry: at the first block whose time reaches it, before that block'
 });
 
 t.test("L8: expiry: what is due but waits for a later block can no longer be posted or voided", async (t) => {
-  const fixture = new LedgerFixture({ limits: { ...TEST_LIMITS, expiriesPerBlockMax: 1 } });
+  const fixture = new LedgerFixture({ revision: 0, limits: { ...TEST_LIMITS, expiriesPerBlockMax: 1 } });
   fixture.run([fixture.payload(ALICE, [pend(100n, 50), pend(200n, 50), pend(300n, 50)])]);
   fixture.run([], 49);
   const last = { account: ALICE, index: 2 };
@@ -168,7 +168,7 @@ t.test("L8: expiry: what is due but waits for a later block can no longer be pos
 });
 
 t.test("L8: resolved pending transfers: remembered until enough later ones are resolved, then their slots are reused", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   const voidAt = (nonce: number): Operation => operation("void", { account: ALICE, reference: nonce });
   for (let nonce = 0; nonce < 6; nonce++) {
     fixture.run([fixture.payload(ALICE, [pend(10n, 0)])]);

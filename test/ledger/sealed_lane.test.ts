@@ -74,7 +74,7 @@ t.test(
   "L1 L14 L15: createLedger, random lanes: codes and roots equal the model's; exactly the fees of what ran or FAILED are kept",
   async (t) => {
     const property = fc.property(blocks, (planned) => {
-      const fixture = new LedgerFixture();
+      const fixture = new LedgerFixture({ revision: 0 });
       for (const { lane, open, afterMs } of planned) {
         const cases = lane.map((plan) => fixture.sealed(plan));
         const payloads = open.map((plan) => fixture.payload(plan.sender, plan.operations));
@@ -157,7 +157,7 @@ t.test("L3: exactly once: an envelope that was ordered and FAILED is a replay in
 });
 
 t.test("L6 L8 L15: content: linked chains and pending transfers work as in open transactions, named by the envelope's nonce", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   const content = [
     operation("pend", { asset: FEE_ASSET, account: BOB, amount: 500n }),
     transfer(BOB, 1n, { flags: 1 }),
@@ -173,7 +173,7 @@ t.test("L6 L8 L15: content: linked chains and pending transfers work as in open 
 
 t.test("L15: content: a sealed transaction acts alike to an open one with the same operations and fee", async (t) => {
   const property = fc.property(operations, (content) => {
-    const [sealed, open] = [new LedgerFixture(), new LedgerFixture()];
+    const [sealed, open] = [new LedgerFixture({ revision: 0 }), new LedgerFixture({ revision: 0 })];
     const first = sealed.run([], 10, [sealed.sealed({ sender: ALICE, content })]);
     const second = open.run([open.payload(ALICE, content)]);
     return sealed.ledger.root === open.ledger.root && first.receipts[0]?.code === second.receipts[0]?.code;
@@ -182,7 +182,7 @@ t.test("L15: content: a sealed transaction acts alike to an open one with the sa
 });
 
 t.test("L15: content: 1,023 operations in one envelope run and pay for themselves", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   const content = Array.from({ length: 1_023 }, (_, index) => transfer(BOB, BigInt(index) + 1n, { flags: index % 3 === 0 ? 1 : 0 }));
   const { receipts } = fixture.run([], 10, [fixture.sealed({ sender: ALICE, content })]);
   t.equal(receipts[0]?.operationCodes.length, 1_023);

@@ -244,7 +244,7 @@ for (const rules of [1, 2] as const) {
   t.test(`L22: random simulations between random blocks of rules ${rules}: as executing would do it, and nothing stays`, async (t) => {
     Object.assign(tally, { groups: 0, failed: 0, gains: 0 });
     const property = fc.property(payees, fc.array(simulationPlan, { minLength: 1, maxLength: 4 }), (recipient, plans) => {
-      const fixture = bundleFixture({ rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
+      const fixture = bundleFixture({ revision: 0, rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
       for (const plan of plans) {
         const before = copyOf(fixture.ledger);
         const payee = fixture.ledger.query("bidder", BOB)?.feeRecipient as AccountId;

@@ -15,7 +15,11 @@ import { ALICE, account, BOB, FEE_ASSET, LedgerFixture, operation, testGenesis, 
 function busyFixture(holders: number): LedgerFixture {
   const genesis = testGenesis();
   const extra = Array.from({ length: holders }, (_, index) => ({ account: account(`holder ${index}`), asset: FEE_ASSET, amount: 50n }));
-  const fixture = new LedgerFixture({ genesis: { ...genesis, balances: [...genesis.balances, ...extra] }, limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({
+    revision: 0,
+    genesis: { ...genesis, balances: [...genesis.balances, ...extra] },
+    limits: LEDGER_LIMITS,
+  });
   const pend = operation("pend", { asset: FEE_ASSET, account: BOB, amount: 7n, reference: 100 });
   fixture.run([fixture.payload(ALICE, [transfer(BOB, 5n), pend, pend, operation("registerAsset", { asset: 1 })])]);
   fixture.run([fixture.payload(BOB, [operation("post", { account: ALICE, index: 1, amount: 3n })])]);

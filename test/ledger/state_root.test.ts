@@ -130,7 +130,7 @@ t.test(
 );
 
 t.test("L9: createLedger, genesis and a block: the root equals @chainsafe/ssz over the model's records", async (t) => {
-  const fixture = new LedgerFixture();
+  const fixture = new LedgerFixture({ revision: 0 });
   t.equal(fixture.ledger.root, fixture.model.root(), "at genesis");
   fixture.run([fixture.payload(ALICE, [transfer(BOB, 5n), operation("registerAsset", { asset: 1, amount: 4n })])]);
   t.equal(fixture.ledger.root, fixture.model.root(), "after a block");

@@ -39,7 +39,7 @@ const open = (id: AccountId, asset = FEE_ASSET): Operation => operation("openAcc
 const close = (heir: AccountId, asset = FEE_ASSET): Operation => operation("closeAccount", { asset, account: heir });
 const funds = (fixture: LedgerFixture, id: AccountId): bigint => fixture.ledger.query("feeBalance", id);
 const newFixture = (options: Parameters<typeof testGenesis>[0] = {}): LedgerFixture =>
-  new LedgerFixture({ genesis: testGenesis({ ...DEPOSITS, ...options }), limits: { ...TEST_LIMITS, accountsMax: 20 } });
+  new LedgerFixture({ revision: 0, genesis: testGenesis({ ...DEPOSITS, ...options }), limits: { ...TEST_LIMITS, accountsMax: 20 } });
 
 /** Runs one transaction in a block and returns its code, after a look at the model. */
 function run(fixture: LedgerFixture, sender: AccountId, operations: readonly Operation[], nonce?: number): number {

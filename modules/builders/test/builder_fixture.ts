@@ -16,8 +16,8 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 
 export const BOND_MIN = 1_000n;
 export const LIMITS = { ...TEST_LIMITS, accountsMax: 20 };
-export const newFixture = (genesis = testGenesis({ builderBondMin: BOND_MIN })): LedgerFixture =>
-  new LedgerFixture({ genesis, limits: LIMITS });
+export const newFixture = (genesis = testGenesis({ builderBondMin: BOND_MIN }), revision?: number): LedgerFixture =>
+  new LedgerFixture({ genesis, revision, limits: LIMITS });
 
 export const register = (fields: Partial<Operation> = {}): Operation =>
   operation("builderRegister", { account: CAROL, amount: 5_000n, asset: 0xc0a80102, index: 8_080, ...fields });
@@ -35,8 +35,8 @@ export const isActiveAt = (fixture: LedgerFixture, height: number): boolean | un
   fixture.ledger.query("bidder", BOB)?.isActiveAt(Height.of(height));
 
 /** Bob is a builder, and Carol, who takes its fees, has an account. */
-export function builderFixture(): LedgerFixture {
-  const fixture = newFixture();
+export function builderFixture(revision?: number): LedgerFixture {
+  const fixture = newFixture(undefined, revision);
   fixture.run([fixture.payload(BOB, [register(), operation("openAccount", { asset: FEE_ASSET, account: CAROL })])]);
   return fixture;
 }

@@ -41,7 +41,7 @@ import {
 } from "./builder_fixture.ts";
 
 t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the terms and takes unbonding back", async (t) => {
-  const fixture = builderFixture();
+  const fixture = builderFixture(0);
   t.match(fixture.ledger.query("bidder", BOB), { bond: 5_000n, feeRecipient: CAROL, endpoint: { address: "192.168.1.2", port: 8_080 } });
   t.equal(fixture.ledger.query("bidder", ALICE), undefined);
   t.equal(available(fixture, BUILDER_BOND_ACCOUNT), 5_000n);
@@ -79,7 +79,7 @@ t.test("L17: builderOf: a chain without builders and the null application have n
 });
 
 t.test("L17: BUILDER_BOND_ACCOUNT: nobody sends from it, whoever signs", async (t) => {
-  const fixture = builderFixture();
+  const fixture = builderFixture(0);
   const payload = fixture.payload(BUILDER_BOND_ACCOUNT, [transfer(ALICE, 1n)]);
   const result = fixture.ledger.check(fixture.parse(payload));
   t.match(result, { ok: false, refusal: { code: "unknownSender" } });
@@ -93,7 +93,7 @@ t.test("L17: BUILDER_BOND_ACCOUNT: nobody sends from it, whoever signs", async (
 });
 
 t.test("L6 L17: linked chains take registration, unbonding and withdrawal back", async (t) => {
-  const fixture = builderFixture();
+  const fixture = builderFixture(0);
   const linked = { flags: 1 };
   const before = fixture.ledger.query("bidder", BOB)?.bond;
   const { receipts } = fixture.run([
@@ -123,7 +123,7 @@ t.test("L6 L17: linked chains take registration, unbonding and withdrawal back",
 });
 
 t.test("L6 L12 L17: the lowest free record is taken first, and bonds come back whole", async (t) => {
-  const fixture = builderFixture();
+  const fixture = builderFixture(0);
   fixture.run([fixture.payload(ALICE, [register({ amount: 2_000n })]), fixture.payload(BOB, [unbond])]);
   for (let block = 0; block < 1_023; block++) fixture.run([]);
   const before = available(fixture, BOB);
@@ -146,7 +146,7 @@ t.test("L6 L12 L17: the lowest free record is taken first, and bonds come back w
 t.test(
   "L19: a built block: the value moves before the sealed lane, open fees go to the recipient, sealed ones to FEE_ACCOUNT",
   async (t) => {
-    const fixture = builderFixture();
+    const fixture = builderFixture(0);
     const before = [FEE_ACCOUNT, CAROL, VALIDATOR_ACCOUNT, BUILDER_BOND_ACCOUNT].map((id) => available(fixture, id));
     // The validator owns nothing but what the block pays it, and spends that in the lane of the same block.
     const sealed = fixture.sealed({ sender: VALIDATOR_ACCOUNT, content: [transfer(ALICE, 600n)], fee: 100 });
@@ -169,7 +169,7 @@ t.test(
 );
 
 t.test("L19: a recipient without an account when the block begins: FEE_ACCOUNT takes the fees", async (t) => {
-  const fixture = newFixture();
+  const fixture = newFixture(undefined, 0);
   fixture.run([fixture.payload(BOB, [register()])]);
   const before = available(fixture, FEE_ACCOUNT);
   const open = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
@@ -190,7 +190,7 @@ const wide = testGenesis({
 });
 
 t.test("L19: accounts without room: the value stays in the bond, the fee goes to FEE_ACCOUNT, a registration has its code", async (t) => {
-  const fixture = newFixture(wide);
+  const fixture = newFixture(wide, 0);
   fixture.run([fixture.payload(ALICE, [register({ amount: HALF - 1_000n, account: BOB })])]);
   // Bob's credits end a little below 2^128.
   fixture.run([], 10, [], builtBy(ALICE, { value: HALF - 5_000n, proposer: BOB }));
@@ -211,7 +211,7 @@ t.test("L19: accounts without room: the value stays in the bond, the fee goes to
 });
 
 t.test("L5 L17: withdrawing into an account without room: creditsOverflow, before any other reason", async (t) => {
-  const fixture = newFixture(wide);
+  const fixture = newFixture(wide, 0);
   fixture.run([fixture.payload(ALICE, [register({ amount: HALF - 100n })])]);
   fixture.run([fixture.payload(BOB, [transfer(ALICE, 200n)])]);
   const { receipts } = fixture.run([fixture.payload(ALICE, [withdraw])]);
@@ -246,7 +246,7 @@ t.test("L20: three failures within 256 heights box the builder for 256; one more
     { first: 2, last: 257, isBoxed: true },
     { first: 2, last: 258, isBoxed: false },
   ]) {
-    const fixture = builderFixture();
+    const fixture = builderFixture(0);
     while (fixture.ledger.height < last) {
       const height = fixture.ledger.height + 1;
       fixture.run([], 10, [], builtBy(BOB, { failed: height === first || height === 100 || height === last }));
@@ -352,7 +352,7 @@ const seen = new Set<number>();
 
 t.test("L1 L5 L17 L18 L19 L20: random blocks, some built: receipts, roots, builders and bonds equal the model's", async (t) => {
   const property = fc.property(fc.array(plan, { minLength: 1, maxLength: 8 }), (plans) => {
-    const fixture = newFixture();
+    const fixture = newFixture(undefined, 0);
     for (const each of plans) {
       runPlan(fixture, each);
       const difference = disagreement(fixture);

@@ -1,7 +1,6 @@
 /** What becomes of a new builder when the table is full. */
 
 import t from "tap";
-import { withRevision } from "../../../crypto/planned_revision.ts";
 import { ALICE, BOB, LedgerFixture, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { Height } from "../../../types/ids.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
@@ -10,8 +9,8 @@ import { available, BOND_MIN, builtBy, LIMITS, register } from "./builder_fixtur
 
 t.test("L17, RW7: a bond that payments have spent starts to unbond, and a new builder displaces it from a full table", async (t) => {
   for (const revision of REVISIONS) {
-    const genesis = withRevision(testGenesis({ builderBondMin: BOND_MIN }), revision);
-    const fixture = new LedgerFixture({ genesis, limits: { ...LIMITS, buildersMax: 1 } });
+    const genesis = testGenesis({ builderBondMin: BOND_MIN });
+    const fixture = new LedgerFixture({ genesis, revision, limits: { ...LIMITS, buildersMax: 1 } });
     const tryAlice = () => {
       const { receipts } = fixture.run([fixture.payload(ALICE, [register()], { expiryHeight: Height.of(2_000) })]);
       t.equal(buildersModelOf(fixture.model).get(BOB)?.unbondingAt ?? 0, fixture.ledger.query("bidder", BOB)?.unbondingHeight ?? 0);

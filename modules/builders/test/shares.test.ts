@@ -24,7 +24,7 @@ const bond = (fixture: LedgerFixture): bigint => fixture.ledger.query("bidder", 
 
 /** Bob's bond is enough, and what he builds is paid to Carol. */
 function newFixture(): LedgerFixture {
-  const fixture = bundleFixture({ rules: 2 });
+  const fixture = bundleFixture({ revision: 0, rules: 2 });
   fixture.run([fixture.payload(BOB, [operation("builderRegister", { account: CAROL, amount: 60_000n })])]);
   return fixture;
 }

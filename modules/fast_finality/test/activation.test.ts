@@ -48,7 +48,7 @@ t.test("FF15: the height is 0 by genesis, also beside another module, and on a s
 
 t.test("FF15: the chain id leaves out the plan with this entry alone, and no other; the state root covers it", async (t) => {
   const { plan } = withFinality({}, "fast");
-  const [standard, fast] = [new ModuleFixture(), new ModuleFixture({ genesis: { plan } })];
+  const [standard, fast] = [new ModuleFixture({ revision: 0 }), new ModuleFixture({ revision: 0, genesis: { plan } })];
   t.equal(fast.chainId, standard.chainId);
   t.not(fast.ledger.root, standard.ledger.root);
   const changes = [{ id: 25 }, { version: 2 }, { declaration: PLANNED_NOTES.declaration }, { parameters: Uint8Array.of(1) }];

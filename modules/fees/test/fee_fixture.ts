@@ -16,10 +16,10 @@ export class FeeFixture extends ModuleFixture {
   timeMs = GENESIS_TIME_MS;
 
   /** Without parameters the chain has fixed fees. */
-  constructor(parameters, genesis = {}) {
+  constructor(parameters, genesis = {}, revision = undefined) {
     const balances = [ALICE, BOB, CAROL].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
     const base = { ...testGenesis({ rules: 2, balances, builderBondMin: 1_000n }), validators: validatorsOf([0, 1, 2, 3]) };
-    super({ states: [], genesis: { ...base, ...(parameters && { plan: genesisPlanOf(planned(parameters)) }), ...genesis } });
+    super({ revision, states: [], genesis: { ...base, ...(parameters && { plan: genesisPlanOf(planned(parameters)) }), ...genesis } });
   }
 
   get tariff() {

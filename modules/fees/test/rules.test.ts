@@ -104,11 +104,11 @@ t.test("FE4: admission asks for the present prices, and once it is ordered the f
 });
 
 t.test("FE4, FE13: weights raise the gas of open operations, and sealed ones run only if the fee covers theirs", async (t) => {
-  const fixture = new FeeFixture({ weights: "ledger.transfer=5" });
+  const fixture = new FeeFixture({ weights: "ledger.transfer=5" }, {}, 0);
   t.same(fixture.charge(fixture.open(100)), ["ok", 25]);
   t.same(fixture.charge(fixture.sealed(24)), ["gasLimitExceeded", 24]);
   t.same(fixture.charge(fixture.sealed(25)), ["ok", 25]);
-  const heavy = new FeeFixture({ weights: "ledger.transfer=4096" });
+  const heavy = new FeeFixture({ weights: "ledger.transfer=4096" }, {}, 0);
   t.same(
     [32, 33].map((length) => heavy.admits(heavy.open(10 ** 6, Array(length).fill(PAY[0])))),
     ["ok", "oversize"],
@@ -142,7 +142,7 @@ t.test("FE14: each step of a hook adds its weight to the use of gas, but hooks a
   const api = defineModule({ id: 7, name: "sweeper", version: 1 });
   const sweeper = implement(api, ({ attempt }) => ({ endBlock: () => void [1, 2].map(() => attempt(() => true)) }));
   const plan = genesisPlanOf(plannedModuleOf(api), planned({ gasTarget: 100, weights: "sweeper.hookStep=20" }));
-  const fixture = new ModuleFixture({ states: [sweeper], genesis: { plan } });
+  const fixture = new ModuleFixture({ revision: 0, states: [sweeper], genesis: { plan } });
   for (let block = 1; block <= 20; block++) fixture.execute([], { timeMs: GENESIS_TIME_MS + 10 * block });
   t.match(fixture.ledger.query("tariff"), { use: { hookGas: 40_000 }, excess: { gas: 0 } });
   const excessAfter = (timeMs) => {
@@ -182,7 +182,7 @@ t.test("FE2, FE3: a ledger from a snapshot has the same prices, and goes on to t
 });
 
 t.test("FE13, FF13: a gas counter keeps its weights when a plan changes them", async (t) => {
-  const fixture = new FeeFixture({ weights: "ledger.transfer=5" });
+  const fixture = new FeeFixture({ weights: "ledger.transfer=5" }, {}, 0);
   const before = fixture.ledger.query("gasCounter");
   t.ok(fixture.upgrade(planned({ weights: "ledger.transfer=7" })));
   const counters = [before, fixture.ledger.query("gasCounter"), fixture.twin().query("gasCounter")];

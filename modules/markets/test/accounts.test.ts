@@ -105,7 +105,7 @@ t.test("X10: an agent whose rights end does not turn to its own money; it leaves
 t.test(
   "X11: limits: the least order counts for quotes too; cancelAll of everything is refused only where it may be taken back",
   async (t) => {
-    const fixture = new MarketFixture({ limits: { blockScansMax: 1, subaccountOrdersMax: 3 } }).open();
+    const fixture = new MarketFixture({ revision: 0, limits: { blockScansMax: 1, subaccountOrdersMax: 3 } }).open();
     t.strictSame(fixture.run({ open: [[ALICE, quote(10, 9, 20, 5)]] }).codes, [["orderTooSmall"]]);
     fixture.mustRun({ open: [[ALICE, quote(90, 10, 110, 10), rests(1, "buy", 80, 10)]] });
     t.strictSame(fixture.run({ open: [[ALICE, quote(90, 10, 110, 10, { layer: 1 })]] }).codes, [["tooManyOrders"]]);
@@ -116,7 +116,7 @@ t.test(
 );
 
 t.test("X12: a subaccount costs a fee, or a deposit that comes back; an empty one can be closed and opened again", async (t) => {
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   const before = balanceOf(fixture, ALICE, FEE_ASSET) ?? 0n;
   fixture.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 3 }]] });
   t.equal(before - (balanceOf(fixture, ALICE, FEE_ASSET) ?? 0n), 50n + 13n, "its fee and that of the transaction");
@@ -128,7 +128,7 @@ t.test("X12: a subaccount costs a fee, or a deposit that comes back; an empty on
 
   const { assets, balances, markets } = marketGenesis();
   const genesis = { ...testGenesis({ rules: 2, accountDeposit: 400n, assets, balances }), markets };
-  const deposits = new MarketFixture({ genesis });
+  const deposits = new MarketFixture({ revision: 0, genesis });
   const own = balanceOf(deposits, ALICE, FEE_ASSET) ?? 0n;
   deposits.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 0 }]] });
   t.equal(own - (balanceOf(deposits, ALICE, FEE_ASSET) ?? 0n), 413n);
@@ -188,7 +188,7 @@ t.test("X11: a sell order far above the market counts at the best price in the b
 });
 
 t.test("X11: a crowded chain cancels orders to sell where few buy, the highest-priced and newest first, and no others", async (t) => {
-  const fixture = new MarketFixture({ limits: { ordersCrowded: 8 } }).open();
+  const fixture = new MarketFixture({ revision: 0, limits: { ordersCrowded: 8 } }).open();
   const second: MarketOperation = { type: "marketOpen", market: 2, base: COIN, quote: CASH, lot: 1, tickValue: 1 };
   const far = (id: number, price: number): MarketOperation => ({ ...rests(id, "sell", price, 1), market: 2 });
   fixture.mustRun({ open: [[VENUE, second]] });

@@ -28,7 +28,7 @@ import {
 
 type MarketSet = Extract<MarketOperation, { type: "marketSet" }>;
 
-const fixtureOf = (limits: Partial<MarketLimits> = {}) => new MarketFixture({ limits: { ...limits, versionFirst: 2 } }).open();
+const fixtureOf = (limits: Partial<MarketLimits> = {}) => new MarketFixture({ revision: 0, limits: { ...limits, versionFirst: 2 } }).open();
 const set = (fields: Partial<MarketSet> = {}): Plan => [VENUE, { type: "marketSet", market: MARKET, state: "open", ...fields }];
 const auctionOf = (fixture: MarketFixture) => fixture.markets.conditions({ market: MARKET, timeMs: fixture.timeMs })?.auction;
 const lotsOf = (events: readonly MarketEvent[]) => events.reduce((sum, event) => sum + (event.type === "fill" ? event.size : 0), 0);

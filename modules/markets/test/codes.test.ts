@@ -211,7 +211,7 @@ t.test("X19: every code of the markets has a row, and a meaning", async (t) => {
 
 t.test("X19: codes: each comes about as its row says", async (t) => {
   for (const { code, when, before = [], sender = ALICE, operations, limits = {} } of ROWS) {
-    const fixture = new MarketFixture({ limits }).open();
+    const fixture = new MarketFixture({ revision: 0, limits }).open();
     for (const plan of before) fixture.mustRun({ open: [plan] });
     const { codes } = fixture.run({ open: [[sender, ...operations]] });
     t.equal(

@@ -1,5 +1,6 @@
 /** What tests of the markets share: a chain with one market, traders with money in subaccount 0, and blocks whose sealed and open transactions are chosen one by one. */
 
+import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
@@ -73,10 +74,17 @@ export class MarketFixture {
   readonly #switch: MarketsSwitch | undefined;
   #timeMs = GENESIS_TIME_MS;
 
+  /** The latest revision and the markets' latest version, unless `revision` or the genesis names others. Revision 0 has version 1. */
   constructor(
-    options: { readonly genesis?: Genesis; readonly limits?: Partial<MarketLimits>; readonly marketsSwitch?: MarketsSwitch } = {},
+    options: {
+      readonly genesis?: Genesis;
+      readonly revision?: number;
+      readonly limits?: Partial<MarketLimits>;
+      readonly marketsSwitch?: MarketsSwitch;
+    } = {},
   ) {
-    this.#fixture = new LedgerFixture({ genesis: options.genesis ?? marketGenesis(), limits: LEDGER_LIMITS });
+    const { genesis = marketGenesis(), revision } = options;
+    this.#fixture = new LedgerFixture({ genesis: revision === 0 ? genesis : withLatestMarkets(genesis), revision, limits: LEDGER_LIMITS });
     this.#limits = options.limits ?? {};
     this.#switch = options.marketsSwitch;
     this.ledger = this.create();

@@ -182,7 +182,7 @@ t.test(
 );
 
 t.test("createMarketRecorder: a file that cannot be written holds up no block, and has all of them later", async (t) => {
-  const fixture = new MarketFixture();
+  const fixture = new MarketFixture({ revision: 0 });
   const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: fixture.ledger.chainId });
   const keepNode = events.keepNode.bind(events);
   let isFull = true;
@@ -219,7 +219,7 @@ t.test("createMarketRecorder: a file that cannot be written holds up no block, a
 t.test(
   "createMarketRecorder: a file that cannot be written for long, keeps a bounded part in memory, and goes on behind a gap",
   async (t) => {
-    const fixture = new MarketFixture().open();
+    const fixture = new MarketFixture({ revision: 0 }).open();
     const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: fixture.ledger.chainId });
     const write = events.write.bind(events);
     let isFull = false;
@@ -281,7 +281,7 @@ t.test("createMarketRecorder: what was written is there after a restart, and blo
 
 t.test("X8: startMarkets: with other markets in the configuration, nothing is kept of what happened with the old ones", async (t) => {
   const dataDirectory = t.testdir();
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   const { ledger } = fixture;
   const log = { info: () => undefined, warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
   const store = { finality: () => undefined, oldestHeight: Height.of(1) };

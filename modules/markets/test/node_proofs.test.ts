@@ -71,7 +71,7 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
 });
 
 t.test("X78: verifySlot: the next owner of a slot cannot claim an earlier height, nor the last owner a later one", async (t) => {
-  const node = new TradedNode(t, { fixture: new MarketFixture({ genesis, limits: { versionFirst: 2 } }) });
+  const node = new TradedNode(t, { fixture: new MarketFixture({ revision: 0, genesis, limits: { versionFirst: 2 } }) });
   node.fixture.open();
   const open = async (owner: typeof BOB) => {
     const fromHeight = node.run({ open: [[owner, { type: "subaccountOpen", subaccount: 1 }]] });

@@ -57,8 +57,12 @@ function rootOf({ subaccount, subaccountCount: count, subaccountsSiblings }: Sub
 }
 
 t.test("UP9 X8: markets from a plan have the events, tables and proofs of markets from the configuration", async (t) => {
-  const byPlan = new ModuleFixture({ genesis });
-  const bySwitch = new ModuleFixture({ genesis, ledger: { switches: { markets: { fromHeight: FROM_HEIGHT, parameters: PARAMETERS } } } });
+  const byPlan = new ModuleFixture({ revision: 0, genesis });
+  const bySwitch = new ModuleFixture({
+    revision: 0,
+    genesis,
+    ledger: { switches: { markets: { fromHeight: FROM_HEIGHT, parameters: PARAMETERS } } },
+  });
   t.equal(marketsOf(byPlan.ledger), undefined);
   t.equal(byPlan.upgrade(planned(PARAMETERS)), true);
   bySwitch.advanceTo(FROM_HEIGHT);
@@ -83,11 +87,11 @@ t.test("UP9 X8: markets from a plan have the events, tables and proofs of market
 });
 
 t.test("UP9: a plan with parameters that genesis would refuse, or on a chain that has markets, is dropped", async (t) => {
-  const without = new ModuleFixture({ genesis });
+  const without = new ModuleFixture({ revision: 0, genesis });
   t.equal(without.upgrade(planned({ ...PARAMETERS, bandPpm: 0 })), false);
   t.equal(without.upgrade({ ...planned(PARAMETERS), parameters: Uint8Array.of(1, 2, 3) }), false);
   t.equal(marketsOf(without.ledger), undefined);
-  const having = new ModuleFixture({ genesis: { ...genesis, markets: PARAMETERS } });
+  const having = new ModuleFixture({ revision: 0, genesis: { ...genesis, markets: PARAMETERS } });
   t.equal(having.upgrade(planned({ ...PARAMETERS, bandPpm: 5 })), false);
   t.same(marketsOf(having.ledger)?.parameters, PARAMETERS);
 });

@@ -78,7 +78,7 @@ function receiptsRootBySsz(receipts: readonly TransactionReceipt[]): Uint8Array 
 }
 
 t.test("X5 X58 X59: the state root is that of the records and of all heights' events and receipts, by another library", async (t) => {
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   fixture.mustRun({ open: [[ALICE, quote(90, 20, 110, 20), order(1, "buy", 95, 30)]] });
   fixture.run({ sealed: [[BOB, takes(1, "sell", 90, 45), transfer(ALICE, 0n)]], open: [[CAROL, cancel(7)]] });
   fixture.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 1 }, { type: "subaccountClose", subaccount: 1 }]] });

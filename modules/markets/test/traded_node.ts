@@ -46,7 +46,7 @@ export class TradedNode {
   readonly #index: ReturnType<typeof startOrderIndex>;
 
   constructor(t: Test, { folder = t.testdir(), fixture }: { readonly folder?: string; readonly fixture?: MarketFixture } = {}) {
-    this.fixture = fixture ?? new MarketFixture({ genesis });
+    this.fixture = fixture ?? new MarketFixture({ revision: 0, genesis });
     const { chainId } = this.fixture.ledger;
     this.depth = new DepthLog(this.fixture.ledger, { heightsMax: 8, levelsMax: 1_000 });
     this.trust = { chainId, validators: validatorsOf(genesis) };

@@ -29,7 +29,7 @@ const askId = bidId + 1;
 
 /** A book in which Alice sells 10 at 100, 10 at 102 and 10 at 120. */
 function bookFixture(): MarketFixture {
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   fixture.mustRun({ open: [[ALICE, rests(1, "sell", 100, 10), rests(2, "sell", 102, 10), rests(3, "sell", 120, 10)]] });
   return fixture;
 }
@@ -114,7 +114,7 @@ t.test("X20: what a trade brings can be used from the next block on; a code says
 });
 
 t.test("X23: a partial fill keeps the place, a change by the owner loses it, even to a smaller size", async (t) => {
-  const fixture = new MarketFixture().open();
+  const fixture = new MarketFixture({ revision: 0 }).open();
   fixture.mustRun({ open: [[ALICE, quote(0, 0, 100, 30)]] });
   fixture.mustRun({ open: [[BOB, rests(1, "sell", 100, 30)]] });
   const sellersOf = (size: number): readonly (string | undefined)[] =>
@@ -181,7 +181,7 @@ t.test("X25: a taker stops 10 % beyond the first price, and what could still tra
 });
 
 t.test("X26: takers trade with so many orders and no more; what ends by time is bounded, and does not trade meanwhile", async (t) => {
-  const fixture = new MarketFixture({ limits: { tradesMax: 2, expiriesMax: 1 } }).open();
+  const fixture = new MarketFixture({ revision: 0, limits: { tradesMax: 2, expiriesMax: 1 } }).open();
   const tillMs = fixture.timeMs + 100;
   fixture.mustRun({ open: [[ALICE, ...[1, 2, 3, 4].map((id) => rests(id, "sell", 100, 10, { tillMs }))]] });
   const first = fixture.mustRun({ open: [[BOB, order(1, "buy", 100, 30)]], afterMs: 20 });

@@ -26,7 +26,7 @@ import {
 } from "./market_fixture.ts";
 
 const fixtureOf = (limits: Partial<MarketLimits> = {}, versionFirst = 2) =>
-  new MarketFixture({ limits: { ...limits, versionFirst } }).open();
+  new MarketFixture({ revision: 0, limits: { ...limits, versionFirst } }).open();
 const inBoth = <T>(play: (fixture: MarketFixture) => T, limits: Partial<MarketLimits> = {}) =>
   [1, 2].map((version) => play(fixtureOf(limits, version)));
 const conditionsOf = (fixture: MarketFixture, afterMs = 0) =>

@@ -2,6 +2,7 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
@@ -16,7 +17,9 @@ import { localErrorOf } from "../../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import { DAY_MS } from "../../../types/rent/leaf.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 
@@ -33,6 +36,8 @@ export interface ChainOptions {
   readonly parameters?: Partial<Genesis["parameters"]>;
   /** Undefined: genesis does not activate the module. */
   readonly rent: Values<typeof rent.parameters.fields> | undefined;
+  /** The latest unless given. */
+  readonly revision?: number;
   /** Modules beside rent that the ledger knows. */
   readonly others?: readonly ModuleState[];
   readonly hasher?: PairHasher | undefined;
@@ -50,7 +55,7 @@ export class RentChain {
 
   constructor({ balances, ...options }: ChainOptions) {
     this.#options = options;
-    this.genesis = genesisOf({ balances, ...options });
+    this.genesis = withRevision(genesisOf({ balances, ...options }), options.revision ?? LATEST_REVISION);
     this.ledger = this.openLedger();
   }
 
@@ -58,7 +63,14 @@ export class RentChain {
   openLedger(): Ledger {
     const { genesis } = this;
     const { others = [], hasher, switches, audit } = this.#options;
-    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...others, state], hasher, switches, audit });
+    return createLedger({
+      genesis,
+      chainId: chainIdOf(genesis),
+      modules: [...new Set([...REVISION_STATES, ...others]), state],
+      hasher,
+      switches,
+      audit,
+    });
   }
 
   /** Takes the sender's next nonce unless one is given. */

@@ -103,7 +103,7 @@ t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's o
   const shares = implement(api, () => ({ callbacks: { pins: { isAssetPinned: (asset) => asset === 9 } } }));
   const [builder, recipient, dan] = ["builder", "recipient", "dan"].map(idOf);
   const more = [builder, recipient, dan, CAT, moduleAccountOf(7)].map((id) => ({ ...feeKey(id), amount: FUNDS }));
-  const chain = openFixture({ more, others: [builders, shares], parameters: { builderBondMin: 5n } });
+  const chain = openFixture({ revision: 0, more, others: [builders, shares], parameters: { builderBondMin: 5n } });
   chain.upgrade(ANN, [plannedModuleOf(api)]);
   t.equal(chain.send(builder, [{ ...pay(recipient, 5n, 0), kind: 7 }]), "ok");
   t.equal(chain.send(ANN, [registerAsset({ asset: 9, decimals: 0 }), openAccount({ account: dan, asset: 9 })]), "ok");
@@ -219,7 +219,7 @@ t.test("CS5, FE3: a revival pays risen prices from the revived amount, and count
 
 t.test("CS6, CS9, CS10, MK24: pages leave memory once stored, the table shrinks, and spent pages are cleared", async (t) => {
   const keys = sleepers(2_100).map(feeKey);
-  const chain = openFixture({ more: keys.map((key) => ({ ...key, amount: 9n })) });
+  const chain = openFixture({ revision: 0, more: keys.map((key) => ({ ...key, amount: 9n })) });
   chain.onBlock = undefined;
   const last = keys.at(-1).account;
   chain.send(ANN, [pend({ to: last, asset: FEE_ASSET, amount: 1n, timeToLiveMs: 1 }), registerAsset({ asset: 9, decimals: 0 })]);
@@ -285,7 +285,7 @@ t.test("CS6: pages that have left memory outlive the snapshot that first stored 
 });
 
 t.test("CS6: a successor chain keeps the leaves, the saved proofs and the day", async (t) => {
-  const chain = coldFixture([feeKey(ANN), tokenKey(ANN)]);
+  const chain = coldFixture([feeKey(ANN), tokenKey(ANN)], { revision: 0 });
   const [saved, snapshot] = [leafOf(chain, feeKey(ANN)), chain.ledger.snapshot()];
   const { chainId, height, root: stateRoot } = chain.ledger;
   const genesis = { ...chain.genesis, plan: undefined, balances: [], timeMs: chain.timeMs, origin: { chainId, height, stateRoot } };
@@ -296,7 +296,7 @@ t.test("CS6: a successor chain keeps the leaves, the saved proofs and the day", 
 });
 
 t.test("CS9: an account with a pending transfer keeps its slot until that is resolved", async (t) => {
-  const chain = openFixture({ more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
+  const chain = openFixture({ revision: 0, more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
   chain.send(ANN, [pend({ to: CAT, asset: TOKEN, amount: 5n, timeToLiveMs: 0 })]);
   chain.passDays(180);
   evictAll(chain, [feeKey(BOB), tokenKey(BOB), feeKey(CAT)]);

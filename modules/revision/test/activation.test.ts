@@ -34,7 +34,7 @@ function createWitness() {
 }
 
 t.test("RV3, RV4: a raise holds from its height, also after a snapshot and a repeated entry", async (t) => {
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   fixture.send(planOperations(fixture.sign(fixture.plan([ENTRY], { height: 5 }))));
   fixture.advanceTo(4);
   t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [0, 4, 5])], [0, 0, 0, 0]);
@@ -47,10 +47,10 @@ t.test("RV3, RV4: a raise holds from its height, also after a snapshot and a rep
 
 t.test("RV2: a module starts under the revision of its own plan, and an active one follows at that height", async (t) => {
   const fresh = createWitness();
-  new ModuleFixture({ states: [fresh.state] }).upgrade(ENTRY, fresh.planned);
+  new ModuleFixture({ revision: 0, states: [fresh.state] }).upgrade(ENTRY, fresh.planned);
   t.strictSame(fresh.seen, ["activate 1", "3: 1"]);
   const active = createWitness();
-  const fixture = ModuleFixture.with(active.state);
+  const fixture = ModuleFixture.withAt(0, active.state);
   fixture.upgrade(ENTRY);
   t.strictSame(active.seen, ["activate 0", "1: 0", "2: 0", "3: 1"]);
   fixture.twin().execute(fixture.block());
@@ -64,7 +64,11 @@ t.test("RV2: a dropped plan takes the revision back", async (t) => {
       throw new Error("it cannot start");
     },
   }));
-  const fixture = new ModuleFixture({ states: [state, failing], genesis: { plan: genesisPlanOf(plannedModuleOf(state.api)) } });
+  const fixture = new ModuleFixture({
+    revision: 0,
+    states: [state, failing],
+    genesis: { plan: genesisPlanOf(plannedModuleOf(state.api)) },
+  });
   t.equal(fixture.upgrade(ENTRY, plannedModuleOf(failing.api)), false);
   t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [2, 3]), seen.at(-1)], [0, 0, 0, "3: 0"]);
   t.equal(fixture.upgrade({ ...ENTRY, parameters: Uint8Array.of(...ENTRY.parameters, 1) }), false);
@@ -95,20 +99,21 @@ t.test("RV4: a plan raises by one, 4,096 blocks or more after the last raise", a
 
 t.test("RV4: no plan replaces the module by another of its id", async (t) => {
   const own = implement(defineModule({ id: revision.id, name: "own", version: 2 }), () => ({}));
-  const fixture = new ModuleFixture({ genesis: withRevision({}, 1), ledger: { modules: [...STATES, own] } });
+  const fixture = new ModuleFixture({ revision: 0, genesis: withRevision({}, 1), ledger: { modules: [...STATES, own] } });
   t.equal(fixture.upgrade(plannedModuleOf(own.api)), false);
   t.match(fixture.result.moduleFailures, [{ message: /the chain has revision 1/ }]);
   t.equal(fixture.ledger.modules.revision, 1);
 });
 
 t.test("RV1: a genesis has its revision from height 0, and so has the successor of a chain that raised it", async (t) => {
-  t.strictSame(revisionsAt(new ModuleFixture({ genesis: withRevision({}, 1) }).ledger, [0]), [1]);
+  t.strictSame(revisionsAt(new ModuleFixture({ revision: 0, genesis: withRevision({}, 1) }).ledger, [0]), [1]);
   const successorOf = (old, more = {}) => {
     const snapshot = old.ledger.snapshot();
     const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
-    return new ModuleFixture({ genesis: { balances: [], origin, ...more }, ledger: { readInheritance: () => snapshot } }).ledger;
+    return new ModuleFixture({ revision: 0, genesis: { balances: [], origin, ...more }, ledger: { readInheritance: () => snapshot } })
+      .ledger;
   };
-  const old = new ModuleFixture();
+  const old = new ModuleFixture({ revision: 0 });
   old.send(planOperations(old.sign(old.plan([ENTRY], { height: 3 }))));
   t.strictSame(revisionsAt(successorOf(old), [0, 3]), [0, 0], "a pending raise is void");
   t.strictSame(revisionsAt(successorOf(old, withRevision({}, 1)), [0]), [1]);
@@ -125,18 +130,24 @@ t.test("RV1, FF15: the chain id covers the revision, and beside it the finality"
 
 t.test("RV1, UP7: a node without the revision stops before its height, and rather than load its snapshot", async (t) => {
   const older = { ledger: { modules: STATES.filter(({ api }) => !REVISION_MODULES.includes(api)) } };
-  const fixture = new ModuleFixture(older);
+  const fixture = new ModuleFixture({ revision: 0, ...older });
   t.throws(() => fixture.upgrade(ENTRY), /at height 3 needs what this node lacks: module 25 in version 1/);
   t.equal(fixture.ledger.height, 2);
-  const raised = new ModuleFixture();
+  const raised = new ModuleFixture({ revision: 0 });
   raised.upgrade(ENTRY);
-  t.throws(() => new ModuleFixture(older).ledger.restore(raised.ledger.snapshot()), /state at height 3 needs what this node lacks/);
+  t.throws(
+    () => new ModuleFixture({ revision: 0, ...older }).ledger.restore(raised.ledger.snapshot()),
+    /state at height 3 needs what this node lacks/,
+  );
   const later = { ...ENTRY, version: LATEST_REVISION + 1, declaration: "7".repeat(64) };
-  t.throws(() => new ModuleFixture().upgrade(later), /lacks: the module revision in version/);
+  t.throws(() => new ModuleFixture({ revision: 0 }).upgrade(later), /lacks: the module revision in version/);
 });
 
 t.test("RV1: an application with the module's id raises nothing", async (t) => {
-  const fixture = ModuleFixture.with(implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({})));
+  const fixture = ModuleFixture.withAt(
+    0,
+    implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({})),
+  );
   t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [0])], [0, 0]);
 });
 
@@ -173,7 +184,7 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
   t.match(await linesOf("null", 0), [/the latest is \d\. Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
   const own = implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({}));
-  const { ledger } = new ModuleFixture({ ledger: { modules: [...STATES.filter(({ api }) => api.id !== revision.id), own] } });
+  const { ledger } = new ModuleFixture({ revision: 0, ledger: { modules: [...STATES.filter(({ api }) => api.id !== revision.id), own] } });
   const lines = [];
   warnOfOlderRevision({ application: ledger, ledger, revision: () => 0 }, { warn: (_, each) => lines.push(each) });
   t.match(lines, [/Only a new chain can raise it/], "an application has replaced the module");
@@ -192,7 +203,7 @@ t.test("RV2: the warning names the problems of the chain's own modules, and only
 
 t.test("RV4: a chain of each revision can be raised to the next one", async (t) => {
   for (const api of REVISION_MODULES) {
-    const fixture = new ModuleFixture({ genesis: withRevision({}, api.version - 1) });
+    const fixture = new ModuleFixture({ revision: 0, genesis: withRevision({}, api.version - 1) });
     t.equal(fixture.upgrade(plannedModuleOf(api)), true);
     for (const ledger of [fixture.ledger, fixture.twin()]) t.strictSame(revisionsAt(ledger, [2, 3]), [api.version - 1, api.version]);
   }

@@ -62,7 +62,7 @@ function stateOf(api, hooks = () => ({})) {
 function open({ states = [stateOf(shelf)], planned = [ENTRY], accountDeposit = 10n } = {}) {
   const modules = [...planned, plannedModuleOf(shelf)].sort((left, right) => left.id - right.id);
   const { parameters } = testGenesis({ rules: 2, accountDeposit });
-  return new ModuleFixture({ states, genesis: { parameters, plan: genesisPlanOf(...modules) } });
+  return new ModuleFixture({ revision: 0, states, genesis: { parameters, plan: genesisPlanOf(...modules) } });
 }
 
 const put = (table, number) => call(shelf, "put", { table, number });

@@ -41,6 +41,7 @@ t.test("RW2, RW3: a ledger quotes each price beforehand, and their sum is what t
     const { parameters, balances } = testGenesis({ rules: 2 });
     const plan = genesisPlanOf(PLANNED_NOTES, plannedModuleOf(revision, terms));
     const fixture = new ModuleFixture({
+      revision: 0,
       genesis: { parameters, plan, balances: balances.map((each) => ({ ...each, amount: 10n ** 9n })) },
     });
     const quote = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "notes.pages");

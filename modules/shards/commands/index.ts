@@ -15,7 +15,7 @@ export const commands: ModuleCommands = {
     const shards = program
       .command("shards")
       .description("show shards, and move money and markets between them")
-      .helpGroup(HELP_GROUPS.cluster);
+      .helpGroup(HELP_GROUPS.trading);
     for (const add of [addShow, addTransfer, addMove, addPlan]) add(shards);
   },
   examples: {

@@ -16,7 +16,11 @@ import { state } from "../state/index.ts";
 const ASSETS = [FEE_ASSET, 1, 2, 3].map((asset) => ({ asset, decimals: asset, issuer: ISSUER }));
 const planned = (assets: string, registrar = ALICE) => plannedModuleOf(symbols, { registrar, assets });
 const fixtureOf = (list?: string): ModuleFixture =>
-  new ModuleFixture({ states: [state], genesis: { assets: ASSETS, plan: list === undefined ? undefined : genesisPlanOf(planned(list)) } });
+  new ModuleFixture({
+    revision: 0,
+    states: [state],
+    genesis: { assets: ASSETS, plan: list === undefined ? undefined : genesisPlanOf(planned(list)) },
+  });
 const name = (fixture: ModuleFixture, asset: number, symbol: string, sender = ALICE): string =>
   fixture.resultOf(call(symbols, "nameAsset", { asset, symbol }), sender);
 const namesIn = ({ modules }: ModuleFixture["ledger"]) =>

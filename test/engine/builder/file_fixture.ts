@@ -38,7 +38,7 @@ export interface Ask {
 export function createFileFixture(file: BuilderFile | undefined) {
   const base = marketGenesis();
   const genesis = { ...base, parameters: { ...base.parameters, builderBondMin: 100n } };
-  const chain = new MarketFixture({ genesis });
+  const chain = new MarketFixture({ revision: 0, genesis });
   const { ledger } = chain;
   const funded = (owner: AccountId): Plan => [
     owner,

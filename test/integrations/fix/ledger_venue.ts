@@ -5,10 +5,8 @@ import { catalogOf, findMarket } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
-import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
-import { withRevision } from "../../../crypto/planned_revision.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
-import { CASH, COIN, MarketFixture, marketGenesis, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
+import { CASH, COIN, MarketFixture, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
 import { notFound, pruned } from "../../../node/rpc/http/errors.ts";
 import { ALICE } from "../../ledger/ledger_fixture.ts";
 
@@ -41,7 +39,7 @@ export class LedgerVenue {
   #timer = setInterval(() => !this.isPaused && this.pending.length > 0 && this.block(), 2);
 
   constructor({ revision = 0 } = {}) {
-    this.fixture = new MarketFixture(revision === 0 ? {} : { genesis: withRevision(withLatestMarkets(marketGenesis()), revision) }).open();
+    this.fixture = new MarketFixture({ revision }).open();
     this.rules = async () => ({ restingTriggers: revision > 0, timer: revision > 0, shrinking: revision > 0 });
   }
 

@@ -160,10 +160,10 @@ t.test("MK5, MK7: a service writes its own tables, on its caller's work and unde
       }),
     },
   }));
-  const fixture = ModuleFixture.with(provider, user);
+  const fixture = ModuleFixture.withAt(0, provider, user);
   t.same(fixture.send([...call(second, "mark", { number: 2 }), ...call(second, "mark", { number: 3 })]), ["ok", "workExceeded"]);
   t.same([marksOf(fixture, "first"), marksOf(fixture, "second"), counts], [[20, 21], [], [2]]);
-  t.throws(() => ModuleFixture.with(user, provider), /second needs first, which is not active before it/);
+  t.throws(() => ModuleFixture.withAt(0, user, provider), /second needs first, which is not active before it/);
   t.end();
 });
 

@@ -2,6 +2,7 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
@@ -19,6 +20,7 @@ import {
   type SignedPlan,
   type UpgradePlan,
 } from "../../../types/modules/upgrade_plan.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { t } from "../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
 import { STATES } from "../../support/modules.ts";
@@ -109,6 +111,8 @@ export interface FixtureOptions {
   /** Beside markets, members and builders. */
   readonly states?: readonly ModuleState[];
   readonly genesis?: Partial<Genesis>;
+  /** The latest unless given, or named by the plan of the genesis. */
+  readonly revision?: number;
   readonly ledger?: Partial<Parameters<typeof createLedger>[0]>;
 }
 
@@ -127,22 +131,26 @@ export class ModuleFixture {
   /** Of the last block. */
   result: ExecutionResult | undefined;
 
-  constructor({ states = [notesState], genesis = {}, ledger = {} }: FixtureOptions = {}) {
-    this.genesis = { ...testGenesis({ rules: 2 }), validators: validatorsOf([0, 1, 2, 3]), ...genesis };
+  constructor({ states = [notesState], genesis = {}, revision = LATEST_REVISION, ledger = {} }: FixtureOptions = {}) {
+    this.genesis = withRevision({ ...testGenesis({ rules: 2 }), validators: validatorsOf([0, 1, 2, 3]), ...genesis }, revision);
     this.chainId = chainIdOf(this.genesis);
     this.states = states;
     this.ledger = createLedger({ genesis: this.genesis, chainId: this.chainId, modules: [...builtInBeside(states), ...states], ...ledger });
   }
 
   /** A chain whose genesis activates `notes`. */
-  static withNotes(genesis: Partial<Genesis> = {}): ModuleFixture {
-    return new ModuleFixture({ genesis: { plan: genesisPlanOf(PLANNED_NOTES), ...genesis } });
+  static withNotes(genesis: Partial<Genesis> = {}, revision = LATEST_REVISION): ModuleFixture {
+    return new ModuleFixture({ genesis: { plan: genesisPlanOf(PLANNED_NOTES), ...genesis }, revision });
   }
 
   /** A chain whose genesis activates these modules, which have no parameters. */
   static with(...states: ModuleState[]): ModuleFixture {
+    return ModuleFixture.withAt(LATEST_REVISION, ...states);
+  }
+
+  static withAt(revision: number, ...states: ModuleState[]): ModuleFixture {
     const planned = states.map(({ api }) => plannedModuleOf(api)).sort((left, right) => left.id - right.id);
-    return new ModuleFixture({ states, genesis: { plan: genesisPlanOf(...planned) } });
+    return new ModuleFixture({ states, genesis: { plan: genesisPlanOf(...planned) }, revision });
   }
 
   nextNonce(sender: AccountId): number {

@@ -61,7 +61,7 @@ t.test("MK1: every payload comes back from its slots, which are as few as its le
 });
 
 t.test("MK1, MK12, MK13: an operation writes its table, takes money and emits, and pays for each slot", (t) => {
-  const fixture = ModuleFixture.withNotes();
+  const fixture = ModuleFixture.withNotes({}, 0);
   const slots = write(5, "é".repeat(100));
   const before = fixture.ledger.query("feeBalance", ALICE);
   t.same(fixture.send(slots), Array(slots.length).fill("ok"));
@@ -96,7 +96,7 @@ t.test("SP7, MK12, MK13: a row's events name its own hash, and its module hides 
 });
 
 t.test("MK1: a sealed transaction carries long operations", (t) => {
-  const fixture = ModuleFixture.withNotes();
+  const fixture = ModuleFixture.withNotes({}, 0);
   const operations = [...write(1, "sealed"), ...erase(2)];
   const message = encodeContent({ operations });
   const gasLimit = operations.length;
@@ -162,7 +162,7 @@ t.test("MK2: the last slot of a run links it, and a chain fails as one", (t) => 
 });
 
 t.test("MK3: before the first plan, each slot is an operation of an unknown kind", (t) => {
-  const [fixture, other] = [new ModuleFixture(), new ModuleFixture({ states: [] })];
+  const [fixture, other] = [new ModuleFixture({ revision: 0 }), new ModuleFixture({ revision: 0, states: [] })];
   const slots = [...changed(write(1).slice(0, 3), 0, { flags: 1 }), transfer(BOB, 1n)];
   t.same(fixture.send(slots), ["unknownKind", "linkedOperationFailed", "unknownKind", "ok"]);
   other.send(slots.map((slot) => (slot.kind >= 128 ? { ...slot, kind: 200 } : slot)));
@@ -223,7 +223,7 @@ t.test("MK5: a failed group of a bundle and a dry run take back records, money a
 });
 
 t.test("MK12: the bank's codes, and nobody sends from a module's account", (t) => {
-  const fixture = ModuleFixture.withNotes({ balances: [...testGenesis().balances, { account: CAROL, asset: FEE_ASSET, amount: 60n }] });
+  const fixture = ModuleFixture.withNotes({ balances: [...testGenesis().balances, { account: CAROL, asset: FEE_ASSET, amount: 60n }] }, 0);
   const refund = (to: string, amount: bigint): string => fixture.resultOf(call(notes, "refund", { to, amount }));
   t.equal(refund(BOB, 1n), "insufficientFunds", "the account is not open yet");
   t.equal(fixture.resultOf(write(1), CAROL), "insufficientFunds", "`take` ends the handler");
@@ -264,7 +264,10 @@ const probe = defineModule({
 
 /** A chain whose only operation is this function of the context. */
 function probeFixture(run: (context) => unknown, work = {}): ModuleFixture {
-  return ModuleFixture.with(implement(probe, (context) => ({ operations: { run: decoded(context, "run", () => run(context)) }, work })));
+  return ModuleFixture.withAt(
+    0,
+    implement(probe, (context) => ({ operations: { run: decoded(context, "run", () => run(context)) }, work })),
+  );
 }
 
 t.test("MK6, MK7: an operation may do exactly its declared work, and cannot catch its abort", (t) => {

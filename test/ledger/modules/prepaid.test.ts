@@ -40,7 +40,12 @@ function setUp(hooks: (context) => object = () => ({})) {
   }));
   const { parameters } = testGenesis({ rules: 2, builderBondMin: 1_000n });
   const genesis = { parameters, plan: genesisPlanOf(plannedModuleOf(costly)) };
-  const fixture = new ModuleFixture({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => false, wait: () => false } } });
+  const fixture = new ModuleFixture({
+    revision: 0,
+    states: [state],
+    genesis,
+    ledger: { proofVerifiers: { poll: () => false, wait: () => false } },
+  });
   const balances = () => [ALICE, FEE_ACCOUNT].map((account) => fixture.ledger.query("feeBalance", account));
   /** The results of the slots, what the sender has lost, and what the fee account has gained. */
   function charge(slots) {

@@ -44,17 +44,17 @@ const isEven = (job: Uint8Array) => job[0] % 2 === 0;
 const prove = (number: number) => call(even, "prove", { number });
 const countsOf = (fixture) => ["tried", "proven"].map((name) => fixture.module("even").tables.counts.get({ name })?.count ?? 0);
 const fixtureWith = (proofVerifiers) =>
-  new ModuleFixture({ states: [bare], genesis: { plan: genesisPlanOf(plannedModuleOf(even)) }, ledger: { proofVerifiers } });
+  new ModuleFixture({ revision: 0, states: [bare], genesis: { plan: genesisPlanOf(plannedModuleOf(even)) }, ledger: { proofVerifiers } });
 
 t.test("MK44: true and false proofs both use the budget, and nothing else of a failed operation stays", async (t) => {
-  const fixture = ModuleFixture.with({ ...bare, verifyProof: isEven });
+  const fixture = ModuleFixture.withAt(0, { ...bare, verifyProof: isEven });
   t.same([fixture.resultOf(prove(2)), fixture.resultOf(prove(3)), countsOf(fixture)], ["ok", "odd", [2, 1]]);
   t.same([fixture.resultOf([...prove(2), ...prove(4)]), fixture.resultOf(call(even, "undeclared"))], ["vetoed", "handlerFailed"]);
   t.same([fixture.resultOf(call(even, "proveTwice")), fixture.resultOf(prove(2)), countsOf(fixture)], ["handlerFailed", "spent", [3, 1]]);
 });
 
 t.test("MK44: a verifier that fails or is missing halts the node, and a builder's dry run asks none", async (t) => {
-  t.throws(() => ModuleFixture.with(bare).send(prove(2)), /was given its verifier/);
+  t.throws(() => ModuleFixture.withAt(0, bare).send(prove(2)), /was given its verifier/);
   const fail = () => {
     throw new Error("it died");
   };
@@ -79,7 +79,7 @@ t.test("MK45: a block waits for the proofs that its budget admits, and for no ot
 });
 
 t.test("MK36: dispute time follows the blocks, by 2 s each at most", async (t) => {
-  const fixture = ModuleFixture.with(bare);
+  const fixture = ModuleFixture.withAt(0, bare);
   const times = [5_000, 5_700, 3_600_000, 3_602_000].map((ms) => {
     fixture.execute([], { timeMs: GENESIS_TIME_MS + ms });
     return disputeTimeOf(fixture.module("even").tables.clock);

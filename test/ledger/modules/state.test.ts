@@ -31,7 +31,7 @@ const word = (value: number): Uint8Array => padded(4, [value]);
 
 /** Pages 9 and 5 are written, page 7 is written and erased, and Alice's counter is 3. */
 function sampleFixture(genesis = {}): ModuleFixture {
-  const fixture = ModuleFixture.withNotes(genesis);
+  const fixture = ModuleFixture.withNotes(genesis, 0);
   fixture.send([...write(9, "hi"), ...write(7, ""), ...write(5, ""), ...erase(7), ...call(notes, "bump", { step: 3, isDoubled: false })]);
   return fixture;
 }
@@ -110,7 +110,7 @@ t.test("MK16: a snapshot restores modules, with and without markets, and each ch
 });
 
 t.test("MK16: planOf refuses an old manifest whose meta record is the four nodes under field 4", (t) => {
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   fixture.send(planOperations(fixture.sign(fixture.plan([]))));
   const { manifest, root } = fixture.ledger.snapshot();
   const { meta, tables, tree } = modulesCodec.decode(manifest).value;

@@ -95,7 +95,7 @@ function shapesFixture() {
     });
     return { operations: { run }, work: { operation: 100_000 } };
   });
-  const fixture = ModuleFixture.with(state);
+  const fixture = ModuleFixture.withAt(0, state);
   const run = (next: typeof action): string => {
     action = next;
     return fixture.resultOf(call(shapes, "run"));

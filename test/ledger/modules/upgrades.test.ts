@@ -34,7 +34,7 @@ import {
 const submit = (fixture: ModuleFixture, signed: SignedPlan, more = {}): string => fixture.resultOf(planOperations(signed), BOB, more);
 
 t.test("UP3, UP6: a plan that a quorum has signed activates its module at its height, on every node alike", (t) => {
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   const plan = fixture.plan([PLANNED_NOTES], { height: 4 });
   t.equal(submit(fixture, fixture.sign(plan)), "ok");
   t.match(fixture.ledger.modules.upgrades, { nextSequence: 2, pending: plan, missing: { length: 0 }, last: undefined });
@@ -93,7 +93,7 @@ t.test("UP2, UP3: what is refused, and with which code", (t) => {
 });
 
 t.test("MK3: a first plan that is refused has the result and the root that a release without modules gives it", (t) => {
-  const [fixture, old] = [new ModuleFixture(), new ModuleFixture()];
+  const [fixture, old] = [new ModuleFixture({ revision: 0 }), new ModuleFixture({ revision: 0 })];
   const good = planOperations(fixture.sign(fixture.plan([], { height: 100 })));
   for (const each of [fixture, old]) each.execute();
   const refused = refusals(fixture).map(([, , signed]) => planOperations(signed));
@@ -154,7 +154,7 @@ t.test("UP4: without a signature of a validator, a fee buys one verification", (
 });
 
 t.test("UP5: a later plan replaces the pending one, which cannot come back, and a dry run accepts none", (t) => {
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   const earlier = fixture.sign(fixture.plan([PLANNED_NOTES], { height: 6 }));
   const { root } = fixture.ledger;
   const groups = [{ transactions: [fixture.transaction(planOperations(earlier))], isAllOrNone: true }];
@@ -194,7 +194,7 @@ const notes2State = implement(notes2, (context) => ({
 }));
 
 function fixtureAtVersion1(states = [notesState, notes2State]): ModuleFixture {
-  const fixture = new ModuleFixture({ states });
+  const fixture = new ModuleFixture({ revision: 0, states });
   fixture.upgrade(PLANNED_NOTES);
   fixture.send([...write(1, "four"), ...call(notes, "bump", { step: 2, isDoubled: false })]);
   return fixture;
@@ -283,9 +283,9 @@ t.test("UP7: a ledger without a planned version agrees up to the height before, 
 t.test("UP9: a plan starts the markets as the configuration would, and a restore needs no configuration", (t) => {
   const parameters = marketGenesis().markets;
   const planned = { ...plannedModuleOf(markets), parameters: marketParametersCodec.encode(parameters) };
-  const fixture = new ModuleFixture();
+  const fixture = new ModuleFixture({ revision: 0 });
   t.equal(fixture.upgrade(planned), true);
-  const configured = new ModuleFixture({ ledger: { switches: { markets: { fromHeight: 3, parameters } } } });
+  const configured = new ModuleFixture({ revision: 0, ledger: { switches: { markets: { fromHeight: 3, parameters } } } });
   configured.advanceTo(3);
   t.same(fixture.ledger.snapshot().names.slice(5), configured.ledger.snapshot().names.slice(5), "the tables of the markets");
   t.same(fixture.ledger.query("historyEdge"), configured.ledger.query("historyEdge"));
@@ -295,7 +295,10 @@ t.test("UP9: a plan starts the markets as the configuration would, and a restore
   t.equal(submit(fixture, fixture.sign(fixture.plan([planned]))), "planVersion");
   t.equal(configured.upgrade(planned), false);
   t.match(configured.result.moduleFailures[0].message, /markets is active already/);
-  t.equal(new ModuleFixture().upgrade({ ...planned, parameters: marketParametersCodec.encode({ ...parameters, bandPpm: 0 }) }), false);
+  t.equal(
+    new ModuleFixture({ revision: 0 }).upgrade({ ...planned, parameters: marketParametersCodec.encode({ ...parameters, bandPpm: 0 }) }),
+    false,
+  );
   t.end();
 });
 

@@ -57,7 +57,12 @@ function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
   const proofVerifiers = { poll, wait: (_: string, job: Uint8Array) => ++done.blocked > 0 && isEven(job) };
   const plan = genesisPlanOf(...(isPriced ? [REVISION] : []), plannedModuleOf(api));
   const balances = [ALICE, BOB].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
-  const fixture = new ModuleFixture({ states: [stateOf(api, proofWork)], genesis: { plan, balances }, ledger: { proofVerifiers } });
+  const fixture = new ModuleFixture({
+    revision: 0,
+    states: [stateOf(api, proofWork)],
+    genesis: { plan, balances },
+    ledger: { proofVerifiers },
+  });
   const twin = fixture.fresh([{ ...stateOf(api, proofWork), verifyProof: isEven }]);
   function sign(operations, { sender = ALICE, nonce = fixture.nextNonce(sender) } = {}) {
     const payload = { chainId: fixture.chainId, sender, nonce, expiryHeight: 100_000, feeMax: 10n ** 7n, operations };

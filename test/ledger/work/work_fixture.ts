@@ -90,6 +90,7 @@ export class WorkFixture extends ModuleFixture {
     const genesis = { ...testGenesis({ rules: 2, balances, builderBondMin: 1_000n }), validators: validatorsOf([0, 1, 2, 3]) };
     const verifyEd25519 = () => ++done.signatures > 0;
     super({
+      revision: 0,
       states: [{ ...state, ...flags }],
       genesis: { ...genesis, ...more, plan: genesisPlanOf(...modules) },
       ledger: { backends: { verifyEd25519 } },

@@ -21,16 +21,16 @@ const WRONG = {
   "other markets": { genesis, marketsSwitch: { ...SWITCH, parameters: { ...PARAMETERS, bandPpm: 7 } } },
   "markets too early": { genesis, marketsSwitch: { ...SWITCH, fromHeight: 3 } },
 };
-const IDENTITY = { chainId: new MarketFixture(RIGHT).ledger.chainId, validatorKey: "aa".repeat(32) };
+const IDENTITY = { chainId: new MarketFixture({ revision: 0, ...RIGHT }).ledger.chainId, validatorKey: "aa".repeat(32) };
 
 type Configuration = ConstructorParameters<typeof MarketFixture>[0];
 
 t.test("X8: recoverFromStore: a configuration without the chain's markets is named before anybody gives up the store", async (t) => {
-  const fixture = new MarketFixture({ genesis, marketsSwitch: { fromHeight: 2, parameters: PARAMETERS } });
+  const fixture = new MarketFixture({ revision: 0, genesis, marketsSwitch: { fromHeight: 2, parameters: PARAMETERS } });
   for (let height = 1; height <= 3; height++) fixture.run({});
   const snapshot = { ...fixture.ledger.snapshot(), keygen: new Uint8Array() };
   const store = { recovered: { repairs: [], records: [], pendingBlocks: [], shares: [], finalHead: undefined, snapshot } };
-  const recovery = recover(store as unknown as Store, new MarketFixture({ genesis }).ledger);
+  const recovery = recover(store as unknown as Store, new MarketFixture({ revision: 0, genesis }).ledger);
   await t.rejects(recovery, { code: "safety", message: /height 3 .*"markets" in the configuration.*only then restore/ });
 });
 
@@ -44,7 +44,7 @@ for (const [name, wrong] of Object.entries(WRONG)) {
       t.notSame(recorded(store), roots);
       for (const snapshotHeight of [5, 2]) {
         t.equal(store.recovered.snapshot?.height, snapshotHeight);
-        const { ledger } = new MarketFixture(RIGHT);
+        const { ledger } = new MarketFixture({ revision: 0, ...RIGHT });
         await recover(store, ledger);
         t.equal(ledger.root, roots.at(-1));
         t.same(recorded(store), roots);
@@ -58,7 +58,7 @@ for (const [name, wrong] of Object.entries(WRONG)) {
 
 t.test("X8: recoverFromStore: a certified result comes out otherwise, is refused and stays", async (t) => {
   const store = await storeOf(t.testdir({}), { configuration: RIGHT, certifiedHeight: 4 });
-  await t.rejects(recover(store, new MarketFixture(WRONG["no markets"]).ledger), {
+  await t.rejects(recover(store, new MarketFixture({ revision: 0, ...WRONG["no markets"] }).ledger), {
     code: "safety",
     message: /block 4 again gives another state root .*"markets" in the configuration/,
   });
@@ -72,7 +72,7 @@ async function storeOf(
   { configuration, certifiedHeight }: { readonly configuration: Configuration; readonly certifiedHeight: number },
 ): Promise<Store> {
   const store = await openFileStore({ directory, identity: IDENTITY });
-  const fixture = new MarketFixture(configuration);
+  const fixture = new MarketFixture({ revision: 0, ...configuration });
   const roots = rootsOf(configuration);
   for (let number = 1; number <= HEIGHTS; number++) {
     const { height, timeMs } = fixture.block({});
@@ -96,7 +96,7 @@ async function storeOf(
 }
 
 function rootsOf(configuration: Configuration): readonly StateRoot[] {
-  const fixture = new MarketFixture(configuration);
+  const fixture = new MarketFixture({ revision: 0, ...configuration });
   return Array.from({ length: HEIGHTS }, () => fixture.run({}).result.stateRoot);
 }
 

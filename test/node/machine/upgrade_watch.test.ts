@@ -121,12 +121,15 @@ t.test("MK8: the log has the stack of a failed handler, at most once in an inter
 
 t.test("UP8: the plan of a genesis is in its file, in the client's reader and in its chain id", async (t) => {
   const file = path.join(temporaryDirectory(t), "genesis.json");
-  const { genesis, chainId } = ModuleFixture.withNotes({
-    parameters: DEFAULT_PARAMETERS,
-    assets: [{ asset: 0, decimals: 0, issuer: "11".repeat(32) }],
-    balances: [],
-    validators: new ModuleFixture().genesis.validators.slice(0, 1),
-  });
+  const { genesis, chainId } = ModuleFixture.withNotes(
+    {
+      parameters: DEFAULT_PARAMETERS,
+      assets: [{ asset: 0, decimals: 0, issuer: "11".repeat(32) }],
+      balances: [],
+      validators: new ModuleFixture({ revision: 0 }).genesis.validators.slice(0, 1),
+    },
+    0,
+  );
   await writeGenesis(file, genesis);
   const json = genesisToJson(genesis);
   t.same([await readGenesis(file), genesisOf(json)].map(chainIdOf), [chainId, chainId]);

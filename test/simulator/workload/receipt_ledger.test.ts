@@ -26,7 +26,7 @@ const openCarol = operation("openAccount", { asset: FEE_ASSET, account: CAROL })
 const built: BuiltBlock = { builder: BOB, value: 700n, proposer: VALIDATOR_ACCOUNT, failed: false };
 
 class Counted {
-  readonly fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n }) });
+  readonly fixture = new LedgerFixture({ revision: 0, genesis: testGenesis({ builderBondMin: 1_000n }) });
   readonly receipts: ReceiptLedger = createReceiptLedger(this.fixture.genesis, modules);
 
   /** What is wrong after the block by the receipts that were made for it, changed by `lie`. */
