@@ -225,6 +225,12 @@ export const CHANGES = {
     modules: ["hidden"],
     without: "While an index waits or is missing, a hidden pool can be wound up at the old price, which cuts its losers' losses.",
   },
+  deadlinesOutlastHalts: {
+    revision: 3,
+    modules: ["markets"],
+    without:
+      "The first block after a long halt of the chain releases profit, runs announcements and ends pauses before anybody can object.",
+  },
   netBankruptcy: {
     revision: 3,
     modules: ["margin"],

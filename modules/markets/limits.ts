@@ -101,9 +101,9 @@ export const ORDER_END_WORK = 8;
 /** X253: what the block is charged beside the gas for a new order or a side of a quote, and for a trade that a fill listener checks. */
 export const NEW_ORDER_WORK = 20;
 export const LISTENER_WORK = { spot: 60, contract: 24 } as const;
-/** X254: a halt of at least HALT_MS is followed by a grace period. */
+/** X254, X500: a halt of at least HALT_MS is followed by a grace period. */
 export const HALT_MS = 30_000;
-export const SPOT_GRACE_MS = 60_000;
+export const HALT_GRACE_MS = 60_000;
 /** X256: how long the orders of a subaccount do not count as rested after it may have kept them from trading. */
 export const UNEXPOSED_MS = 60_000;
 /** X250: matching may remove so many times `endsMax` old orders in a block. */

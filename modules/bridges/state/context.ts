@@ -37,7 +37,7 @@ export const saveEnd = ({ context, bridge, record }: End): void => context.table
 
 /** BR8: paused, frozen or expired. */
 export function isStopped({ context, record }: Pick<End, "context" | "record">): boolean {
-  const state = bridgeStateOf(record, context.block.timeMs);
+  const state = bridgeStateOf(record, context.block.timeMs, context.markets.deadlineTimeMs());
   return state !== "open" && state !== "unproven";
 }
 

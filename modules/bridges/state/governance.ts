@@ -55,7 +55,7 @@ export function thaw(context: BridgesContext): void {
   const refuse = (why: string): Error => new Error(`bridges cannot thaw "${bridge}": ${why}`);
   if (end === undefined) throw refuse("no bridge has this name");
   const { record } = end;
-  const stoppedMs = terms.stoppedMsOf(record, context.block.timeMs);
+  const stoppedMs = terms.stoppedMsOf(record, context.block.timeMs, context.markets.deadlineTimeMs());
   if (stoppedMs === 0) throw refuse('it is not stopped; a plan that only changes the fees has "thaw": ""');
   if (stoppedMs !== parameters.stoppedMs) throw refuse(`its stoppedMs is ${stoppedMs}`);
   if (!isCheckpoint(context, parameters)) throw refuse(context.api.errors.badCheckpoint.advice);

@@ -13,17 +13,22 @@ export function createQueries(context: BridgesContext): Handlers<typeof bridges>
   const { tables, block } = context;
   return {
     status() {
-      const { timeMs } = block;
+      const [{ timeMs }, deadlineTimeMs] = [block, context.markets.deadlineTimeMs()];
       const { packetFee, gasFee, holdMs } = context.parameters;
       const ends = tables.bridges.list({ limit: BRIDGES_MAX }).entries.map(({ key, value }) => {
-        return { ...key, state: bridgeStateOf(value, timeMs), stoppedMs: stoppedMsOf(value, timeMs), ...value };
+        return {
+          ...key,
+          state: bridgeStateOf(value, timeMs, deadlineTimeMs),
+          stoppedMs: stoppedMsOf(value, timeMs, deadlineTimeMs),
+          ...value,
+        };
       });
       return { timeMs, disputeMs: clockOf(context).disputeMs, packetFee, gasFee, holdMs, bridges: ends };
     },
     routesOf({ bridge }) {
       if (!tables.bridges.has({ bridge })) return undefined;
       const entries = entriesOf(tables.routes, { bridge, asset: 0 }, BRIDGE_ROUTES_MAX);
-      return { routes: entries.map(({ key, value }) => refilled({ asset: key.asset, ...value }, block.timeMs)) };
+      return { routes: entries.map(({ key, value }) => refilled(context, { asset: key.asset, ...value })) };
     },
     packetsOf({ bridge, from }) {
       const record = tables.bridges.get({ bridge });

@@ -18,7 +18,7 @@ const secondOf = (timeMs: number): number => Math.floor(timeMs / 1_000);
 
 export function routeOf({ context, bridge }: Pick<End, "context" | "bridge">, asset: number): Route | undefined {
   const record = context.tables.routes.get({ bridge, asset });
-  return record && refilled({ ...record, asset }, context.block.timeMs);
+  return record && refilled(context, { ...record, asset });
 }
 
 export const saveRoute = ({ context, bridge }: End, route: Route): void => context.tables.routes.put({ bridge, asset: route.asset }, route);
@@ -30,9 +30,9 @@ export function incomingRouteOf(end: End, { isFromHome, homeAsset, decimals }: P
   return route?.isHome === !isFromHome && route.decimals === decimals ? route : undefined;
 }
 
-/** Brings the bucket up to this time. A higher limit counts only from the time at which it took effect. */
-export function refilled(route: Route, timeMs: number): Route {
-  if (route.raiseMs !== 0 && route.raiseMs <= timeMs) {
+/** Brings the bucket up to the block's time. A higher limit counts only from the time at which it took effect (X500). */
+export function refilled({ block: { timeMs }, markets }: End["context"], route: Route): Route {
+  if (route.raiseMs !== 0 && route.raiseMs <= markets.deadlineTimeMs()) {
     refillUntil(route, route.raiseMs);
     Object.assign(route, { size: route.nextSize, ratePerSecond: route.nextRatePerSecond }, NO_RAISE);
   }

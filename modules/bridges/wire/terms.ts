@@ -72,16 +72,18 @@ interface Standing {
   readonly pausedMs: number;
 }
 
-/** The state of a bridge record at a block time. BR1: it is unproven until its first relay. */
-export function bridgeStateOf({ height, activeMs, frozenMs, pausedMs }: Standing, timeMs: number): BridgeState {
+/** The state of a bridge record at a block time. BR1: it is unproven until its first relay. A pause ends by deadline time (X500). */
+export function bridgeStateOf({ height, activeMs, frozenMs, pausedMs }: Standing, timeMs: number, deadlineTimeMs = timeMs): BridgeState {
   if (frozenMs !== 0) return "frozen";
   if (timeMs - activeMs >= TRUST_MS) return "expired";
-  if (pausedMs !== 0 && timeMs - pausedMs < PAUSE_MS) return "paused";
+  if (pausedMs !== 0 && deadlineTimeMs - pausedMs < PAUSE_MS) return "paused";
   return height === 0 ? "unproven" : "open";
 }
 
 /** BR34: the time from which the bridge has been stopped, which a thaw must name. 0: it is not stopped. */
-export function stoppedMsOf(record: Standing, timeMs: number): number {
+export function stoppedMsOf(record: Standing, timeMs: number, deadlineTimeMs = timeMs): number {
   const { frozenMs, pausedMs, activeMs } = record;
-  return { frozen: frozenMs, expired: activeMs + TRUST_MS, paused: pausedMs, unproven: 0, open: 0 }[bridgeStateOf(record, timeMs)];
+  return { frozen: frozenMs, expired: activeMs + TRUST_MS, paused: pausedMs, unproven: 0, open: 0 }[
+    bridgeStateOf(record, timeMs, deadlineTimeMs)
+  ];
 }

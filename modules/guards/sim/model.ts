@@ -18,7 +18,7 @@ export const model = implement(guards, (context: rules.Context) => {
   function resume(input: rules.Input<"resume">): rules.Result {
     const slot = rules.controlled(context, input);
     if (typeof slot === "string") return slot;
-    if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
+    if (markets.pausedTillMsOf(slot) <= markets.deadlineTimeMs()) return "notPaused";
     if (tables.ending.delete({ slot }) && markets.openOrderCount(slot) !== 0) return "stillEnding";
     markets.guarding.setPause(slot, 0);
     for (const key of talliesOf(slot))

@@ -167,7 +167,9 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   }
 
   #isPaused(slot: number): boolean {
-    return this.#seen.get(slot)?.passed !== undefined || this.#context.markets.pausedTillMsOf(slot) > this.#context.block.timeMs;
+    return (
+      this.#seen.get(slot)?.passed !== undefined || this.#context.markets.pausedTillMsOf(slot) > this.#context.markets.deadlineTimeMs()
+    );
   }
 
   #pause(slot: number, passed: bigint | undefined): void {

@@ -59,13 +59,13 @@ export function endTriggers({ margin: { store } }: Context, slot: number): void 
 }
 
 export function beginBlock(context: Context): void {
-  const { tables, markets, block } = context;
+  const { tables, markets } = context;
   for (const { key } of tables.ending.list(ALL).entries) {
     markets.guarding.endPausedOrders(key.slot);
     endTriggers(context, key.slot);
     tables.ending.delete(key);
   }
-  for (const { key, value } of tables.changes.list(ALL).entries.filter((each) => each.value.atMs <= block.timeMs)) {
+  for (const { key, value } of tables.changes.list(ALL).entries.filter((each) => each.value.atMs <= markets.deadlineTimeMs())) {
     replacedIn(tables).set(key.owner, tables.protections.get(key) ?? value);
     if (isNobody(value.secondKey)) tables.protections.delete(key);
     else tables.protections.put(key, { ...value, left: value.daily, leftMs: value.atMs });

@@ -63,11 +63,11 @@ function findPausable(context: GuardsContext, { owner, subaccount }: Input<"paus
 }
 
 export function resume(context: GuardsContext, { owner, subaccount }: Input<"resume">): Outcome {
-  const { markets, block, emit } = context;
+  const { markets, emit } = context;
   const slot = markets.subaccountOf(owner, subaccount);
   const refusal = slot === 0 ? "subaccountNotFound" : whyNotInCharge(context, owner);
   if (refusal !== undefined) return refusal;
-  if (markets.pausedTillMsOf(slot) <= block.timeMs) return "notPaused";
+  if (markets.pausedTillMsOf(slot) <= markets.deadlineTimeMs()) return "notPaused";
   // An order from before the pause must not come back to life.
   if (context.tables.ending.has({ slot }) && markets.openOrderCount(slot) > 0) return "stillEnding";
   removePause(context, slot);
@@ -100,7 +100,7 @@ export function startPause(context: GuardsContext, slot: number, cause: Row<"pau
 }
 
 export function beginBlock(context: GuardsContext): void {
-  const { tables, markets, block, work } = context;
+  const { tables, markets, work } = context;
   let left = ENDED_ORDERS_MAX;
   for (const { key } of tables.ending.count === 0 ? [] : tables.ending.list({ limit: PAUSES_MAX }).entries) {
     if (left <= 0 || !work.canStep) break;
@@ -113,7 +113,7 @@ export function beginBlock(context: GuardsContext): void {
   }
   for (let removed = 0; removed < PAUSES_MAX && tables.pauses.count > 0; removed++) {
     const [first] = tables.pauses.list({ limit: 1 }).entries;
-    if (first === undefined || first.key.tillMs > block.timeMs) break;
+    if (first === undefined || first.key.tillMs > markets.deadlineTimeMs()) break;
     work.charge(ROW_WORK);
     tables.pauses.delete(first.key);
   }

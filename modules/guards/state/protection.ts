@@ -12,9 +12,9 @@ type Protection = Row<"protections">;
 const OUTFLOW_WORK = 24;
 
 /** The terms that hold now; undefined if there are none. */
-export function protectionOf({ tables, block }: GuardsContext, owner: AccountId): Protection | undefined {
+export function protectionOf({ tables, markets }: GuardsContext, owner: AccountId): Protection | undefined {
   const change = tables.changes.get({ owner });
-  if (change === undefined || change.atMs > block.timeMs) return tables.protections.get({ owner });
+  if (change === undefined || change.atMs > markets.deadlineTimeMs()) return tables.protections.get({ owner });
   return change.secondKey === NOBODY ? undefined : { ...change, left: change.daily, leftMs: change.atMs };
 }
 
@@ -91,9 +91,9 @@ export function strikeChange(context: GuardsContext, { owner }: Input<"strikeCha
 
 /** The owner can take its own change back, too. */
 export function findStrikeError(context: GuardsContext, owner: AccountId): Outcome | undefined {
-  const { tables, sender, block } = context;
+  const { tables, sender, markets } = context;
   if (sender.id !== owner && sender.id !== protectionOf(context, owner)?.secondKey) return "notSecondKey";
-  return (tables.changes.get({ owner })?.atMs ?? 0) <= block.timeMs ? "noChange" : undefined;
+  return (tables.changes.get({ owner })?.atMs ?? 0) <= markets.deadlineTimeMs() ? "noChange" : undefined;
 }
 
 export function lift(context: GuardsContext, { owner, asset, grains }: Input<"lift">): Outcome {
@@ -139,10 +139,10 @@ function setLeft(context: GuardsContext, owner: AccountId, terms: Protection, ch
 
 /** `terms` already has a change that is due. */
 function store(context: GuardsContext, owner: AccountId, terms: Protection): void {
-  const { tables, block, keyPins } = context;
+  const { tables, markets, keyPins } = context;
   keyPins.beforeWrite("protections", owner, terms);
   tables.protections.put({ owner }, terms);
-  if ((tables.changes.get({ owner })?.atMs ?? Number.POSITIVE_INFINITY) <= block.timeMs) setChange(context, owner, undefined);
+  if ((tables.changes.get({ owner })?.atMs ?? Number.POSITIVE_INFINITY) <= markets.deadlineTimeMs()) setChange(context, owner, undefined);
 }
 
 function setChange({ tables, keyPins }: GuardsContext, owner: AccountId, change: Row<"changes"> | undefined): void {

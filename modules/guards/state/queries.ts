@@ -20,7 +20,7 @@ export function createQueries(context: GuardsContext): Handlers<typeof guards>["
     status: ({ owner, subaccount }) => statusOf(context, owner, subaccount),
     protection({ owner }) {
       const [terms, change] = [protectionOf(context, owner), tables.changes.get({ owner })];
-      const waiting = change === undefined || change.atMs <= block.timeMs ? [] : [change];
+      const waiting = change === undefined || change.atMs <= context.markets.deadlineTimeMs() ? [] : [change];
       return {
         terms: terms === undefined ? [] : [viewOf(terms)],
         change: waiting.map((each) => ({ ...viewOf({ ...each, left: each.daily, leftMs: each.atMs }), atMs: each.atMs })),
@@ -32,7 +32,7 @@ export function createQueries(context: GuardsContext): Handlers<typeof guards>["
       return { subaccounts: slots.map((slot) => idAt(context, slot)), next: slots.length < LISTED_MAX ? 0 : (slots.at(-1) as number) + 1 };
     },
     overview() {
-      const { entries } = tables.pauses.list({ from: { tillMs: block.timeMs + 1, slot: 0 }, limit: LISTED_MAX });
+      const { entries } = tables.pauses.list({ from: { tillMs: context.markets.deadlineTimeMs() + 1, slot: 0 }, limit: LISTED_MAX });
       const pauses = entries.map(({ key, value }) => ({ ...idAt(context, key.slot), ...value, tillMs: key.tillMs }));
       const counts = { pausedNow: tables.pauses.count, protectedOwners: tables.protections.count };
       return { timeMs: block.timeMs, ...totalsOf(context), ...counts, pauses };
@@ -46,7 +46,7 @@ function statusOf(context: GuardsContext, owner: AccountId, subaccount: number) 
   if (slot === 0) return undefined;
   const { timeMs } = block;
   const ahead = (tillMs: number): number => (tillMs > timeMs ? tillMs : 0);
-  const tillMs = ahead(markets.pausedTillMsOf(slot));
+  const tillMs = markets.pausedTillMsOf(slot) > markets.deadlineTimeMs() ? markets.pausedTillMsOf(slot) : 0;
   const cause = tables.pauses.get({ tillMs, slot }) ?? { why: "loss" as const, asset: 0, loss: 0, limit: 0, reason: "" };
   const counts = keysOf(tables.tallies, slot)
     .slice(0, LISTED_MAX)

@@ -75,7 +75,7 @@ export class Tally {
     this.#hasOwnLimit = ownUnits > 0;
     this.#leastUnits = ownUnits || parameters.lossUnitsMin;
     this.limit = -1;
-    this.isPaused = markets.pausedTillMsOf(slot) > timeMs;
+    this.isPaused = markets.pausedTillMsOf(slot) > markets.deadlineTimeMs();
     this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = 0;
     return this;
   }

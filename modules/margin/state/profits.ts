@@ -50,9 +50,12 @@ export function checkLossAt(store: Store, account: Account, equity: number): voi
 /** Call when money has left an account in another way than by a fill. */
 export const checkLoss = (store: Store, account: Account): void => checkLossAt(store, account, equityOf(account));
 
-/** Runs the checkpoints and loss checks of the seconds after `last`, up to `second`. Call it before the marks move. */
-export function runCheckpoints(store: Store, { last, second }: { readonly last: number; readonly second: number }): void {
+/** Runs the checkpoints and loss checks of the seconds after `last`, up to `second`, both taken as deadline time (X500). Call it before
+ *  the marks move. */
+export function runCheckpoints(store: Store, seconds: { readonly last: number; readonly second: number }): void {
   if (!store.context.changes.profitWaits) return;
+  const dueAt = (second: number): number => Math.floor(store.context.markets.deadlineTimeMs(1_000 * second) / 1_000);
+  const [last, second] = [dueAt(seconds.last), dueAt(seconds.second)];
   const { accounts } = store;
   const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
   const checkSeconds = waitSeconds / LOSS_CHECKS_PER_WAIT;

@@ -172,7 +172,8 @@ export function sellFromFund(store: Store, sale: FundSale): void {
 }
 
 /** A paused account may only reduce its positions (X68). */
-export const isPaused = ({ context }: Store, { slot }: Account): boolean => context.markets.pausedTillMsOf(slot) > context.block.timeMs;
+export const isPaused = ({ context }: Store, { slot }: Account): boolean =>
+  context.markets.pausedTillMsOf(slot) > context.markets.deadlineTimeMs();
 
 /** A taker must not be paused or hold another product, and needs room and initial margin. `gain` is the equity that comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {

@@ -25,6 +25,10 @@ export class MarketsModel extends ModelState {
   begin({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
     this.height = height;
     this.#gapMs = timeMs - this.timeMs;
+    if (this.changes.deadlinesOutlastHalts && this.timeMs > 0 && this.#isAfterHalt) {
+      const atMs = this.timeMs < this.halt.untilMs ? this.halt.atMs : this.timeMs;
+      this.halt = { atMs, untilMs: 1_000 * (Math.floor(timeMs / 1_000) + 60) };
+    }
     this.timeMs = timeMs;
     this.events = [];
     this.scans = { undoable: 0, bySubaccount: new Map() };
@@ -75,9 +79,13 @@ export class MarketsModel extends ModelState {
     for (const slots of Object.values(this.slots)) slots.endBlock();
   }
 
+  get #isAfterHalt(): boolean {
+    return this.version > 1 && this.#gapMs >= 30_000 && this.#gapMs >= 2 * this.heartbeatMs;
+  }
+
   /** After a halt, each open market that had orders waits a minute for an auction (X254). */
   #giveGrace(): void {
-    if (!this.changes.spotGrace || this.version === 1 || this.#gapMs < 30_000 || this.#gapMs < 2 * this.heartbeatMs) return;
+    if (!this.changes.spotGrace || !this.#isAfterHalt) return;
     const auctionAtMs = this.timeMs + 60_000;
     for (const market of this.markets.all()) {
       const { bid, ask } = this.pricesIn(market);

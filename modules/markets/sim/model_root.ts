@@ -73,6 +73,8 @@ export function recordsOfMarkets(model: MarketsModel) {
     ]),
     meta: layOut([
       [0, 32, toHex(sha256(marketParametersCodec.encode(model.parameters)))],
+      [48, 8, model.halt.atMs],
+      [56, 8, model.halt.untilMs],
       [64, 8, model.place],
       ...([
         [80, 4, last("subaccounts")],

@@ -50,6 +50,8 @@ export class ModelState {
   version = 1;
   height = 0;
   timeMs = 0;
+  /** X500: where deadline time has stopped last, and until which block time. */
+  halt = { atMs: 0, untilMs: 0 };
   #turn = 0;
   /** The next queue position in the books. */
   place = 0;

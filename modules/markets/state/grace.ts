@@ -1,8 +1,9 @@
-/** X254: after a halt of the chain, the owners of spot orders get time to cancel them. */
+/** X254: after a halt of the chain, the owners of spot orders get time to cancel them. X500: so does whoever has a deadline. */
 
+import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
-import { HALT_MS, SPOT_GRACE_MS } from "../limits.ts";
-import { MARKET } from "./market_layout.ts";
+import { HALT_GRACE_MS, HALT_MS } from "../limits.ts";
+import { MARKET, MARKETS_META } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
 /** An idle chain waits for its heartbeat, which is no halt. */
@@ -16,6 +17,20 @@ export function startGrace(state: MarketsState, timeMs: number): void {
   for (let market = 1; market <= markets.count; market++) {
     const hasOrders = book.countOf(market, false) + book.countOf(market, true) > 0;
     if (!hasOrders || state.isContract(market) || markets.get(market, MARKET.state) !== MARKET_STATES.open) continue;
-    markets.setInteger(market, MARKET.auctionAtMs, Math.max(timeMs + SPOT_GRACE_MS, markets.getInteger(market, MARKET.auctionAtMs)));
+    markets.setInteger(market, MARKET.auctionAtMs, Math.max(timeMs + HALT_GRACE_MS, markets.getInteger(market, MARKET.auctionAtMs)));
   }
+}
+
+/** X500: the time with which a deadline is compared at this block time. It never falls. */
+export function deadlineTimeAt({ meta: { words } }: MarketsState, timeMs: number): number {
+  return timeMs < readInteger(words, MARKETS_META.graceUntilMs) ? Math.min(timeMs, readInteger(words, MARKETS_META.haltedMs)) : timeMs;
+}
+
+/** Call before anything else of the first block after a halt. `lastMs` is the time of the block before. */
+export function stopDeadlineTime(state: MarketsState, { lastMs, timeMs }: Readonly<Record<"lastMs" | "timeMs", number>>): void {
+  if (state.version === 1 || !state.changes.deadlinesOutlastHalts) return;
+  const { words } = state.meta;
+  writeInteger(words, MARKETS_META.haltedMs, deadlineTimeAt(state, lastMs));
+  // A whole second, so that all blocks of one second agree on which checkpoints have run (X160).
+  writeInteger(words, MARKETS_META.graceUntilMs, timeMs - (timeMs % 1_000) + HALT_GRACE_MS);
 }

@@ -20,7 +20,7 @@ import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import type { FrozenMarkets } from "./frozen_markets.ts";
 import { fundsOf } from "./funds.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_HINTS } from "./genesis_markets.ts";
-import { isHalt } from "./grace.ts";
+import { isHalt, stopDeadlineTime } from "./grace.ts";
 import { holdingListenerOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
 import { MarketBlock } from "./market_block.ts";
@@ -155,6 +155,9 @@ function start(
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
       markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
+      // A new chain may start long after the time of its genesis, and has no deadline yet.
+      const hasPast = context.height > 1 || genesis.origin !== undefined;
+      if (markets.isAfterHalt && hasPast) stopDeadlineTime(markets, { lastMs: ledger.meta.timeMs, timeMs: context.timeMs });
       markets.fees.beginBlock(storedTiersOf(markets));
       block.begin(context);
       if (hasShards()) hub.beginBlock();

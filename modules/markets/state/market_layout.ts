@@ -159,6 +159,9 @@ export const ORDER_FLAG_TIGHTENED = 1_024;
  *  the free lists. Assets and markets are never freed. */
 export const MARKETS_META = {
   parameters: 0,
+  /** X500: deadline time stands at `haltedMs` until the block time `graceUntilMs`. Both are 0 until a halt of the chain. */
+  haltedMs: 12,
+  graceUntilMs: 14,
   sequenceNumber: 16,
   freeAsset: 18,
   freeMarket: 19,

@@ -6,6 +6,7 @@ import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX, WAITING_ORDERS_MAX } from "../limits.ts";
+import { deadlineTimeAt } from "./grace.ts";
 import { MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
@@ -66,7 +67,7 @@ export class OrderTerms {
     this.isInAuction = isInAuction(this.#state, market);
     this.#band.load(this.#state, market, timeMs);
     if (this.#state.listener === undefined) return;
-    this.isPaused = subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > timeMs;
+    this.isPaused = subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(this.#state, timeMs);
     this.isSealedOnly = 1_000 * subaccounts.get(subaccount, SUBACCOUNT.sealedTillSecond) > timeMs;
   }
 

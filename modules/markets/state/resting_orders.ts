@@ -4,6 +4,7 @@ import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
 import { isExposed } from "./exposure.ts";
+import { deadlineTimeAt } from "./grace.ts";
 import { SURVIVES_PAUSE } from "./guarded.ts";
 import { LISTENER, StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
@@ -24,7 +25,8 @@ export function whyIneligible({ orders, subaccounts, massCancels }: MarketsState
   const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
   if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;
   const subaccount = orders.records.get(resting, ORDER.subaccount);
-  const isPaused = step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > step.timeMs;
+  const isPaused =
+    step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(step.state, step.timeMs);
   if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
   const isSwitchFired = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
   return isSwitchFired && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;

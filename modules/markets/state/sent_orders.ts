@@ -6,6 +6,7 @@ import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
+import { deadlineTimeAt } from "./grace.ts";
 import { MARKET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
 import { bringRemovals } from "./removals.ts";
@@ -48,5 +49,6 @@ function mayRest(step: MarketStep, { subaccount, flags, size }: Sent, price: num
   if (subaccounts.get(subaccount, SUBACCOUNT.deferredSides) !== 0 || isSwitchDue(deadlineOf(subaccounts, subaccount), step)) return false;
   if (price * size * markets.getInteger(step.market, MARKET.tickValue) >= GRAINS_MAX) return false;
   if ((flags & ORDER_FLAGS.reduceOnly) !== 0) return true;
-  return subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) <= step.timeMs && !step.isBelowMinimumNotional(price, size);
+  const isPaused = subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(step.state, step.timeMs);
+  return !isPaused && !step.isBelowMinimumNotional(price, size);
 }

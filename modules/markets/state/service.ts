@@ -379,7 +379,9 @@ export interface MarketsService {
   /** X120: call it in an operation that takes money out of a subaccount at its owner's wish. If the listener refuses, it aborts the operation
    *  with `withdrawalLimit`. A forced outflow is only counted. */
   countOutflow(subaccount: number, asset: number, grains: number, options?: { readonly isForced: boolean }): void;
-  /** X120: the time until which a subaccount is paused. */
+  /** X500: the deadline time at a block time, by default the present one. It stands still for a minute after a halt of the chain. */
+  readonly deadlineTimeMs: (timeMs?: number) => number;
+  /** X120: the deadline time until which a subaccount is paused. */
   pausedTillMsOf(subaccount: number): number;
   /** Only for the module that offers the `fillListener`. */
   readonly guarding: Guarding;

@@ -36,9 +36,11 @@ export function settleDue(parts: Parts): void {
   }
 }
 
-/** X446: on the last day of a switch to segregated margin, the expiries without a ceiling settle at their last marks. */
+/** X446: on the last day of a switch to segregated margin, the expiries without a ceiling settle at their last marks, once
+ *  their index is valid. */
 function endPortfolioMargin(parts: Parts): void {
-  const isLeft = ({ isCovered, status }: Series): boolean => !isCovered && status !== STATUS.settling;
+  const isLeft = ({ isCovered, status, perpetual }: Series): boolean =>
+    !isCovered && status !== STATUS.settling && perpetual.status === STATUS.live;
   if (!parts.store.isPastLastDay || !allSeries(parts).some(isLeft)) return;
   for (const expiry of expiriesOf(parts)) if (expiry.series.some(isLeft)) settleEarly(parts, expiry);
   parts.store.flush();

@@ -127,7 +127,7 @@ export function vaultRefusalOf(
     return MARKET_CODES.noRight;
   // An order that comes just before the auction would be seen only by the manager's friend.
   const isTooLate = 2 * (markets.auctionAtMsOf(market) - block.timeMs) < batchMs;
-  return isTooLate || block.timeMs < terms.restUntilMs ? MARKET_CODES.marketClosed : 0;
+  return isTooLate || markets.deadlineTimeMs() < terms.restUntilMs ? MARKET_CODES.marketClosed : 0;
 }
 
 /** The lots of a sale that the vault's cash covers beside its puts and its other orders. */

@@ -4,7 +4,7 @@ import type { ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { oracles } from "../api.ts";
 import { numbersOf } from "./decimals_model.ts";
 
-type Context = ModuleContext<typeof oracles>;
+type Context = ModuleContext<typeof oracles> & { readonly venue: { deadlineTimeMs(): number } };
 type Second = Readonly<Record<"feed" | "median" | "price" | "validMs" | "jumpPpm", number>> & { readonly passesJumpLimit: boolean };
 
 const MILLION = 1_000_000n;
@@ -32,7 +32,7 @@ export function waitsAsFarJump(context: Context, { feed, median, price, validMs,
   const staysAway = before.farMedian !== 0 && (isBelow || isAbove);
   const isDoubted = price > 0 && rates.length > 0 && (staysAway || differs(before.reference, 5) || known.every((each) => differs(each, 3)));
   const waited = isDoubted && before.farMedian !== 0 && !differs(before.farMedian, 3) ? before.waitedSeconds : 0;
-  const mayMove = passesJumpLimit && block.timeMs >= before.heldUntilMs;
+  const mayMove = passesJumpLimit && context.venue.deadlineTimeMs() >= before.heldUntilMs;
   if (isDoubted && !(waited >= 300 && mayMove)) {
     tables.farJumps.put({ feed }, { ...before, farMedian: median, waitedSeconds: waited + 1 });
     if (waited === 0) emit.farJumpBegan({ feed, price, reference: before.reference, median });

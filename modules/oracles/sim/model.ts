@@ -10,7 +10,9 @@ import { parseFeedList } from "../wire/feeds.ts";
 import { convert, latestOf, numbersOf, presentTermsOf, setDecimals } from "./decimals_model.ts";
 import { holdFeed, waitsAsFarJump } from "./far_jump_model.ts";
 
-type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean; isGuardian(): boolean } };
+type Context = ModuleContext<typeof oracles> & {
+  readonly venue: { isApproved(): boolean; isGuardian(): boolean; deadlineTimeMs(): number };
+};
 type FeedUser = (feed: number) => boolean;
 type Change = ValuesOf<typeof oracles.operations.setFeed>;
 
@@ -71,7 +73,7 @@ export const model = implement(oracles, (context: Context) => {
       isInUse: ({ feed }) => ({ isSo: isInUse(context, feed, users) }),
       doubted: () => ({
         feeds: tables.farJumps.list(ALL).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
-          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
+          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - context.venue.deadlineTimeMs()) / 1_000));
           return waitedSeconds + heldSeconds === 0 ? [] : [{ ...key, waitedSeconds, heldSeconds }];
         }),
       }),

@@ -16,6 +16,8 @@ interface FeedSecond {
   /** The lowest initial rate or haircut on the feed. Undefined if nothing is valued at it. */
   readonly ratePpm: number | undefined;
   readonly timeMs: number;
+  /** X500: the guardian's hold ends by this. */
+  readonly deadlineTimeMs: number;
 }
 
 const NOT_WAITING = { farMedian: 0, waitedSeconds: 0 };
@@ -34,7 +36,7 @@ export function applyFarJumpRule(row: FarJump, second: FeedSecond): { readonly i
   const isFarStep = isApart(last.price, FAR_JUMP.stepRates) && isApart(row.reference, FAR_JUMP.stepRates);
   const isFar = isFarStep || isApart(row.reference, FAR_JUMP.totalRates);
   const wasWaiting = row.waitedSeconds > 0;
-  const isHeld = timeMs < row.heldUntilMs;
+  const isHeld = second.deadlineTimeMs < row.heldUntilMs;
   const mustWait = isFar || (wasWaiting && !hasReturned(row, second));
   if (ratePpm === undefined || !mustWait) {
     const isNewPeriod = proposed.status === "valid" && periodOf(timeMs) !== periodOf(last.validMs);

@@ -3,13 +3,14 @@
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
 import * as limits from "../wire/feeds.ts";
 import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { type Index, isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
-type Context = ModuleContext<typeof oracles>;
+type Context = ModuleContext<typeof oracles> & { readonly venue: VenueService };
 export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
 type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "jumpTooHigh" | "tooManyFeeds";
 
@@ -117,7 +118,7 @@ function delayFarJump(
   const { last, proposed } = move;
   if (proposed.status === "stale" || !changes.farJumpsWait || api.version === 1) return proposed;
   const stored = tables.farJumps.get({ feed });
-  const second = { ...move, ratePpm: lowestBoundOf(context, feed), timeMs: block.timeMs };
+  const second = { ...move, ratePpm: lowestBoundOf(context, feed), timeMs: block.timeMs, deadlineTimeMs: context.venue.deadlineTimeMs() };
   const { index, row } = applyFarJumpRule(stored ?? firstFarJumpOf(last.price), second);
   if ((Object.keys(row) as (keyof FarJump)[]).some((field) => row[field] !== stored?.[field])) tables.farJumps.put({ feed }, row);
   if (row.waitedSeconds === 1) emit.farJumpBegan({ feed, price: last.price, reference: row.reference, median: row.farMedian });

@@ -72,7 +72,7 @@ export const state = implement(oracles, (context: Context) => {
       isInUse: ({ feed }) => ({ isSo: isInUse(context, feed, users) }),
       doubted: () => ({
         feeds: tables.farJumps.list({ limit: FEEDS_MAX }).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
-          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
+          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - venue.deadlineTimeMs()) / 1_000));
           return waitedSeconds + heldSeconds === 0 ? [] : [{ ...key, waitedSeconds, heldSeconds }];
         }),
       }),

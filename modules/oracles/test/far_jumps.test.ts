@@ -18,7 +18,7 @@ function waitsOf(prices, { ratePpm, shift }) {
   return prices.filter((price, second) => {
     const terms = { timeMs: 1_000 * (second + shift + 1), jumpPpm: 50_000 };
     const proposed = nextIndex(state.index, { ...terms, reports: [{ price: Math.round(price * 1e6), timeMs: terms.timeMs }] });
-    state = applyFarJumpRule(state.row, { ...terms, last: state.index, proposed, ratePpm });
+    state = applyFarJumpRule(state.row, { ...terms, deadlineTimeMs: terms.timeMs, last: state.index, proposed, ratePpm });
     return state.index !== proposed;
   }).length;
 }

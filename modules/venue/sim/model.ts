@@ -82,6 +82,7 @@ const handlers = implement(venue, (context: Context) => {
       isApproved: () => isApproved(sender.id),
       isKey: () => helpers.position() >= 0,
       isGuardian,
+      deadlineTimeMs: () => markets.deadlineTimeMs(),
       successorOf: (account: AccountId) => (tables.formerFeeAccounts.get({ account }) === undefined ? account : markets.parameters.venue),
       overtake(wouldUndo: (announced: Announced) => boolean): void {
         for (const entry of all().filter(wouldUndo)) end(entry, "overtaken");
@@ -103,7 +104,7 @@ const handlers = implement(venue, (context: Context) => {
     beginBlock() {
       let count = 0;
       for (const entry of all()) {
-        if (entry.dueMs > block.timeMs || find(entry.announcement) === undefined) continue;
+        if (entry.dueMs > markets.deadlineTimeMs() || find(entry.announcement) === undefined) continue;
         const market = marketOf(entry);
         const halt = tables.halts.get({ market });
         if (!entry.isApproved) end(entry, "expired");

@@ -82,7 +82,7 @@ export class Announcements {
   runDue(): void {
     const table = this.#table;
     if (table.count === 0) return;
-    const { timeMs } = this.#context.block;
+    const timeMs = this.#context.markets.deadlineTimeMs();
     const dueWord = this.#context.api.tables.announcements.value.offsets.dueMs / 4;
     let left = BLOCK_ENACTMENTS_MAX;
     for (const announcement of this.#numbersWhere(

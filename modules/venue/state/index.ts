@@ -24,6 +24,7 @@ const handlers = implement(venue, (context: Context) => {
     isApproved: () => signers.isApproved(sender.words, 0),
     isKey: () => signers.positionOf(sender.id) >= 0,
     isGuardian: () => signers.isGuardian(sender.id),
+    deadlineTimeMs: () => markets.deadlineTimeMs(),
     successorOf: (account) => (tables.formerFeeAccounts.has({ account }) ? markets.parameters.venue : account),
     overtake(wouldUndo) {
       for (const found of announcements.all()) if (wouldUndo(found)) announcements.drop(found.announcement, "overtaken");

@@ -11,6 +11,8 @@ export interface VenueService {
   isKey(): boolean;
   /** Is the sender the guardian? A module lets it do at once what only lowers risk, such as lowering a cap. */
   isGuardian(): boolean;
+  /** The markets' deadline time (X500), for a period in which the guardian must act. Also valid in hooks and queries. */
+  deadlineTimeMs(): number;
   /** The fee account if this one has been that before, or else this one (X330). */
   successorOf(account: AccountId): AccountId;
   /** Ends the waiting announcements that would undo what the guardian has just done. It reads all of them. */

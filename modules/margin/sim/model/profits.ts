@@ -23,11 +23,14 @@ export function noteLoss(model: Model, account: Account, equity = equityOf(accou
   else setAmounts(model, account, { paidIn, pendingProfit: min(account.pendingProfit, max(0n, equity) - paidIn) });
 }
 
-export function runCheckpoints(model: Model, second: number): void {
+export function runCheckpoints(model: Model, blockSecond: number): void {
   const { store, context } = model;
   if (!context.changes.profitWaits) return;
+  const [before = 0, second = 0] = [store.second, blockSecond].map((each) =>
+    Math.floor(context.markets.deadlineTimeMs(1_000 * each) / 1_000),
+  );
   const wait = waitOf(store);
-  const after = Math.max(store.second, second - 2 * wait);
+  const after = Math.max(before, second - 2 * wait);
   for (const account of store.traders.filter(({ isVault }) => !isVault)) {
     const group = account.slot >> 8;
     for (let due = second - ((second - group) % (wait / 4)) - 2 * wait; due <= second; due += wait / 4) {

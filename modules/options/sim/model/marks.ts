@@ -63,7 +63,7 @@ export function settleDue(model: Model): void {
   const { margin, limits } = model;
   const { segregation } = margin.store;
   for (const expiry of segregation !== undefined && model.context.block.timeMs >= segregation.lastDayMs ? model.own.expiries : []) {
-    if (expiry.ceiling !== undefined || expiry.status === "settling") continue;
+    if (expiry.ceiling !== undefined || expiry.status === "settling" || expiry.perpetual.status !== "live") continue;
     model.reach("X446 settled on the last day");
     update(model, expiry, { status: "settling" });
   }

@@ -78,7 +78,7 @@ export function vaultRefusalOf(model: Model, account: Account, series: Contract,
     batchMs >= 2_000 && meetsMinimumPrice(series, order.price),
   ];
   if (isAllowed.includes(false)) return MARKET_CODES.noRight;
-  if (block.timeMs < vault.restUntilMs) model.reach("X67 resting");
+  if (markets.deadlineTimeMs() < vault.restUntilMs) model.reach("X67 resting");
   else if (markets.auctionAtMsOf(series.market) - block.timeMs < batchMs / 2) model.reach("X67 too late in the batch");
   else return 0;
   return MARKET_CODES.marketClosed;
