@@ -1,6 +1,7 @@
 /** The declaration of the blobs module: data that validators store in chunks (SPEC.md). */
 
 import { defineModule } from "../../types/modules/declaration.ts";
+import { DISPUTE_CLOCK } from "../../types/modules/dispute_time.ts";
 import { t } from "../../types/schema/index.ts";
 import { namespaces } from "../namespaces/api.ts";
 import { ANNOUNCED, CERTIFICATE_BYTES_MAX } from "./wire/announcement.ts";
@@ -9,22 +10,22 @@ import { BLOB_BYTES_MAX, VALIDATORS_MIN } from "./wire/layout.ts";
 const { name, root, size, epoch } = ANNOUNCED;
 
 /** `feePerKib` is in the fee asset. `certifyMs` is the time for the certificate, and `keepMs` how long validators keep the chunks after
- *  that. */
+ *  that. From version 3 on both are dispute time (DA14). */
 const parameters = { feePerKib: t.u128, certifyMs: t.u32, keepMs: t.u32 };
 
 /** The module of data availability. */
 export const blobs = defineModule({
   id: 17,
   name: "blobs",
-  version: 2,
-  added: { 2: { tables: ["space"] } },
+  version: 3,
+  added: { 2: { tables: ["space"] }, 3: { tables: ["clock", "halts"] } },
   maturity: "beta",
   gas: { announce: 32, certify: 1_024 },
   hookWork: 8_192,
   needs: [namespaces],
   parameters,
   tables: {
-    /** DA2. A record is deleted from `keptUntilMs` on. */
+    /** DA2. A record is deleted from `keptUntilMs` on. Both times are block times, which a later halt delays (DA14). */
     records: {
       key: { number: t.u64 },
       value: { ...ANNOUNCED, certifyByMs: t.u64, keptUntilMs: t.u64, isCertified: t.bool },
@@ -35,8 +36,11 @@ export const blobs = defineModule({
     counters: { key: { id: t.u8 }, value: { announced: t.u64, certified: t.u64 }, depth: 9 },
     /** DA12: the padded size of all blobs from the number `firstBlob` on that have a record. */
     space: { key: {}, value: { keptKib: t.u64, firstBlob: t.u64 }, depth: 4 },
+    clock: DISPUTE_CLOCK,
+    /** DA14: block time less dispute time, before the first halt that followed the announcement of `lastBlob` while it was the newest. */
+    halts: { key: { lastBlob: t.u64 }, value: { lagMs: t.u64 }, depth: 22, ordered: true },
   },
-  rows: { records: { deposit: true }, counters: "operator" },
+  rows: { records: { deposit: true }, counters: "operator", halts: { follows: "records" } },
   operations: {
     announce: { name, root, size, epoch },
     /** `certificate` is what a node responds to the chunks. */

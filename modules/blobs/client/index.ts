@@ -27,7 +27,7 @@ export type BlobCode = { readonly init: { reedSolomon(): Promise<unknown> }; rea
 /** A blob's record, proven under a certified state root. */
 export interface BlobView extends Announcement {
   readonly isCertified: boolean;
-  /** Validators keep the chunks until this time. */
+  /** Validators keep the chunks until this time, and longer if the chain halts. */
   readonly keptUntilMs: number;
   /** The record is that after this block. */
   readonly height: number;

@@ -5,6 +5,7 @@ import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { BlobRecord } from "../api.ts";
 import { blobs } from "../api.ts";
+import { delayMsOf, type HaltTables } from "../state/halts.ts";
 import type { Announcement } from "../wire/announcement.ts";
 
 export type Blob = BlobRecord & Announcement;
@@ -17,7 +18,7 @@ export interface BlobChain {
   oldest(): number;
   /** The number of the newest blob. */
   announced(): number;
-  /** Undefined if it is not announced yet, or its time is over. */
+  /** With the times as halts have delayed them (DA14). Undefined if it is not announced yet, or its time is over. */
   blobOf(number: number): Blob | undefined;
   setOf(epoch: number): ValidatorSet | undefined;
 }
@@ -29,8 +30,11 @@ export function blobReaderOf(ledger: { readonly modules: ModulesReader }): Pick<
     oldest: () => (tables()?.records?.list({ limit: 1 }).entries[0]?.key.number as number | undefined) ?? announced() + 1,
     announced,
     blobOf(number) {
-      const record = tables()?.records?.get({ number }) as BlobRecord | undefined;
-      return record && { ...record, number };
+      const own = tables();
+      const record = own?.records?.get({ number }) as BlobRecord | undefined;
+      if (record === undefined) return undefined;
+      const delayMs = own?.halts === undefined ? 0 : delayMsOf(own as unknown as HaltTables, number);
+      return { ...record, number, certifyByMs: record.certifyByMs + delayMs, keptUntilMs: record.keptUntilMs + delayMs };
     },
   };
 }

@@ -81,7 +81,7 @@ function certifyOf(context: Context) {
     if (!message.equals(bytes.subarray(0, SIGNERS_AT)) || validatorSetContext(set.value).hash !== record.validators)
       return "badCertificate";
     if (record.isCertified) return "alreadyCertified";
-    if (record.certifyByMs <= block.timeMs) return "tooLate";
+    if (record.certifyByMs <= block.timeMs - lostMsOf(context, number)) return "tooLate";
     if (!context.isVerified()) return "badCertificate";
     const { announced = 0, certified = 0 } = tables.counters.get({ id: 0 }) ?? {};
     tables.counters.put({ id: 0 }, { announced, certified: certified + 1 });
@@ -89,6 +89,21 @@ function certifyOf(context: Context) {
     emit.certified({ ...record, number, index: context.namespaces.append({ name: record.name, sender: record.sender, data }) });
     return "ok";
   });
+}
+
+/** DA14: the time that halts have taken since the announcement. */
+function lostMsOf({ tables: { clock, halts } }: Context, lastBlob: number): number {
+  const before = halts.count === 0 ? undefined : halts.list({ from: { lastBlob }, limit: 1 }).entries[0]?.value;
+  const now = before && clock.get({});
+  return before === undefined || now === undefined ? 0 : now.timeMs - now.disputeMs - before.lagMs;
+}
+
+function countTime({ tables }: Context, timeMs: number): void {
+  const lastBlob = tables.counters.get({ id: 0 })?.announced ?? 0;
+  const last = tables.clock.get({}) ?? { timeMs, disputeMs: 0 };
+  tables.clock.put({}, { timeMs, disputeMs: last.disputeMs + Math.min(2_000, timeMs - last.timeMs) });
+  if (timeMs - last.timeMs <= 2_000 || tables.records.count === 0 || tables.halts.has({ lastBlob })) return;
+  tables.halts.put({ lastBlob }, { lagMs: last.timeMs - last.disputeMs });
 }
 
 function spaceOf({ api, tables }: Context, version = api.version) {
@@ -124,12 +139,14 @@ export const model = implement(blobs, (context: Context) => ({
     if (space !== undefined) setSpace(context, space);
   },
   beginBlock({ timeMs }) {
-    const { records } = context.tables;
+    const { records, halts } = context.tables;
+    if (context.api.version > 2) countTime(context, timeMs);
     while (context.work.canStep) {
       const { key, value } = records.list({ limit: 1 }).entries[0] ?? {};
-      if (key === undefined || value === undefined || value.keptUntilMs > timeMs) break;
+      if (key === undefined || value === undefined || value.keptUntilMs > timeMs - lostMsOf(context, key.number)) break;
       context.work.charge(16);
       records.delete(key);
+      if (halts.count > 0) halts.delete({ lastBlob: key.number });
       const space = context.changes.pricedBlobSpace ? spaceOf(context) : undefined;
       if (space !== undefined && space.firstBlob <= key.number) setSpace(context, { ...space, keptKib: space.keptKib - kibOf(value.size) });
     }

@@ -10,6 +10,7 @@ import { blobs } from "../api.ts";
 import { migrateSpace, readSpace, writeSpace } from "../earlier/space.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
 import { BLOB_BYTES_MAX, chunksOf, feeOf, KEPT_KIB_MAX, paddedKibOf, VALIDATORS_MIN } from "../wire/layout.ts";
+import { advanceClock, delayMsOf } from "./halts.ts";
 
 type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };
 
@@ -44,11 +45,13 @@ export const state = implement(blobs, (context: Context) => {
     },
     migrate: () => migrateSpace(context),
     beginBlock({ timeMs }) {
+      if (context.api.version >= 3) advanceClock(tables, { timeMs, lastBlob: countersOf(context).announced });
       for (let count = 0; count < DELETIONS_MAX && work.canStep; count++) {
         const [oldest] = tables.records.list({ limit: 1 }).entries;
-        if (oldest === undefined || timeMs < oldest.value.keptUntilMs) return;
+        if (oldest === undefined || timeMs < oldest.value.keptUntilMs + delayMsOf(tables, oldest.key.number)) return;
         work.charge(DELETION_WORK);
         tables.records.delete(oldest.key);
+        if (tables.halts.count > 0) tables.halts.delete({ lastBlob: oldest.key.number });
         countSpace(context, { ...oldest.key, kib: -paddedKibOf(oldest.value.size) });
       }
     },
@@ -108,7 +111,7 @@ function certify(context: Context, bytes: Uint8Array) {
   if (!bytesEqual(certificate.message, blobSigningBytes(context.chainId, announcement))) return "badCertificate";
   if (validatorSetContext(certificate.set).hash !== record.validators) return "badCertificate";
   if (record.isCertified) return "alreadyCertified";
-  if (block.timeMs >= record.certifyByMs) return "tooLate";
+  if (block.timeMs >= record.certifyByMs + delayMsOf(tables, number)) return "tooLate";
   if (!context.isVerified()) return "badCertificate";
   const index = context.namespaces.append({ name: record.name, sender: record.sender, data: encodeAnnouncement(announcement) });
   const counters = countersOf(context);

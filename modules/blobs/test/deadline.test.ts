@@ -1,4 +1,4 @@
-/** The deadline of a blob's certificate, on the real ledger. The module sees four validators, and takes their signature as verified. */
+/** The periods of a blob, on the real ledger and on the model. The module sees four validators, and takes their signature as verified. */
 
 import t from "tap";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
@@ -8,32 +8,94 @@ import { validatorsOf } from "../../../test/ledger/modules/module_fixture.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
+import { blobs } from "../api.ts";
+import { blobReaderOf, hasLapsed } from "../node/chain.ts";
+import { model } from "../sim/model.ts";
 import { state } from "../state/index.ts";
 import { blobSigningBytes, encodeCertificate } from "../wire/announcement.ts";
 
-const CERTIFY_MS = 500;
+const [CERTIFY_MS, KEEP_MS, HOUR_MS] = [10_000, 10_000, 3_600_000];
 const FOUR = validatorSetContext({ epoch: 0, validators: validatorsOf([0, 1, 2, 3]) });
 
-/** The result of a certificate in the block that comes `afterMs` after the announcement. */
-function certify(afterMs: number): string {
-  let chainId = "";
-  function create(context) {
-    chainId = context.chainId;
-    return state.create({ ...context, validators: () => FOUR, isVerified: () => true });
-  }
+function open({ handlers = state, version = blobs.version } = {}) {
+  const create = (context) => handlers.create({ ...context, validators: () => FOUR, isVerified: () => true });
   const chain = openModuleChain([
     { state: namespacesState, parameters: { deposit: 0n } },
-    { state: { ...state, create }, parameters: { feePerKib: 0n, certifyMs: CERTIFY_MS, keepMs: 500 } },
+    { state: { ...handlers, create }, version, parameters: { feePerKib: 0n, certifyMs: CERTIFY_MS, keepMs: KEEP_MS } },
   ]);
   const alice = chain.as("alice");
   chain.send("alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY }));
-  alice.announce({ name: "a", root: ZERO_HASH, size: 1, epoch: 0 });
-  const message = blobSigningBytes(chainId, { ...chain.tables.records.get({ number: 1 }), number: 1 });
-  const certificate = encodeCertificate({ message, set: FOUR.set, signers: new Uint8Array(16), signature: new Uint8Array(96) });
-  chain.advance(afterMs - 1);
-  return alice.certify({ certificate });
+  return {
+    chain,
+    announce: () => alice.announce({ name: "a", root: ZERO_HASH, size: 1, epoch: 0 }),
+    certify(number) {
+      const message = blobSigningBytes(chain.ledger.chainId, { ...chain.tables.records.get({ number }), number });
+      const signed = { signers: new Uint8Array(16), signature: new Uint8Array(96) };
+      return alice.certify({ certificate: encodeCertificate({ message, set: FOUR.set, ...signed }) });
+    },
+    /** Lets this time pass without a halt. */
+    pass(ms) {
+      for (let leftMs = ms; leftMs > 0; leftMs -= 1_000) chain.advance(Math.min(1_000, leftMs));
+    },
+    /** Lets time pass until no blob is left, and returns the seconds after which each record was deleted. */
+    secondsKept() {
+      const seconds = [];
+      for (let second = 0; chain.tables.records.count > 0; second++) {
+        const { count } = chain.tables.records;
+        chain.advance(1_000);
+        seconds.push(...new Array(count - chain.tables.records.count).fill(second + 1));
+      }
+      return seconds;
+    },
+  };
 }
 
-t.test("DA3: a certificate counts until 1 ms before the validators may delete the chunks", async (t) => {
-  t.same([certify(CERTIFY_MS - 1), certify(CERTIFY_MS)], ["ok", "tooLate"]);
+t.test("DA3, DA14: a certificate counts until 1 ms before the validators may delete the chunks, also after a halt", async (t) => {
+  for (const haltMs of [2_000, HOUR_MS]) {
+    const outcomes = [CERTIFY_MS - 1, CERTIFY_MS].map((afterMs) => {
+      const { chain, announce, certify, pass } = open();
+      announce();
+      chain.advance(haltMs);
+      pass(afterMs - 2_001);
+      const code = certify(1);
+      const blob = { ...blobReaderOf(chain.ledger).blobOf(1), isCertified: false };
+      return [code, hasLapsed(blob, { timeMs: () => chain.timeMs })];
+    });
+    t.same(outcomes, [
+      ["ok", false],
+      ["tooLate", true],
+    ]);
+  }
+});
+
+t.test("DA14: each halt counts as 2 s for the blobs from before it, and the model has the same root", async (t) => {
+  const roots = [state, model].map((handlers) => {
+    const { chain, announce, secondsKept } = open({ handlers });
+    chain.advance(HOUR_MS);
+    for (const halts of [2, 0, 1, 0]) {
+      announce();
+      for (let count = 0; count < halts; count++) chain.advance(24 * HOUR_MS);
+    }
+    const root = chain.ledger.root;
+    t.same([chain.tables.halts.count, secondsKept(), chain.tables.halts.count], [2, [14, 18, 18, 20], 0]);
+    return root;
+  });
+  t.type(roots[0], "string");
+  t.equal(roots[0], roots[1]);
+});
+
+t.test("DA14: version 2 loses a blob in a halt; one from before the upgrade keeps its times, and a later halt delays them", async (t) => {
+  const outcomes = [
+    { isRaised: false, haltMs: HOUR_MS },
+    { isRaised: true, haltMs: 2_000 },
+    { isRaised: true, haltMs: HOUR_MS },
+  ].map(({ isRaised, haltMs }) => {
+    const { chain, announce, certify, pass, secondsKept } = open({ version: 2 });
+    announce();
+    pass(5_000);
+    if (isRaised) chain.raise("blobs");
+    chain.advance(haltMs);
+    return chain.tables.records.count === 0 ? "deleted" : [certify(1), ...secondsKept()];
+  });
+  t.same(outcomes, ["deleted", ["ok", 13], ["ok", 13]]);
 });
