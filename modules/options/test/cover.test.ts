@@ -239,6 +239,19 @@ t.test("X67, X440: a vault sells covered puts and ends its round, also with less
   t.equal(chain.send("alice", optionsOp("leaveVault", { subaccount: 0, vault: 1, shares: 219 * DOLLAR })), "ok");
 });
 
+t.test("X446: the last day settles no expiry at an old mark while its index waits", async (t) => {
+  const chain = new OptionsFixture({ revision: 3 }).open("alice", 2_000).open("bob", 2_000);
+  const [future] = chain.list();
+  chain.tradeIn(future, ["alice", "bob"], COIN);
+  const lastDayMs = chain.timeMs + 4_000;
+  chain.must(["venue", op("segregateMargin", { lastDayMs })]);
+  chain.second({ [BTC]: 2_000 });
+  chain.until(lastDayMs + 5_000);
+  t.equal(chain.sizeOf("alice", future), COIN);
+  for (let second = 0; second < 3; second++) chain.second({ [BTC]: 10_000 });
+  t.equal(chain.sizeOf("alice", future), 0);
+});
+
 t.test("X446: an expiry from before the switch keeps its margin, cannot grow, and is settled at its marks on the last day", async (t) => {
   const chain = new OptionsFixture({ revision: 3 }).open("alice", 2_000).open("bob", 2_000).open("carol", 2_000);
   const [, call] = chain.list();

@@ -1,0 +1,72 @@
+/** X500 at its edges, seen through the venue's delay, a guardian's hold and pending profit. A ledger that is restored from a snapshot after
+ *  the halt must keep the same root. */
+
+import t from "tap";
+import { BTC, DOLLAR, idOf, MarginFixture, op, SPOT, START_MS, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
+import { oracles } from "../../modules/oracles/api.ts";
+import { rowsOf } from "../../simulator/modules/reading.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
+import { announcementOf } from "../../types/venue/announcement.ts";
+import { venue } from "../../types/venue/venue.ts";
+import { pass } from "./circumstances.ts";
+
+const HOUR_MS = 3_600_000;
+const ANNOUNCE = slotsOf(venue, "announce", announcementOf(venue, "setFeeAccount", { account: idOf("alice") }));
+
+/** Announces with this delay, and runs a block after each gap. Returns the position of the block that runs the announcement. */
+function enactedIn(gapsMs, { delayMs, chain: parameters }) {
+  const chain = new MarginFixture({ revision: LATEST_REVISION, signers: { delayMs }, chain: parameters });
+  chain.run([["venue", ANNOUNCE]], 1_000);
+  return gapsMs.findIndex((gapMs) => {
+    chain.run([], gapMs);
+    if (chain.twins.length === 0) chain.addTwin();
+    return rowsOf(chain.ledger, venue, "announcements").length === 0;
+  });
+}
+
+t.test("X500: an end that a halt has covered comes a minute after it, and no other end moves", async (t) => {
+  const minute = [20_000, 20_000, 19_999, 1];
+  for (const [what, gapsMs, terms, position] of [
+    ["the shortest halt", [30_000, ...minute], { delayMs: 10_000 }, 4],
+    ["a gap that is no halt", [29_999], { delayMs: 10_000 }, 0],
+    ["a gap below two heartbeats", [59_999], { delayMs: 10_000, chain: { heartbeatMs: 30_000 } }, 0],
+    ["a second halt within the minute", [HOUR_MS, 1_000, HOUR_MS, ...minute], { delayMs: 10_000 }, 6],
+    ["an end after the minute", [HOUR_MS, ...minute, 999, 1], { delayMs: HOUR_MS + 61_000 }, 6],
+  ])
+    t.equal(enactedIn(gapsMs, terms), position, what);
+});
+
+t.test("X500: the first block of a new chain follows no halt, however old its genesis is", async (t) => {
+  const fixture = new MarginFixture({ revision: LATEST_REVISION, signers: { delayMs: 1 } });
+  const ledger = fixture.create();
+  const announcing = { ...fixture.block([["venue", ANNOUNCE]]), height: 1, timeMs: START_MS + HOUR_MS };
+  ledger.execute(announcing);
+  t.equal(rowsOf(ledger, venue, "announcements").length, 1);
+  ledger.execute({ ...announcing, height: 2, timeMs: announcing.timeMs + 1, transactions: [] });
+  t.equal(rowsOf(ledger, venue, "announcements").length, 0);
+});
+
+t.test("X282, X500: a far jump that the guardian holds is not confirmed by the first blocks after a halt", async (t) => {
+  const prices = [2, LATEST_REVISION].map((revision) => {
+    const chain = new MarginFixture({ revision });
+    chain.must(["guardian", slotsOf(oracles, "holdFeed", { feed: BTC - SPOT, seconds: 3_600 })]);
+    pass(chain, 302, { [BTC]: 2_000 });
+    chain.run([], HOUR_MS);
+    pass(chain, 5);
+    return rowsOf(chain.ledger, oracles, "indices").find(({ feed }) => feed === BTC - SPOT).price;
+  });
+  t.same(prices, [2_000, 10_000]);
+});
+
+t.test("X160, X500: profit that came due in a halt can be withdrawn a minute after it, and no sooner", async (t) => {
+  const chain = new MarginFixture({ revision: LATEST_REVISION }).open("alice", 1_000).open("bob", 1_000);
+  chain.trade("alice", "bob", 1_000);
+  chain.second({ [BTC]: 10_500 });
+  chain.trade("bob", "alice", 1_000);
+  const withdraw = () => chain.send("alice", op("withdraw", { asset: USD, grains: 1_049 * DOLLAR }));
+  chain.run([], 9 * HOUR_MS);
+  pass(chain, 59);
+  t.not(withdraw(), "ok");
+  pass(chain, 1);
+  t.equal(withdraw(), "ok");
+});
