@@ -73,7 +73,7 @@ t.test("DA12: an upgrade from version 1 moves the kept size to its own table, fr
     raise();
     fixture.must(["alice", announcement(1)]);
     t.same(counter(), { announced: 64, certified: 1 });
-    fixture.upgrade(plannedModuleOf(blobs, PARAMETERS));
+    fixture.upgrade(plannedModuleOf(atVersion(blobs, 2), PARAMETERS));
     t.same([kept(), counter()], [64, undefined]);
     fixture.run([], 1_000);
     t.equal(kept(), 0);
