@@ -151,7 +151,10 @@ export class Player {
     const savings = [...observer.state.accounts].filter(([, holdings]) => hasOnlyCash(holdings) && holdings.base > 0);
     venue.second(PROFIT_SECONDS);
     const investors = holders.filter((holder) => !savings.some(([each]) => each === holder));
-    const isInGrace = (): boolean => [...observer.state.perpetuals.values()].some((each) => each.isInGrace);
+    const { ledger } = venue.chain;
+    // X500: profit waits for that minute even if no contract does.
+    const { deadlinesOutlastHalts } = ledger.query("changesAt", ledger.height);
+    const isInGrace = (): boolean => deadlinesOutlastHalts || [...observer.state.perpetuals.values()].some((each) => each.isInGrace);
     // The first block brings the reports that were missing.
     for (let passed = 0; passed === 0 || (passed < GRACE_SECONDS && isInGrace()); passed += IDLE_SECONDS) venue.second(IDLE_SECONDS);
     venue.send(investors.flatMap((holder) => this.#withdrawalOf(holder)));
