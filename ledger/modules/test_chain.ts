@@ -67,6 +67,8 @@ export type ChainRoutines = Pick<LedgerOptions, "hasher" | "backends" | "audit">
 export interface ModuleChainOptions extends ChainRoutines {
   /** The latest unless given. If the list of modules has the module `revision`, that one decides. */
   readonly revision?: number;
+  /** A second unless given. With a longer one, `advance` can pass more time without a halt of the chain (X500). */
+  readonly heartbeatMs?: number;
 }
 
 const ACCOUNTS_MAX = 256;
@@ -102,7 +104,7 @@ function revisionBeside(others: readonly ModuleApi[], revision = LATEST_REVISION
  *  begin in their latest version, with the first account that the test names as their venue, unless `parameters` say otherwise. */
 export function openModuleChain(
   listed: readonly { readonly state: ModuleState; readonly parameters?: Values; readonly version?: number }[],
-  { revision, ...routines }: ModuleChainOptions = {},
+  { revision, heartbeatMs, ...routines }: ModuleChainOptions = {},
 ): ModuleChain {
   const apis = listed.map(({ state }) => state.api);
   const modules: typeof listed = [...revisionBeside(apis, revision).map((state) => ({ state, parameters: NO_DEPOSITS })), ...listed];
@@ -112,7 +114,7 @@ export function openModuleChain(
       : plannedModuleOf(atVersion(api, version), parameters),
   );
   const states = modules.map(({ state }) => state);
-  const run = new Run(states, planned, { routines, addsGas: false });
+  const run = new Run(states, planned, { routines, heartbeatMs, addsGas: false });
   const chain = chainOf(run);
   const send: ModuleChain["send"] = (name, operations) => run.send(chain.account(name), operations);
   return Object.assign(chain, { send, raise: run.raise.bind(run), ledger: run.ledger, genesis: run.genesis });
@@ -165,6 +167,7 @@ function chainOf(run: Run): TestChain {
 }
 
 interface RunOptions {
+  readonly heartbeatMs?: number | undefined;
   readonly routines?: ChainRoutines | undefined;
   /** GW12: an operation that exceeds its work is sent again, with the gas of an estimate. */
   readonly addsGas: boolean;
@@ -181,10 +184,10 @@ class Run {
   readonly #blocks: ExecutableBlock[] = [];
   readonly #nonces = new Map<AccountId, number>();
 
-  constructor(states: readonly ModuleState[], planned: readonly PlannedModule[], { routines, addsGas }: RunOptions) {
+  constructor(states: readonly ModuleState[], planned: readonly PlannedModule[], { routines, heartbeatMs = 1_000, addsGas }: RunOptions) {
     this.#addsGas = addsGas;
     this.#routines = routines;
-    this.genesis = genesisOf(planned);
+    this.genesis = genesisOf(planned, heartbeatMs);
     this.ledger = this.#open(states);
   }
 
@@ -292,7 +295,7 @@ class Run {
   }
 }
 
-function genesisOf(modules: readonly PlannedModule[]): Genesis {
+function genesisOf(modules: readonly PlannedModule[], heartbeatMs: number): Genesis {
   const validator = {
     blsPublicKey: new Uint8Array(48),
     blsPossession: new Uint8Array(96),
@@ -310,7 +313,7 @@ function genesisOf(modules: readonly PlannedModule[]): Genesis {
       rules: LATEST_RULES,
       deltaMsMin: 100,
       deltaMsMax: 5_000,
-      heartbeatMs: 1_000,
+      heartbeatMs,
       feeAsset: FEE_ASSET,
       feePerTransaction: 0,
       feePerOperation: 0,

@@ -1,6 +1,7 @@
 /** Opening, tokens, deadlines, limits and claims, between two ledgers with signed headers. */
 
 import t from "tap";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { bridges } from "../api.ts";
@@ -148,7 +149,7 @@ t.test("BR7: what does not fit the bucket is a claim, which anybody has paid aft
 });
 
 t.test("BR7: time refills the bucket, a lower limit applies at once, and a higher one after 48 hours", async (t) => {
-  const { home } = openPair({ size: 1_000n, ratePerSecond: 5n });
+  const { home } = openPair({ size: 1_000n, ratePerSecond: 5n, home: { chain: IDLE_CHAIN } });
   const limit = (sender, size, ratePerSecond) => home.send(sender, op("limit", { asset: COIN, size, ratePerSecond }));
   t.equal(limit("alice", 1n, 1n), "notApproved");
   t.equal(limit("guardian", 100n, 6n), "notApproved");

@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import t from "tap";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { openAccount, transfer } from "../../../client/operations.ts";
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
@@ -282,7 +283,7 @@ t.test("BR74: from revision 1 the guardian's pause, lower limit and fork have pr
 });
 
 t.test("BR8: the guardian pauses a bridge for a day, once a week", async (t) => {
-  const { home, peer, send } = openPair();
+  const { home, peer, send } = openPair({ home: { chain: IDLE_CHAIN } });
   t.equal(home.send("alice", op("pause")), "notApproved");
   t.equal(home.send("guardian", op("pause")), "ok");
   t.same([send(home, "alice", "bob", 50n), relay(peer, home)], ["bridgeFrozen", "bridgeFrozen"]);

@@ -7,7 +7,7 @@ import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { margin } from "../../margin/api.ts";
-import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, slotsOf, USD } from "../../margin/sim/fixture.ts";
+import { IDLE_CHAIN, BTC, DOLLAR, ETH, idOf, op as marginOp, order, slotsOf, USD } from "../../margin/sim/fixture.ts";
 import { insuranceFundsOf } from "../../margin/state/fund_seizure.ts";
 import { revisionModuleOf } from "../../revision/api.ts";
 import { LENDING_LIMITS } from "../limits.ts";
@@ -64,7 +64,7 @@ function exhausted(options = {}) {
 t.test("X403: an account with only cash can leave last, after a winner has closed and withdrawn", async (t) => {
   // In revision 0 the allowance stops the winner.
   for (const revision of REVISIONS.slice(1)) {
-    const fixture = venue({ revision, pool: 1_000 });
+    const fixture = venue({ revision, pool: 1_000, chain: IDLE_CHAIN });
     fixture.trade("alice", "bob", 8_000);
     fixture.slide(9_300, 8_600, 8_000, 7_500, 7_000);
     if (fixture.sizeOf("alice") > 0) fixture.trade("bob", "alice", 8_000);

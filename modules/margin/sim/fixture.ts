@@ -56,6 +56,8 @@ export const ETH = 3;
 export const START_PRICE = 10_000;
 /** A whole hour. */
 export const START_MS = 1_699_999_200_000;
+/** For the option `chain`. With this heartbeat, a test can skip days in one block without a halt of the chain (X500). */
+export const IDLE_CHAIN = { heartbeatMs: 2 ** 32 - 1 };
 export const TRADERS = ["alice", "bob", "carol", "dave", "erin"] as const;
 export const REPORTERS = ["reporter 1", "reporter 2", "reporter 3", "reporter 4"];
 

@@ -20,13 +20,14 @@ interface Step {
 }
 
 /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
-export function whyIneligible({ orders, subaccounts, massCancels }: MarketsState, resting: number, step: Step): number | undefined {
+export function whyIneligible(state: MarketsState, resting: number, step: Step): number | undefined {
+  const { orders, subaccounts, massCancels } = state;
   if (massCancels.isCancelDeferred(resting)) return GONE_REASONS.cancelled;
   const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
   if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;
   const subaccount = orders.records.get(resting, ORDER.subaccount);
   const isPaused =
-    step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(step.state, step.timeMs);
+    step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(state, step.timeMs);
   if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
   const isSwitchFired = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
   return isSwitchFired && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;

@@ -1,6 +1,7 @@
 /** Key changes on a real ledger, beside perpetuals and guards. Transactions are unsigned, since nodes check that before the ledger. */
 
 import t from "tap";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
@@ -133,7 +134,7 @@ t.test("AK4: the second key's present key must approve, and the daily limit stay
 });
 
 t.test("AK4: the second key is not the new key, and a thief's waiting terms never hold", async (t) => {
-  const { run, send, change } = openChain((fixture) => fixture.must(["alice", protecting(1_000, { secondKey: second.id })]));
+  const { run, send, change } = openChain((fixture) => fixture.must(["alice", protecting(1_000, { secondKey: second.id })]), IDLE_CHAIN);
   t.equal(send(alice, protecting(1_000, { secondKey: bob, safeAccount: bob })), "ok");
   t.same([send(alice, change(alice, second, second)), send(alice, change(alice, first, second))], ["keyInUse", "ok"]);
   t.same(run([[bob, about("rescue", "alice", { asset: USD, grains: 50_000 * DOLLAR })]], { afterMs: 49 * 3_600_000 }), ["notSecondKey"]);

@@ -1,6 +1,7 @@
 /** The scenario in which a thief has all keys of a venue with price feeds and perpetuals, and how the announcements read. */
 
 import t from "tap";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
@@ -21,7 +22,7 @@ const SIGNERS = [venue, "setSigners", { keys: encodeKeys(THIEVES), threshold: 1,
 
 /** The thief has tried each operation directly, and then announced and approved it. */
 function robbed(t) {
-  const fixture = new MarginFixture({ signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
+  const fixture = new MarginFixture({ chain: IDLE_CHAIN, signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
   const guarded = () => {
     const [keys, feeds] = [venue, oracles].map((api) => fixture.ledger.modules.active.find((each) => each.api === api));
     const reporters = feeds.query("feed", { symbol: "BTC/USD" }).output.reporters.map(({ reporter }) => reporter);

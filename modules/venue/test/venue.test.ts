@@ -1,6 +1,7 @@
 /** The venue module on the real ledger, with the markets and a module whose rate only the venue may change. */
 
 import t from "tap";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -52,7 +53,7 @@ const setMarket = (marketState) => venueAnnouncementOf({ type: "marketSet", mark
 
 function open(parameters = {}) {
   const all = { keys: encodeKeys([A, B, C]), threshold: 2, guardian: GUARDIAN, delayMs: DELAY_MS, ...parameters };
-  const chain = openModuleChain([{ state: markets }, { state, parameters: all }, { state: ratesState }]);
+  const chain = openModuleChain([{ state: markets }, { state, parameters: all }, { state: ratesState }], IDLE_CHAIN);
   for (const name of NAMES) chain.account(name);
   const tables = () => chain.ledger.modules.active.find(({ api }) => api.id === venue.id).tables;
   const send = (name, operation, input) => chain.send(name, encodeLongOperation(announcementOf(venue, operation, input)));
