@@ -92,7 +92,13 @@ export function withNamedModules<C extends Chain>(
 }
 
 /** The versions that came after release 0.5.0, each with the revision of its release. */
-const REVISIONS_OF_VERSIONS: Readonly<Record<string, number>> = { "margin 3": 3, "options 3": 3, "custody 3": 3, "channels 2": 3, "blobs 3": 3 };
+const REVISIONS_OF_VERSIONS: Readonly<Record<string, number>> = {
+  "margin 3": 3,
+  "options 3": 3,
+  "custody 3": 3,
+  "channels 2": 3,
+  "blobs 3": 3,
+};
 
 /** UP17: leaves out the versions of later releases, so that a chosen revision keeps its chain id, and its release can run the chain. */
 export const latestAt = (api: ModuleApi, revision = LATEST_REVISION): ModuleApi =>

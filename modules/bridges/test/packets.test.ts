@@ -1,9 +1,9 @@
 /** Opening, tokens, deadlines, limits and claims, between two ledgers with signed headers. */
 
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { bridges } from "../api.ts";
 import { pageOf, resultIn } from "../wire/packet.ts";
 import { OUTBOX_RECORDS, RAISE_MS, TRUST_MS, VALID_MS_MAX } from "../wire/terms.ts";

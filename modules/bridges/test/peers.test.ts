@@ -2,7 +2,6 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { openAccount, transfer } from "../../../client/operations.ts";
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
@@ -10,6 +9,7 @@ import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { revisionModuleOf } from "../../revision/api.ts";
 import { revisionStateOf } from "../../revision/state/index.ts";
 import { bridges } from "../api.ts";

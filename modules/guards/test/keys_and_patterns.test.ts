@@ -1,8 +1,8 @@
 /** A stolen owner's key, wash trading and front-running, on a real ledger. Dave is alice's second key, and erin her safe account. */
 
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { BTC, COIN, DOLLAR, idOf, op, order, SPOT, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
 import { options } from "../../options/api.ts";
@@ -18,7 +18,10 @@ const fillsOf = ({ marketEvents }) => marketEvents.filter(({ type }) => type ===
 const leftOf = (fixture) => fixture.ask("protection", { owner: idOf("alice") }).terms[0].daily[0].left / DOLLAR;
 
 function protectedFixture(given = {}) {
-  const fixture = new GuardsFixture({ chain: IDLE_CHAIN, ...given }).open("alice", 50_000).openSpot("alice", 50_000, 1).open("bob", 1_000_000);
+  const fixture = new GuardsFixture({ chain: IDLE_CHAIN, ...given })
+    .open("alice", 50_000)
+    .openSpot("alice", 50_000, 1)
+    .open("bob", 1_000_000);
   fixture.must(["alice", protecting(1_000)]);
   return fixture;
 }

@@ -7,7 +7,7 @@ import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { margin } from "../../margin/api.ts";
-import { IDLE_CHAIN, BTC, DOLLAR, ETH, idOf, op as marginOp, order, slotsOf, USD } from "../../margin/sim/fixture.ts";
+import { BTC, DOLLAR, ETH, IDLE_CHAIN, idOf, op as marginOp, order, slotsOf, USD } from "../../margin/sim/fixture.ts";
 import { insuranceFundsOf } from "../../margin/state/fund_seizure.ts";
 import { revisionModuleOf } from "../../revision/api.ts";
 import { LENDING_LIMITS } from "../limits.ts";

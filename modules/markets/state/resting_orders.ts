@@ -26,8 +26,7 @@ export function whyIneligible(state: MarketsState, resting: number, step: Step):
   const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
   if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;
   const subaccount = orders.records.get(resting, ORDER.subaccount);
-  const isPaused =
-    step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(state, step.timeMs);
+  const isPaused = step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > deadlineTimeAt(state, step.timeMs);
   if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
   const isSwitchFired = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
   return isSwitchFired && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;

@@ -129,7 +129,7 @@ t.test("X88, X64: with a delay, the venue's key changes no reporter before it ha
   t.equal(chain.as("venue").setFeed(changeOf({})), "notApproved");
   const announcement = announcementOf(venue, "announce", announcementOf(oracles, "setFeed", changeOf({})));
   t.equal(chain.send("venue", encodeLongOperation(announcement)), "ok");
-  chain.advance(59_999);
+  for (const ms of [20_000, 20_000, 19_999]) chain.advance(ms);
   t.equal(chain.queries.feed({ symbol: "ETH/USD" }), undefined);
   chain.advance(1);
   t.match(chain.queries.feed({ symbol: "ETH/USD" }), { feed: 2, status: "stale" });

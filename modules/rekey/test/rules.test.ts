@@ -1,7 +1,6 @@
 /** Key changes on a real ledger, beside perpetuals and guards. Transactions are unsigned, since nodes check that before the ledger. */
 
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
@@ -15,6 +14,7 @@ import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { guards } from "../../guards/api.ts";
 import { about, GuardsFixture, protecting } from "../../guards/test/guards_fixture.ts";
 import { margin } from "../../margin/api.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { DOLLAR, idOf, op, order, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
 import { keyChangeSigningBytes, rekey } from "../api.ts";
 import { state } from "../state/index.ts";

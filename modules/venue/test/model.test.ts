@@ -5,11 +5,12 @@ import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { GENESIS_TIME_MS } from "../../../test/ledger/ledger_fixture.ts";
+import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { APPROVAL_WINDOW_MS, VENUE_DELAY_MS_DEFAULT as delayMs } from "../../../types/venue/venue.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { marketGenesis, PARAMETERS, TRADERS } from "../../markets/test/market_fixture.ts";
 import { venue } from "../api.ts";
 import { createStepSampler, firstSignersOf } from "../sim/random_steps.ts";
@@ -20,7 +21,8 @@ const BLOCKS = 800;
 t.test("X64, X86: the module equals its model over random steps that reach every event and error", async (t) => {
   const { assets, balances } = marketGenesis();
   const plan = genesisPlanOf(plannedMarketsOf(PARAMETERS), plannedModuleOf(venue, { ...firstSignersOf(TRADERS), delayMs }));
-  const fixture = new ModuleFixture({ states: [], genesis: { assets, balances, plan } });
+  const parameters = { ...testGenesis({ rules: 2 }).parameters, ...IDLE_CHAIN };
+  const fixture = new ModuleFixture({ states: [], genesis: { assets, balances, plan, parameters } });
   const { ledger, genesis, chainId } = fixture;
   const openLedger = (model) =>
     createLedger({ genesis, chainId, modules: STATES.map((state) => (state.api === model.api ? model : state)) });

@@ -1,11 +1,11 @@
 /** The scenario in which a thief has all keys of a venue with price feeds and perpetuals, and how the announcements read. */
 
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { state as marginState } from "../../margin/state/index.ts";
 import { BTC, ETH, idOf, MarginFixture, SPOT, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
 import { marketsOf } from "../../markets/state/index.ts";
@@ -22,7 +22,10 @@ const SIGNERS = [venue, "setSigners", { keys: encodeKeys(THIEVES), threshold: 1,
 
 /** The thief has tried each operation directly, and then announced and approved it. */
 function robbed(t) {
-  const fixture = new MarginFixture({ chain: IDLE_CHAIN, signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
+  const fixture = new MarginFixture({
+    chain: IDLE_CHAIN,
+    signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS },
+  });
   const guarded = () => {
     const [keys, feeds] = [venue, oracles].map((api) => fixture.ledger.modules.active.find((each) => each.api === api));
     const reporters = feeds.query("feed", { symbol: "BTC/USD" }).output.reporters.map(({ reporter }) => reporter);
@@ -79,7 +82,7 @@ t.test("X64: the guardian strikes out what stolen keys have announced, and lower
 });
 
 t.test("X64: terms that were announced before the guardian lowered a cap do not raise it again", async (t) => {
-  const fixture = new MarginFixture({ signers: { delayMs: DELAY_MS } });
+  const fixture = new MarginFixture({ chain: IDLE_CHAIN, signers: { delayMs: DELAY_MS } });
   const announce = (fields) => slotsOf(venue, "announce", announcementOf(margin, "setTerms", { market: BTC, ...TERMS, ...fields }));
   const termsOf = ({ events }) => events.flatMap(({ name, market, capUnits }) => (name === "termsSet" ? [[market, capUnits]] : []));
   fixture.must(["venue", announce({ capUnits: 5 }), announce({}), announce({ market: ETH })]);
@@ -98,7 +101,7 @@ t.test("X64, X47: a reopening that was announced before a halt does not undo it"
     const { clearing } = own.callbacks;
     return { ...own, callbacks: { clearing: { ...clearing, check: (market) => clearing.check(market) && !isFaulty } } };
   }
-  const fixture = new MarginFixture({ signers: { delayMs: DELAY_MS }, state: { ...marginState, create } });
+  const fixture = new MarginFixture({ chain: IDLE_CHAIN, signers: { delayMs: DELAY_MS }, state: { ...marginState, create } });
   const announce = (state) =>
     fixture.must(["venue", slotsOf(venue, "announce", venueAnnouncementOf({ type: "marketSet", market: BTC, state }))]);
   const stateAfter = (ms) => fixture.run([], ms) && marketsOf(fixture.ledger).market(BTC).state;

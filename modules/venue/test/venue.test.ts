@@ -1,7 +1,6 @@
 /** The venue module on the real ledger, with the markets and a module whose rate only the venue may change. */
 
 import t from "tap";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -10,6 +9,7 @@ import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { APPROVAL_WINDOW_MS, VENUE_DELAY_MS_DEFAULT as DELAY_MS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
+import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { state as markets, marketsOf } from "../../markets/state/index.ts";
 import { venue } from "../api.ts";
 import { state } from "../state/index.ts";
