@@ -51,6 +51,10 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "fees/sim/": ["markets", "rent"],
   "programs/sim/": ["rent"],
   "rent/sim/": ["settlement"],
+  // A fixture has the latest revision, and changes of keys beside its module.
+  "rent/sim/chain.ts": ["revision"],
+  "channels/sim/ledger_chain.ts": ["rekey"],
+  "hidden/sim/fixture.ts": ["rekey"],
 };
 
 /** A declaration stands in a module's pure part, or in `types/` if the kernel uses it. */

@@ -23,6 +23,7 @@ const FIXTURES = {
   "modules/hidden/sim/fixture.ts": ({ HiddenFixture }) => new HiddenFixture().ledger,
   "modules/lending/sim/fixture.ts": ({ LendingFixture }) => new LendingFixture().ledger,
   "modules/margin/sim/fixture.ts": ({ MarginFixture }) => new MarginFixture().ledger,
+  "modules/margin/test/indexed_fixture.ts": ({ indexedFixture }, t) => indexedFixture(t).fixture.ledger,
   "modules/markets/test/market_fixture.ts": ({ MarketFixture }) => new MarketFixture().ledger,
   "modules/members/test/member_chain.ts": ({ MemberChain }) => new MemberChain().ledger,
   "modules/options/test/options_fixture.ts": ({ OptionsFixture }) => new OptionsFixture().ledger,
@@ -42,7 +43,6 @@ const FIXTURES = {
 /** They add to a fixture above, or have no ledger. */
 const WITHOUT_OWN_CHAIN = [
   "modules/custody/test/evm_fixture.ts",
-  "modules/margin/test/indexed_fixture.ts",
   "modules/margin/test/maker_fixture.ts",
   "modules/margin/test/margin_fixture.ts",
 ];
@@ -59,7 +59,7 @@ function outdatedIn({ modules }) {
 }
 
 t.test("fixtures: without options, each has the latest revision and the latest versions", async (t) => {
-  for (const [file, open] of Object.entries(FIXTURES)) t.same(outdatedIn(open(await import(`../../${file}`))), [], file);
+  for (const [file, open] of Object.entries(FIXTURES)) t.same(outdatedIn(open(await import(`../../${file}`), t)), [], file);
   t.same(outdatedIn(openModuleChain([{ state: markets }]).ledger), []);
 });
 

@@ -1,15 +1,19 @@
 /** The nodes that one request of a client may ask, this node among them. */
 
 import { randomInt } from "node:crypto";
+import type { ServiceContext } from "../../../node/modules/service.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { NetworkError } from "../../../p2p/errors.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { Blob } from "./chain.ts";
 import { decodeResponse, encodeRequest, PROTOCOL, type Request, type Response } from "./messages.ts";
-import type { BlobService } from "./service.ts";
 
 /** Never rejects. */
 export type Ask = (request: Request) => Promise<Response | "silent">;
+
+interface OwnNode extends Pick<ServiceContext, "own"> {
+  readonly respond: (request: Request) => Promise<Response>;
+}
 
 export interface Peers {
   /** By Ed25519 public key. */
@@ -18,7 +22,7 @@ export interface Peers {
   holders(blob: Blob): readonly Ask[];
 }
 
-export function peersOf(core: Pick<NodeCore, "peers" | "exchanges" | "replica">, service: Pick<BlobService, "respond" | "own">): Peers {
+export function peersOf(core: Pick<NodeCore, "peers" | "exchanges" | "replica">, service: OwnNode): Peers {
   const askOf =
     (peer: PeerKey | undefined): Ask =>
     async (request) => {

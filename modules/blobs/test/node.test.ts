@@ -1,11 +1,13 @@
 /** A validator's holder and chunk store, on a disk that loses what is not synced, and retrieval from holders that fail. */
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
 import { encodeBlob } from "../crypto/coding.ts";
 import { countOf, encodeRuns } from "../crypto/runs.ts";
 import { FREE_BYTES_MIN, openChunkStore } from "../node/chunk_store.ts";
 import { createHolder } from "../node/holder.ts";
+import { node } from "../node/index.ts";
 import { receiptSignerOf } from "../node/receipts.ts";
 import { createRestorer } from "../node/restorer.ts";
 import { gather, sample } from "../node/retrieval.ts";
@@ -119,6 +121,14 @@ t.test("DA15: a void blob is fetched once, and a pass ends when this node cannot
     await pass();
     t.same([await pass(), await pass()], expected);
   }
+});
+
+t.test("NM11: the background work ends when the node stops, also while it waits for its service", async (t) => {
+  const ending = new AbortController();
+  const running = node.run({ service: undefined }, ending.signal).then(() => "ended");
+  t.equal(await Promise.race([running, nextTurn("running")]), "running");
+  ending.abort();
+  t.equal(await Promise.race([running, nextTurn("running")]), "ended");
 });
 
 t.test("DA9: holders that lie, repeat another's run or never respond are left out, and busy is no verdict", async (t) => {

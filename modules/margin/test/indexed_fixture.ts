@@ -85,7 +85,7 @@ export function indexedFixture(t: Test, options: FixtureOptions = {}) {
       node = startNode(t, { ledger, genesis: this.genesis, folder: `${folder}/first` });
       return Object.assign(ledger, { execute: (block) => blocks.push(block) && node.execute(block) });
     }
-  })({ revision: 1, ...options });
+  })(options);
   /** Another node, from a snapshot or else from genesis. */
   function join(name: string, snapshot?: ReturnType<Ledger["snapshot"]>, historyThread?) {
     const ledger = fixture.create();
