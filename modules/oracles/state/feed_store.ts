@@ -10,7 +10,8 @@ import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { type Index, isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
-type Context = ModuleContext<typeof oracles> & { readonly venue: VenueService };
+type Context = ModuleContext<typeof oracles>;
+type ContextWithVenue = Context & { readonly venue: VenueService };
 export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
 type ChangeError = "badFeedSymbol" | "badTerms" | "badReporters" | "decimalsFixed" | "jumpTooHigh" | "tooManyFeeds";
 
@@ -75,7 +76,7 @@ export function newPricesOf(
   return stored.some((storedMs) => storedMs !== undefined) ? "notNewer" : "notReporter";
 }
 
-export function computeIndex(context: Context, feed: number): void {
+export function computeIndex(context: ContextWithVenue, feed: number): void {
   const { tables, emit } = context;
   const { timeMs } = context.block;
   const [terms, last] = [tables.terms.get({ feed }), tables.indices.get({ feed })];
@@ -110,7 +111,7 @@ export function holdFeed({ tables, block, changes, emit }: Context, { feed, seco
 
 /** X281: returns the proposed index, unless that has to wait. */
 function delayFarJump(
-  context: Context,
+  context: ContextWithVenue,
   feed: number,
   move: { readonly last: Index; readonly proposed: Index; readonly jumpPpm: number },
 ): Index {
