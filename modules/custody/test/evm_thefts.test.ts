@@ -81,7 +81,7 @@ for (const version of [1, 2])
     t.equal(await venue.send(venue.customer, payCall(idOf("forged"))), "IsPaused");
   });
 
-t.test("CU111: a watcher pauses for a deficit that both chains show, and not for a node's word or an old state", { skip }, async (t) => {
+t.test("CU111, CU115: a deficit that both chains show pauses, and a node's word or an old state does not", { skip }, async (t) => {
   const venue = await openVenue(anvil, { witnessCount: 1 });
   await forge(venue, 30n * USD);
   await venue.advance(DELAY_MS);
