@@ -1,5 +1,5 @@
 /** A model of the EVM side: the contract with its token in either version, on a chain that finalizes late and can reorganise.
- *  Signatures are hashes of the signer and the message. It has no clock, bucket or pause, which only make the real contract stricter. */
+ *  Signatures are hashes of the signer and the message. CU130: a test compares it with the real contract. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -7,6 +7,22 @@ import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { ContractVersion, LogEntry } from "../wire/log.ts";
 import type { EvmAddress } from "../wire/terms.ts";
 import type { Deployment, SignedWithdrawal } from "../wire/typed_data.ts";
+import { Bucket } from "./bucket.ts";
+
+export interface ContractTerms {
+  readonly dailyLimit: bigint;
+  readonly payDelayMs: number;
+}
+
+interface ContractOptions {
+  readonly version?: ContractVersion;
+  readonly predecessor?: ContractModel;
+  /** Left out: no limit and no delay. */
+  readonly terms?: ContractTerms | undefined;
+}
+
+/** `since` is the length of the log at the request. */
+export type ModelRequest = SignedWithdrawal & { readonly since: number; readonly payableAtMs: number };
 
 export type Refusal =
   | "noQuorum"
@@ -17,10 +33,14 @@ export type Refusal =
   | "tokenFailed"
   | "badAmount"
   | "held"
+  | "paused"
+  | "tooEarly"
+  | "aboveLimit"
   | "closed"
   | "aboveSurplus"
   | "unsupported";
 
+const NO_TERMS: ContractTerms = { dailyLimit: 2n ** 256n, payDelayMs: 0 };
 const NO_ADDRESS: EvmAddress = `0x${"00".repeat(20)}`;
 const SOME_WALLET: EvmAddress = `0x${"5e".repeat(20)}`;
 const KIND_BYTES = { deposit: "03", payment: "04", void: "05", cover: "06", return: "07", move: "08" } as const;
@@ -63,8 +83,15 @@ export class ContractModel {
   /** What the token keeps of each deposit. */
   tokenFee = 0n;
   readonly blacklist = new Set<EvmAddress>();
-  /** By id. `since` is the length of the log at the request. */
-  readonly pending = new Map<string, SignedWithdrawal & { readonly since: number }>();
+  /** By id. */
+  readonly pending = new Map<string, ModelRequest>();
+  readonly payDelayMs: number;
+  /** Since the deployment. Its user advances it. */
+  timeMs = 0;
+  isPaused = false;
+  #bucket: Bucket;
+  /** The bucket before each of its own entries. */
+  readonly #earlierBuckets: Bucket[] = [];
   #witnesses: readonly EvmAddress[];
   /** What has arrived without an entry of its own. */
   #unlogged = 0n;
@@ -72,17 +99,24 @@ export class ContractModel {
   #isHeld = false;
   #hasMoved = false;
 
-  constructor(
-    deployment: Deployment,
-    witnesses: readonly EvmAddress[],
-    { version = 1, predecessor }: { readonly version?: ContractVersion; readonly predecessor?: ContractModel } = {},
-  ) {
+  constructor(deployment: Deployment, witnesses: readonly EvmAddress[], { version = 1, predecessor, terms = NO_TERMS }: ContractOptions = {}) {
     this.deployment = deployment;
     this.version = version;
     this.log = [...(predecessor?.log ?? [])];
     this.hashes = [...(predecessor?.hashes ?? hashesOf(deployment, []))];
     this.firstCount = this.log.length;
     this.#witnesses = witnesses;
+    this.payDelayMs = terms.payDelayMs;
+    this.#bucket = new Bucket({ limit: terms.dailyLimit, atMs: 0 });
+  }
+
+  get dailyLimit(): bigint {
+    return this.#bucket.limit;
+  }
+
+  /** What the daily limit allows now. */
+  get available(): bigint {
+    return this.#bucket.availableAt(this.timeMs);
   }
 
   get balance(): bigint {
@@ -102,8 +136,13 @@ export class ContractModel {
     return this.balance - booked;
   }
 
-  deposit(account: string, amount: bigint, from = SOME_WALLET): void {
-    if (!this.#hasMoved) this.#append({ kind: "deposit", subject: account, amount: amount - this.tokenFee }, from);
+  deposit(account: string, amount: bigint, from = SOME_WALLET): "ok" | Refusal {
+    if (this.isPaused) return "paused";
+    if (this.#hasMoved) return "closed";
+    const arrived = amount - this.tokenFee;
+    this.#append({ kind: "deposit", subject: account, amount: arrived }, from);
+    this.#bucket = this.#bucket.plus(arrived, this.timeMs);
+    return "ok";
   }
 
   /** Covers a deficit. With the first contract, that is a plain transfer. */
@@ -125,6 +164,7 @@ export class ContractModel {
     assert(count >= this.firstCount, "the model reverts no move");
     this.finalized = Math.min(this.finalized, count);
     this.hashes.length = count + 1;
+    this.#bucket = this.#earlierBuckets.splice(count - this.firstCount)[0] ?? this.#bucket;
     for (const [id, { since }] of this.pending) if (since > count) this.pending.delete(id);
     return this.log.splice(count);
   }
@@ -132,6 +172,21 @@ export class ContractModel {
   setWitnesses(witnesses: readonly EvmAddress[]): void {
     this.#witnesses = witnesses;
     this.pending.clear();
+  }
+
+  /** The owner enacts another limit. */
+  setLimit(dailyLimit: bigint): void {
+    this.#bucket = this.#bucket.withLimit(dailyLimit, this.timeMs);
+    this.pending.clear();
+  }
+
+  pause(): void {
+    this.isPaused = true;
+  }
+
+  resume(): void {
+    if (this.isPaused) this.pending.clear();
+    this.isPaused = false;
   }
 
   /** An emergency rotation: nothing is paid until `passDelay`. */
@@ -151,7 +206,8 @@ export class ContractModel {
     this.#append({ kind: this.version === 1 ? "payment" : "move", subject, amount: balance - surplus }, deployment.contract);
     this.#hasMoved = true;
     this.pending.clear();
-    const successor = new ContractModel(deployment, witnesses, { version: 2, predecessor: this });
+    const successor = new ContractModel(deployment, witnesses, { version: 2, predecessor: this, terms: this });
+    successor.timeMs = this.timeMs;
     successor.#unlogged = balance;
     successor.#firstBooked = balance - surplus;
     successor.finalized = this.finalized;
@@ -169,25 +225,30 @@ export class ContractModel {
   }
 
   request(record: SignedWithdrawal, signatures: readonly Uint8Array[]): "ok" | Refusal {
+    if (this.isPaused) return "paused";
     if (this.#hasMoved) return "closed";
     if (this.version === 2 && (record.amount === 0n || record.amount >= 2n ** 96n)) return "badAmount";
     if (!this.#isQuorum(signatures, (address) => signatureOf(address, record))) return "noQuorum";
     if (this.pending.has(record.id) || this.#isUsed(record.id)) return "known";
     if (record.count < this.firstCount || this.hashes[record.count] !== record.logHash) return "logMismatch";
     if (this.#isReturn(record.id) && record.amount > this.surplus) return "aboveSurplus";
-    this.pending.set(record.id, { ...record, since: this.log.length });
+    this.pending.set(record.id, { ...record, since: this.log.length, payableAtMs: this.timeMs + this.payDelayMs });
     return "ok";
   }
 
   pay(id: string): "ok" | Refusal {
+    if (this.isPaused) return "paused";
     const request = this.pending.get(id);
     if (request === undefined) return "notPending";
     if (this.#isHeld) return "held";
+    if (this.timeMs < request.payableAtMs) return "tooEarly";
+    if (request.amount > this.available) return "aboveLimit";
     if (this.#isReturn(id) && request.amount > this.surplus) return "aboveSurplus";
     if (this.blacklist.has(request.to)) return "blacklisted";
     if (request.amount > this.balance) return "tokenFailed";
     this.pending.delete(id);
     this.#append({ kind: this.#isReturn(id) ? "return" : "payment", subject: id, amount: request.amount }, request.to);
+    this.#bucket = this.#bucket.plus(-request.amount, this.timeMs);
     return "ok";
   }
 
@@ -218,6 +279,7 @@ export class ContractModel {
   #append(bare: LogEntry, address: EvmAddress): void {
     const entry = this.version === 1 ? bare : { ...bare, address };
     this.log.push(entry);
+    this.#earlierBuckets.push(this.#bucket);
     this.hashes.push(hashAfter(this.hashes.at(-1) as string, entry));
   }
 }
