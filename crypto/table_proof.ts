@@ -24,8 +24,15 @@ export type TableVerdict<V = Values> =
   /** `wrongDeclaration`: the proof is sound, but the chain runs a declaration of the module in which `api` cannot read this table. */
   | { readonly ok: false; readonly reason: "malformed" | "wrongRoot" | "wrongDeclaration" | "wrongKey" | "notAdjacent" };
 
+/** Each plan and each restore asks for those of all active modules. */
+const declarationHashes = new WeakMap<Uint8Array, string>();
+
 /** The hash that identifies a declaration in upgrade plans and in the state. */
-export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
+export function declarationHashOf({ bytes }: Pick<ModuleApi, "bytes">): string {
+  const hash = declarationHashes.get(bytes) ?? toHex<string>(sha256(bytes));
+  declarationHashes.set(bytes, hash);
+  return hash;
+}
 
 /** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero. */
 export function plannedModuleOf(api: ModuleApi, values?: Values): PlannedModule {

@@ -14,7 +14,8 @@ export function findKnown<M extends { readonly api: ModuleApi }>(
   known: readonly M[],
   { id, version, declaration }: PlannedModule,
 ): M | undefined {
-  return withAllVersions(known).find(({ api }) => api.id === id && api.version === version && declarationHashOf(api) === declaration);
+  const versions = withAllVersions(known.filter(({ api }) => api.id === id));
+  return versions.find(({ api }) => api.version === version && declarationHashOf(api) === declaration);
 }
 
 /** Undefined if the node has them all. `name` undefined: the modules are those of a snapshot at that height. */
