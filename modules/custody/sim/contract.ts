@@ -99,7 +99,11 @@ export class ContractModel {
   #isHeld = false;
   #hasMoved = false;
 
-  constructor(deployment: Deployment, witnesses: readonly EvmAddress[], { version = 1, predecessor, terms = NO_TERMS }: ContractOptions = {}) {
+  constructor(
+    deployment: Deployment,
+    witnesses: readonly EvmAddress[],
+    { version = 1, predecessor, terms = NO_TERMS }: ContractOptions = {},
+  ) {
     this.deployment = deployment;
     this.version = version;
     this.log = [...(predecessor?.log ?? [])];

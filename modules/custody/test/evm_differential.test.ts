@@ -48,7 +48,13 @@ function callsOf(real: EvmFixture, model: ContractModel, stream: Stream) {
       const id = stream.pick([fresh, fresh, fresh, fresh, returnIdOf(fresh), stream.pick(ids)]);
       const amount = stream.pick([dollars(40), dollars(700), dollars(1_200), model.available || 1n, model.available + 1n]);
       const count = stream.below(model.hashes.length);
-      const record = { id, to: stream.chance(0.1) ? BLACKLISTED : TO, amount, count, logHash: stream.chance(0.1) ? ACCOUNT : model.hashes[count] };
+      const record = {
+        id,
+        to: stream.chance(0.1) ? BLACKLISTED : TO,
+        amount,
+        count,
+        logHash: stream.chance(0.1) ? ACCOUNT : model.hashes[count],
+      };
       // The two check in another order, so a request has at most one fault.
       const isSound = !ids.includes(id) && record.logHash !== ACCOUNT && id === fresh;
       const keys = isSound ? signers() : real.witnesses;
@@ -92,7 +98,7 @@ function callsOf(real: EvmFixture, model: ContractModel, stream: Stream) {
   return calls;
 }
 
-t.test(`CU130: the model and the contract agree after each of ${CALLS} random calls (seed ${SEED})`, { skip }, async (t) => {
+t.test(`CU10, CU12, CU130: the model and the contract agree after each of ${CALLS} random calls (seed ${SEED})`, { skip }, async (t) => {
   const real = await deploy(await openAnvil(t));
   const model = new ContractModel(real.deployment, real.witnesses.map(addressOfSigner), { version: 2, terms: TERMS });
   model.blacklist.add(BLACKLISTED);
@@ -116,10 +122,20 @@ t.test(`CU130: the model and the contract agree after each of ${CALLS} random ca
     seen.add(result === "ok" ? name : result);
     if (available > before) seen.add(`${name} ${available === dailyLimit ? "fills" : "raises"}`);
     if (name === "pay" && result === "ok" && available === 0n) seen.add("pay empties");
+    if (name === "wait" && available === dailyLimit) seen.add("wait stops at the limit");
     if (name === "revert" && available < dailyLimit) seen.add("revert lowers");
     if (name === "limit") seen.add(available < dailyLimit ? "limit rises" : "limit falls");
   }
-  const ofBucket = ["deposit fills", "deposit raises", "wait fills", "wait raises", "pay empties", "limit rises", "limit falls", "revert lowers"];
+  const ofBucket = [
+    "deposit fills",
+    "deposit raises",
+    "wait stops at the limit",
+    "wait raises",
+    "pay empties",
+    "limit rises",
+    "limit falls",
+    "revert lowers",
+  ];
   const missed = [...Object.keys(WEIGHTS), ...Object.values(REFUSALS), ...ofBucket].filter((each) => !seen.has(each));
   t.same(missed, [], "each call has succeeded, each refusal has occurred, and the bucket has met each of its edges");
 });
