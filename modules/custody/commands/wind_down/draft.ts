@@ -30,7 +30,9 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
   // A repair makes the logs agree at once, while the false money is still in the accounts.
   if (controls?.isUnderRepair && deficitOf({ ...applied, ...controls }) > 0n && !options.isHeightChosen) {
     const height = heightBefore(controls.sinceHeight || undefined);
-    throw new EvmError("badInput", `A repair is under way, so false money would become claims. Give ${height} the false entry.`);
+    // CU137: an earlier block would count twice what was passed on and withdrawn since.
+    const stolen = "If the repair has also undone true entries, give the last block before it whose log was true.";
+    throw new EvmError("badInput", `A repair is under way, so false money would become claims. Give ${height} the false entry. ${stolen}`);
   }
   const { asset, decimals, evmChainId } = terms;
   const { contract = addressOf(terms.contract), laterWithdrawals = [] } = options;
