@@ -12,6 +12,7 @@ import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import { keepRun } from "../simulator/kept/kept_runs.ts";
 import { simulatedFilesOf } from "../simulator/kept/simulated_files.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
+import { loadModules } from "../simulator/module_sim.ts";
 import { type LoadedChoice, loadChoice, seedWithChosen, withChosen } from "../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
 import { createTally, describeTally, type Tally } from "../simulator/modules/tally.ts";
@@ -59,7 +60,14 @@ async function main(args: readonly string[]): Promise<number> {
     const { tradingTarget } = await import("../modules/margin/sim/profit/target.ts");
     const { crashTarget } = await import("../modules/margin/sim/harm/target.ts");
     const { lossesTarget } = await import("../modules/margin/sim/profit/losses/target.ts");
-    const targetsAt = (revision: number) => [tradingTarget(revision), crashTarget(revision), lossesTarget(revision)];
+    const { boundsTarget } = await import("../modules/custody/sim/bounds/target.ts");
+    const modules = parsed.options.applicationFile === undefined ? await loadModules(MODULES) : [];
+    const targetsAt = (revision: number) => [
+      tradingTarget(revision),
+      crashTarget(revision),
+      lossesTarget(revision),
+      boundsTarget(revision, modules),
+    ];
     return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, targetsAt);
   }
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };

@@ -46,6 +46,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Simulations build whole chains, or account for what other modules do on them.
   "margin/sim/": ["builders", "options", "lending", "guards", "revision"],
   "custody/sim/": ["rent", "revision", "markets", "venue", "oracles", "margin", "lending", "guards"],
+  "custody/sim/bounds/": ["fees", "settlement", "bridges", "programs", "channels", "rollups", "validity", "hidden"],
   "hidden/sim/": ["revision"],
   "guards/sim/": ["bridges", "programs"],
   "fees/sim/": ["markets", "rent"],

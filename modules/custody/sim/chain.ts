@@ -11,9 +11,10 @@ import type { Inheritance } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { successorOfLedger } from "../../../ledger/successor.ts";
+import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { eventsOf } from "../../../simulator/modules/reading.ts";
-import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction, StateSnapshot } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
@@ -23,6 +24,8 @@ import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
+import type { KeySharing } from "../../../types/sealing/key_holder.ts";
+import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
 import { rent } from "../../rent/api.ts";
 import { state as rentState } from "../../rent/state/index.ts";
@@ -51,11 +54,19 @@ export interface ChainOptions {
   readonly revision?: number | undefined;
   /** False runs no model, for plans that the module drops and for tables that are too large to check after each block. */
   readonly isModelled?: boolean | undefined;
+  /** False does not check the modules' funds after each block. */
+  readonly isAudited?: boolean | undefined;
 }
 
 export interface Succession {
   readonly genesis: Genesis;
   readonly state: Inheritance;
+}
+
+interface Saved {
+  readonly snapshot: StateSnapshot;
+  readonly timeMs: number;
+  readonly nonces: ReadonlyMap<AccountId, number>;
 }
 
 export class CustodyChain {
@@ -64,11 +75,21 @@ export class CustodyChain {
   last: ExecutionResult | undefined;
   /** The names of all events of custody so far, and whatever else a run notes. */
   readonly seen = new Set<string>();
+  /** The validators' sealing key, which hidden pools need. */
+  keySharing: KeySharing | undefined;
+  /** Since genesis, or since `save`. */
   #blocks: ExecutableBlock[] = [];
+  #saved: Saved | undefined;
+  #spare: Ledger | undefined;
+  #isHashing = true;
+  readonly #hasher: PairHasher = {
+    name: pairHasher.name,
+    hashPairs: (input, output) => (this.#isHashing ? pairHasher.hashPairs(input, output) : undefined),
+  };
   #twin: Ledger | undefined;
   #origin: { readonly genesis: Genesis; readonly state?: Inheritance };
   readonly #options: ChainOptions;
-  readonly #nonces = new Map<AccountId, number>();
+  #nonces = new Map<AccountId, number>();
 
   constructor(options: ChainOptions) {
     this.#options = options;
@@ -90,7 +111,14 @@ export class CustodyChain {
   execute(transactions: readonly ParsedTransaction[]): ExecutionResult {
     const { ledger } = this;
     const timeMs = TimestampMs.of(++this.timeMs);
-    const block = { height: Height.next(ledger.height), timeMs, rules: LATEST_RULES, transactions, opened: [] };
+    const block = {
+      height: Height.next(ledger.height),
+      timeMs,
+      rules: LATEST_RULES,
+      transactions,
+      opened: [],
+      keySharing: this.keySharing,
+    };
     this.last = ledger.execute(block);
     this.#blocks.push(block);
     for (const { name } of eventsOf(custody, this.last.moduleEvents)) this.seen.add(name);
@@ -129,10 +157,29 @@ export class CustodyChain {
     assert(this.ledger.restore(snapshot), "the snapshot restores");
   }
 
-  /** The state after an earlier block, as an operator replays it from a node's data. */
+  /** Keeps the present state for `rewind`. Only without a model. Later blocks get no true state roots, which saves time. */
+  save(): void {
+    const snapshot = this.ledger.snapshot();
+    const chunks = snapshot.chunks.map((chunk) => bytesOfChunk(chunk).slice());
+    this.#saved = { snapshot: { ...snapshot, chunks }, timeMs: this.timeMs, nonces: new Map(this.#nonces) };
+    this.#blocks = [];
+    this.#spare = this.#open(state);
+  }
+
+  rewind(): void {
+    assert(this.#saved !== undefined, "a state was saved");
+    this.#restore(this.ledger, this.#saved);
+    this.timeMs = this.#saved.timeMs;
+    this.last = undefined;
+    this.#nonces = new Map(this.#saved.nonces);
+    this.#blocks = [];
+  }
+
+  /** The state after an earlier block, as an operator replays it from a node's data. After `save`, the next call reuses that ledger. */
   ledgerAt(height: number): Ledger {
-    const ledger = this.#open(state);
-    for (const block of this.#blocks.slice(0, height)) ledger.execute(block);
+    const ledger = this.#spare ?? this.#open(state);
+    if (this.#saved !== undefined) this.#restore(ledger, this.#saved);
+    for (const block of this.#blocks) if (block.height <= height) ledger.execute(block);
     return ledger;
   }
 
@@ -157,6 +204,12 @@ export class CustodyChain {
     return this.ledger.query("account", { account, asset }).record?.available;
   }
 
+  #restore(ledger: Ledger, { snapshot }: Saved): void {
+    this.#isHashing = true;
+    assert(ledger.restore(snapshot), "the saved state restores");
+    this.#isHashing = false;
+  }
+
   #nextNonce(sender: AccountId): number {
     let nonce = this.#nonces.get(sender) ?? 0;
     while (this.balanceOf(sender) !== undefined && !this.ledger.query("isNonceFree", sender, nonce)) nonce++;
@@ -170,9 +223,12 @@ export class CustodyChain {
       genesis,
       chainId: chainIdOf(genesis),
       modules: [...(this.#options.states ?? []), rentState, own, ...REVISION_STATES],
-      hasher: pairHasher,
+      hasher: this.#hasher,
     };
-    const more = { audit: own === state ? strictAudit : undefined, readInheritance: inherited && (() => inherited) };
+    const more = {
+      audit: own === state && this.#options.isAudited !== false ? strictAudit : undefined,
+      readInheritance: inherited && (() => inherited),
+    };
     return createLedgerWithLimits({ ...options, ...more }, { ...LEDGER_LIMITS, ...this.#options.limits });
   }
 }

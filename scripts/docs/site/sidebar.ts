@@ -19,7 +19,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder("build", "testnet dashboard"),
       ...inFolder("concepts", "finality"),
-      ...inFolder("chaos", "faults scenarios kernel reports debugging simulator clients attacks profit harm"),
+      ...inFolder("chaos", "faults scenarios kernel reports debugging simulator clients attacks profit harm custody"),
     ],
   },
   {
