@@ -76,9 +76,9 @@ export const section = defineSection({
 #   contract: 0x...
 #   token: 0x...
 #   witnesses: [0x..., 0x..., 0x..., 0x...] # one for each validator
-#   independentWitnesses: [0x..., 0x...] # beside the watchers, so that the validators' hosts are no quorum
+#   independentWitnesses: [0x..., 0x...] # beside the watchers; at least a third of all
 #   watcherHosts: [203.0.113.5, 203.0.113.6] # apart from the validators
-#   dailyLimit: 1000000 USD # it must be the contract's, which "sealstone custody status" checks
+#   dailyLimit: 1000000 USD # the contract's; "sealstone custody status" checks it
 #   withdrawalFee: 1 USD
 `,
   issuedAssetOf: ({ asset }, feeAsset) => asset ?? feeAsset,
