@@ -69,7 +69,8 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
 
   /** CU123: the page's own copy of the transfers may be old. */
   async function askDeficit(): Promise<boolean> {
-    const now = await runTask<Transfers>(node, { type: "transfers", account: login.account } satisfies TransfersTask);
+    const task: TransfersTask = { type: "transfers", account: login.account };
+    const now = await runTask<Transfers>(node, task);
     if (!now.ok) throw new TypeError(now.reason);
     return now.hasDeficit;
   }
