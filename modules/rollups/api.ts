@@ -164,7 +164,7 @@ export const rollups = defineModule({
     bounds: { follows: "rollups" },
   },
   operations: {
-    /** Posts batch 0, whose one inbox entry calls `init` with this fuel and input. */
+    /** Posts batch 0, whose inbox entry calls `init` with this fuel and input. A changed key goes ahead of it (AK13). */
     create: { ...terms, fuel, input },
     /** `batch` is the rollup's next number, and `inbox` how many entries it takes. A forced batch ignores `timeMs`. */
     batch: { rollup, batch: t.u64, timeMs: t.u64, inbox: t.u16, calls: t.trailingBytes(BATCH_ENTRIES_MAX * CALL_BYTES) },

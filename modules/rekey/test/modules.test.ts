@@ -17,7 +17,7 @@ import { rollups } from "../../rollups/api.ts";
 import { nonceOf } from "../../rollups/crypto/keys.ts";
 import { step } from "../../rollups/replica/step.ts";
 import { falseRoots, frozenRoots } from "../../rollups/sim/false_roots.ts";
-import { ASSET, Fixture, FUEL, NOTHING, PROGRAM, signer } from "../../rollups/test/fixture.ts";
+import { ASSET, Fixture, FUEL, NOTHING, PROGRAM, signer, TERMS } from "../../rollups/test/fixture.ts";
 import { KEY_METHOD, keyEntryOf, signCall } from "../../rollups/wire/entries.ts";
 import { validity } from "../../validity/api.ts";
 import { honestBatch } from "../../validity/sim/batches.ts";
@@ -152,6 +152,15 @@ t.test("AK13: a deposit follows its sender's key into the rollup, and a dispute 
     t.equal(outcomeOfDispute(fixture, disputed, fixture.replica), "defended");
     t.equal(fixture.send("bob", KEY_METHOD, { input: fromHex(next.account) }), "badMethod");
   }
+});
+
+t.test("AK13: batch 0 has the key of a creator, so that its old key can never call as the creator", async (t) => {
+  const { chain } = new Fixture();
+  const account = chain.account("ann");
+  const create = slotsOf(rollups, "create", { ...TERMS, sequencer: account, fuel: FUEL, input: NOTHING });
+  chain.send("ann", linked([...changeOf(chain.ledger, account, signer("next")), ...create]));
+  const { entries } = chain.queries.inboxOfBatch({ rollup: 2, batch: 0 });
+  t.equal(entries.map(({ method }) => method).join(), `${KEY_METHOD},init`);
 });
 
 t.test("AK13, OR30: a call that was verified before its sender's key changed does not run", async (t) => {
