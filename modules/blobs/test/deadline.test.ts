@@ -99,3 +99,12 @@ t.test("DA14: version 2 loses a blob in a halt; one from before the upgrade keep
   });
   t.same(outcomes, ["deleted", ["ok", 13], ["ok", 13]]);
 });
+
+t.test("DA14: a halt does not delay a blob from after it, while an earlier one is still kept", async (t) => {
+  const { chain, announce, certify, pass } = open();
+  announce();
+  chain.advance(HOUR_MS);
+  announce();
+  pass(CERTIFY_MS);
+  t.same([chain.tables.records.count, certify(2)], [2, "tooLate"]);
+});
