@@ -192,13 +192,11 @@ function programsOf(
     ...numbered("relayer", relayers, ["relay"]),
     // CU11: it must know the contract even if it starts while its node is down.
     ...numbered("watcher", watchers, ["watch", "--contract", contract, "--evm-chain-id", `${evmChainId}`]),
-    ...witnessing
-      .slice(hosted)
-      .map((each, index) => ({
-        ...each,
-        account: `${INDEPENDENT}-${index + 1}`,
-        host: watcherHosts[index],
-        beside: `watcher-${index + 1}`,
-      })),
+    ...witnessing.slice(hosted).map((each, index) => ({
+      ...each,
+      account: `${INDEPENDENT}-${index + 1}`,
+      host: watcherHosts[index],
+      beside: `watcher-${index + 1}`,
+    })),
   ];
 }

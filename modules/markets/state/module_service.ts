@@ -351,8 +351,7 @@ export class ModuleService implements MarketsService {
   /** A deposit from the module's account, or for negative scaled base units a withdrawal to it (X4). */
   #addFree(subaccount: number, asset: number, grains: number): boolean {
     this.#beforeWrite(4);
-    if (grains === 0) return true;
-    return moveModuleFunds(this.#parts.ledger, this.#state, { module: this.#id, subaccount, asset, grains });
+    return grains === 0 || moveModuleFunds(this.#parts.ledger, this.#state, { module: this.#id, subaccount, asset, grains });
   }
 
   #changeClaim(subaccount: number, { from, to }: { readonly from: number; readonly to: number }): boolean {
