@@ -6,7 +6,7 @@ import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import type { AppliedEntry } from "../api.ts";
-import { firstLogHashOf } from "../crypto/hashes.ts";
+import { firstLogHashOf, nextLogHashOf } from "../crypto/hashes.ts";
 import { renewFalseRecords } from "../earlier/version_1.ts";
 import { type LogHead, moveIdOf } from "../wire/log.ts";
 import { addressOf, ENTRIES_KEPT, NOBODY } from "../wire/terms.ts";
@@ -138,7 +138,14 @@ function hold(context: CustodyContext, books: Books, head: LogHead): void {
 function moveEntryAt(context: CustodyContext, entry: number): AppliedEntry | undefined {
   const applied = appliedAt(context, entry);
   if (applied?.subject !== moveIdOf(addressOf(context.parameters.contract))) return undefined;
-  return applied.effect === "move" || applied.effect === "unmatchedPayment" ? applied : undefined;
+  const isPaidMove = applied.effect === "unmatchedPayment" && (!isBounded(context) || isOfFirstContract(context, entry, applied));
+  return applied.effect === "move" || isPaidMove ? applied : undefined;
+}
+
+/** CU107: only the hash shows that this payment has logged no recipient. Before the first entry there was no deposit to steal. */
+function isOfFirstContract(context: CustodyContext, entry: number, { subject, entryAmount: amount, entryHash }: AppliedEntry): boolean {
+  const before = appliedAt(context, entry - 1)?.entryHash;
+  return entry === 1 || (before !== undefined && nextLogHashOf(before, { kind: "payment", subject, amount }) === entryHash);
 }
 
 function move(context: CustodyContext, books: Books): void {

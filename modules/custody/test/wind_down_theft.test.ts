@@ -7,6 +7,7 @@ import { computeClaims } from "../commands/wind_down/claims.ts";
 import { DOLLAR, FEE_ASSET, idOf } from "../sim/chain.ts";
 import { signatureOf } from "../sim/contract.ts";
 import { addressNamed, CustodyFixture, VENUE } from "../sim/fixture.ts";
+import { moveIdOf } from "../wire/log.ts";
 import { addressBytesOf } from "../wire/terms.ts";
 
 const LIMIT = 1_000n * DOLLAR;
@@ -155,4 +156,32 @@ t.test("CU120: the first contract's move is no theft, although the chain has die
     const { of, unbounded } = windDown({ entries: successor.log.slice(fixture.state.count), successors: [contract] });
     t.same([of(BOB), unbounded], [1_000, undefined]);
   }
+});
+
+t.test("CU107: stolen plans cannot book the second contract's forged payments as moves", async (t) => {
+  const { fixture, forge, windDown } = openVenue(3, { isModelled: false });
+  for (let loop = 0; loop < 6; loop++) {
+    const contract = addressNamed(`false successor ${loop}`);
+    forge(LIMIT, moveIdOf(contract));
+    fixture.catchUp();
+    // An undone entry in the first contract's form must not make this payment look like one.
+    fixture.mislead([{ kind: "deposit", subject: THIEF, amount: 0n }]);
+    fixture.beginRepair();
+    t.match(fixture.plan({ contract }), /unless the log's last entry has moved/);
+    fixture.contract.deposit(THIEF, LIMIT, LOOT);
+  }
+  forge();
+  const { of, shortfall } = windDown({ dailyLimit: LIMIT });
+  t.same([of(THIEF), shortfall], [1_000, 2_000]);
+});
+
+t.test("CU107: version 3 still follows the first contract's move, also back from a false copy", async (t) => {
+  const { fixture } = openVenue(3, { contractVersion: 1 });
+  const next = { ...fixture.settings, contract: addressNamed("successor") };
+  fixture.contract = fixture.contract.moveTo(next, []);
+  fixture.catchUp();
+  fixture.mislead(fixture.contract.log.slice(-1));
+  t.equal(fixture.plan(next), undefined);
+  fixture.beginRepair();
+  t.hasStrict(fixture.state, { movedAt: 3, alarms: 0, unmatched: 0n });
 });
