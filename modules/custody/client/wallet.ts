@@ -160,9 +160,11 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
 }
 
 /** CU123: the one place that refuses a deposit for the site, the command and the SDK. */
-async function requireNoDeficit({ askDeficit }: WalletTerms, signal: AbortSignal | undefined): Promise<void> {
+async function requireNoDeficit({ askDeficit, version = 3 }: WalletTerms, signal: AbortSignal | undefined): Promise<void> {
   const hasDeficit = await askDeficit?.(signal).catch(() => {
     signal?.throwIfAborted();
+    // Earlier versions withhold nothing, and released programs deposit there without a node. The question only notices a raise.
+    if (version < 3) return false;
     throw new EvmError("unanswered", "Nothing was deposited, since the venue could not be asked whether it has a deficit. Try again.");
   });
   if (hasDeficit) throw new EvmError("deficit", "Nothing was deposited, since the venue has a deficit. Wait until it has covered that.");

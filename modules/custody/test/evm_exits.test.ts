@@ -199,6 +199,17 @@ t.test("custodyWallet: it sends no deposit that version 1 of the module would no
   t.match(await depositAt(await deploy(anvil, { version: 1 })), { entry: 1 });
 });
 
+t.test("CU123: a wallet with the terms of version 2 deposits while no node responds, and notices a raise", { skip }, async (t) => {
+  const { evm, deployment, customer: from } = await deploy(anvil);
+  const depositWith = (askDeficit) =>
+    custodyWallet(evm, { ...deployment, version: 2, askDeficit }).deposit({ from, account: ACCOUNT, amount: 5n * USD });
+  t.match(await depositWith(() => Promise.reject(new Error("down"))), { entry: 1 });
+  await t.rejects(
+    depositWith(async () => true),
+    { code: "deficit" },
+  );
+});
+
 t.test("CU68: a wind-down names the present log and freezes it, until it is withdrawn", { skip }, async (t) => {
   const side = await funded();
   const stale = await fileOf(side, [100n, 200n, 300n]);
