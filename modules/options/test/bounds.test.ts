@@ -4,7 +4,7 @@ import t from "tap";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
-import { BTC, DOLLAR, idOf, order, slotsOf } from "../../margin/test/margin_fixture.ts";
+import { BTC, DOLLAR, IDLE_CHAIN, idOf, order, slotsOf } from "../../margin/test/margin_fixture.ts";
 import { options } from "../api.ts";
 import { encodeStrikes, encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../wire/series.ts";
 import { FAR_MS, listOp, OptionsFixture, optionsEventsOf, optionsOp } from "./options_fixture.ts";
@@ -34,7 +34,7 @@ t.test("X93: settling series early makes no room for more on the same day", asyn
 
 t.test("X93, X101: a key alone lists 256 series and then 32 a day, which leaves the room to other keys", async (t) => {
   const signers = { keys: encodeKeys(["venue", "alice", "bob"].map(idOf)), threshold: 2 };
-  const fixture = new OptionsFixture({ signers });
+  const fixture = new OptionsFixture({ signers, chain: IDLE_CHAIN });
   const puts = (from, count) => listOp({ hasFuture: false, kinds: "puts", strikes: Array.from({ length: count }, (_, at) => from + at) });
   const codesOf = (name, listings, afterMs = 1) =>
     fixture.run(
