@@ -28,8 +28,8 @@ t.test("MK62: pages and table have the declared levels; a changed level, a stray
   const modules = MODULES.map(({ api }) => api);
   const pages = new Map(manualPages().map((path) => [path, readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")]));
   t.strictSame(checkMaturity(modules, pages), []);
-  const promoted = modules.map((api) => (api.name === "blobs" ? { ...api, maturity: "beta" as const } : api));
-  t.match(checkMaturity(promoted, pages), [/^docs\/maturity.md must say/, /^docs\/build\/blobs.md must say.*\*\*beta\*\*/s]);
+  const promoted = modules.map((api) => (api.name === "blobs" ? { ...api, maturity: "stable" as const } : api));
+  t.match(checkMaturity(promoted, pages), [/^docs\/maturity.md must say/, /^docs\/build\/blobs.md must say.*\*\*stable\*\*/s]);
   t.match(checkMaturity([...modules, { name: "tips", version: 1 }], pages), [/version 1 of tips has no level/, /tips has no page/]);
   const copied = new Map(pages).set("docs/build/tips.md", pages.get("docs/build/blobs.md") as string);
   t.strictSame(checkMaturity(modules, copied), ["docs/build/tips.md must say nothing on maturity"]);
