@@ -142,6 +142,8 @@ export const PENDING_PROFIT_MAX = 2 ** 52 - 1;
 /** X42: an outage of at least GAP_MS is followed by a grace period. */
 export const GAP_MS = 30_000;
 export const GRACE_MS = 60_000;
+/** X42: after a halt of the chain of this length, contracts without open interest have a grace period too. */
+export const LONG_HALT_MS = 300_000;
 /** X65: the interval of the circuit breaker's auctions. */
 export const BREAKER_BATCH_MS = 5_000;
 

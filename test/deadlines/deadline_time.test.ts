@@ -70,3 +70,17 @@ t.test("X160, X500: profit that came due in a halt can be withdrawn a minute aft
   pass(chain, 1);
   t.equal(withdraw(), "ok");
 });
+
+t.test("X42, X160: after a long halt nobody can gain what the delayed checkpoints would release at once", async (t) => {
+  const statusAfter = (haltMs, revision) => {
+    const chain = new MarginFixture({ revision });
+    chain.run([], haltMs);
+    pass(chain, 2);
+    return chain.contract(BTC).status;
+  };
+  t.same(
+    [statusAfter(9 * HOUR_MS, LATEST_REVISION), statusAfter(300_000, LATEST_REVISION), statusAfter(240_000, LATEST_REVISION)],
+    ["grace", "grace", "live"],
+  );
+  t.equal(statusAfter(9 * HOUR_MS, 2), "live");
+});

@@ -2,7 +2,7 @@
  *  takes back (X92). */
 
 import { CONTRACT_STATUSES } from "../api.ts";
-import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
+import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LONG_HALT_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
 import { changePosition } from "./bookings.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { checkStep } from "./clearing.ts";
@@ -112,7 +112,7 @@ function moveOf(
 ): Move | undefined {
   const { timeMs } = store.context.block;
   const hasGap = timeMs - lastMs >= GAP_MS || (mark !== undefined && timeMs - contract.validMs >= GAP_MS);
-  if (hasGap && [contract, ...store.series.of(contract)].some(({ longs }) => longs > 0)) contract.graceUntilMs = timeMs + GRACE_MS;
+  if (hasGap && needsGrace(store, contract)) contract.graceUntilMs = timeMs + GRACE_MS;
   if (mark === undefined) return undefined;
   contract.validMs = timeMs;
   if (timeMs < contract.graceUntilMs) return undefined;
@@ -123,6 +123,11 @@ function moveOf(
   const seconds = contract.status === STATUS.live ? Math.floor(Math.min(timeMs - lastMs, GAP_MS) / 1_000) : 1;
   const fundingPpm = fundingPpmOf(store, contract, { mark, impact });
   return { contract, fundingPpm, price: priceAfter(contract, { mark, fundingPpm, seconds }) };
+}
+
+/** X160: the checkpoints that a halt has delayed would release what is gained before they run, so nothing may trade until then. */
+function needsGrace({ context: { block, markets }, series }: Store, contract: Contract): boolean {
+  return block.timeMs - markets.deadlineTimeMs() >= LONG_HALT_MS || [contract, ...series.of(contract)].some(({ longs }) => longs > 0);
 }
 
 /** X92: absorbs the losses of these moves and makes them, in an undo scope. */

@@ -229,9 +229,9 @@ t.test("X65: forced closes beyond 5 % bring auctions until the next minute ends,
   t.same(fillsOf(fixture.must(["bob", order("sell", 100, 9_100)])), ["100 at 9100"]);
 });
 
-t.test("X42: after ten minutes without blocks nothing closes or trades for 60 s, a deposit saves, and auctions follow", async (t) => {
+t.test("X42: after four minutes without blocks nothing closes or trades for 60 s, a deposit saves, and auctions follow", async (t) => {
   const fixture = leveraged();
-  fixture.run([], 600_000);
+  fixture.run([], 230_000);
   t.same([fixture.contract().status, fixture.contract(ETH).status], ["grace", "stale"]);
   const seconds = [fixture.second({ [BTC]: 9_050 })];
   const waiting = fixture.run([

@@ -156,7 +156,8 @@ function noteGap(model: Model, contract: Contract, isValid: boolean): void {
   const { timeMs } = context.block;
   const lackedBlocks = timeMs - 1_000 * store.second >= 30_000;
   const isHeld = contract.longs > 0n || store.series.some(({ series, longs }) => series?.perpetual === contract && longs > 0n);
-  if (isHeld && (lackedBlocks || (isValid && timeMs - contract.validMs >= 30_000))) {
+  const isAfterLongHalt = context.markets.deadlineTimeMs() + 5 * MINUTE_MS <= timeMs;
+  if ((isHeld || isAfterLongHalt) && (lackedBlocks || (isValid && timeMs - contract.validMs >= 30_000))) {
     model.reach(lackedBlocks ? "X42 gap without blocks" : "X42 gap without an index");
     store.set(contract, { graceUntilMs: timeMs + 60_000 });
   }
