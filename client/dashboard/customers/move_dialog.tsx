@@ -31,8 +31,8 @@ export function MoveDialog({ venue, session, login, onClose }: MoveProps) {
   }
   const choose = (choice: LoginChoice): void => run(() => obtain(choice));
   const [isRefused, setRefused] = useState(false);
-  async function move(secret: Secret): Promise<Done> {
-    const done = await session.moveTo(secret, { force: isRefused });
+  async function move(secret: Secret, force = false): Promise<Done> {
+    const done = await session.moveTo(secret, { force });
     if (done.canForce === true) setRefused(true);
     return done;
   }
@@ -62,11 +62,16 @@ export function MoveDialog({ venue, session, login, onClose }: MoveProps) {
         <RecoveryKey
           seed={next.seed}
           publicKey={next.signingKey}
-          next={isBusy ? "Moving…" : isRefused ? "Move anyway" : "Move my account"}
+          next={isBusy ? "Moving…" : "Move my account"}
           onSaved={() => run(() => move(next))}
         />
       )}
       {outcome}
+      {next !== undefined && isRefused && !hasMoved && (
+        <button type="button" disabled={isBusy} onClick={() => run(() => move(next, true))}>
+          Move anyway
+        </button>
+      )}
       {hasMoved && <p class="soft">If somebody else had the old key, check your open orders and withdrawals.</p>}
     </Dialog>
   );
