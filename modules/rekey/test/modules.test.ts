@@ -2,14 +2,18 @@
 
 import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { linked } from "../../../simulator/workload/sending.ts";
+import { ALICE, BOB, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { CHANGES, LATEST_REVISION } from "../../../types/revisions.ts";
 import { t as types } from "../../../types/schema/index.ts";
+import { BOND_MIN, register } from "../../builders/test/builder_fixture.ts";
 import { HiddenFixture, personOf as hiddenPerson, MARGIN_POOL } from "../../hidden/sim/fixture.ts";
 import { Owner } from "../../hidden/sim/owner.ts";
 import { idOf } from "../../margin/sim/fixture.ts";
@@ -177,5 +181,18 @@ t.test("AK13: below revision 3, the witness of a false signature needs no leaf o
     const fixture = new Fixture({ revision });
     fixture.post({ calls: fixture.calls({ ...signer("ann"), sign: signer("thief").sign }, 1) });
     t.equal(outcomeOfDispute(fixture, 1, frozenRoots(fixture.replica, 1)), revision === BEFORE ? "defended" : "refuted");
+  }
+});
+
+t.test("AK15: an account with a changed key cannot register as a builder", async (t) => {
+  const { parameters } = testGenesis({ rules: 2, builderBondMin: BOND_MIN });
+  const genesis = { parameters, plan: genesisPlanOf(plannedModuleOf(rekey)) };
+  for (const revision of [BEFORE, LATEST_REVISION]) {
+    const [fixture, next] = [new ModuleFixture({ states: [state], genesis, revision }), signer("next")];
+    t.equal(fixture.resultOf(changeOf(fixture, ALICE, next)), "ok");
+    // The new key goes on with the nonces of the account.
+    fixture.nextNonce(next.account);
+    t.equal(fixture.resultOf([register()], next.account), revision === BEFORE ? "ok" : "vetoed");
+    t.equal(fixture.resultOf([register()], BOB), "ok");
   }
 });
