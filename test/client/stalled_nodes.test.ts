@@ -140,7 +140,10 @@ t.test("CL25: a queue that moves drops no order, and an outage drops no cancel",
 
 t.test("OL14: joined orders that are too old are not sent alone", async (t) => {
   const refusal = { ok: false, type: "notSent", reason: "waitedTooLong" };
-  const { send } = withJoinedOrders({ send: async (operations) => (operations.length > 1 ? refusal : "sent") });
+  const { send } = withJoinedOrders(
+    { send: async (operations) => (operations.length > 1 ? refusal : "sent") },
+    { options: { joinOrders: true } },
+  );
   t.strictSame(await Promise.all([1, 2].map((id) => send([orderOf(id)], { sealed: false }))), [refusal, refusal]);
 });
 
