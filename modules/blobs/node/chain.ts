@@ -5,8 +5,8 @@ import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { BlobRecord } from "../api.ts";
 import { blobs } from "../api.ts";
-import { delayMsOf, type HaltTables } from "../state/halts.ts";
 import type { Announcement } from "../wire/announcement.ts";
+import { delayMsOf, type HaltTables } from "../wire/delay.ts";
 
 export type Blob = BlobRecord & Announcement;
 

@@ -1,24 +1,11 @@
-/** DA14: a blob's periods count dispute time. Its record keeps the block times at which they end without a halt, and this file knows by
- *  how much halts have delayed them. */
+/** DA14: keeps the dispute time, and a row for each halt that delays a stored blob. */
 
 import type { ModuleContext } from "../../../ledger/modules/interface.ts";
-import { type DisputeClock, type DisputeClockReader, disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
+import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import type { blobs } from "../api.ts";
+import { lagMsOf } from "../wire/delay.ts";
 
 type Tables = ModuleContext<typeof blobs>["tables"];
-
-/** Before version 3 both tables are empty. */
-export interface HaltTables {
-  readonly clock: DisputeClockReader;
-  readonly halts: Pick<Tables["halts"], "count" | "list">;
-}
-
-/** The block time that has not counted as dispute time since this blob was announced. It never falls. */
-export function delayMsOf({ clock, halts }: HaltTables, number: number): number {
-  if (halts.count === 0) return 0;
-  const [first] = halts.list({ from: { lastBlob: number }, limit: 1 }).entries;
-  return first === undefined ? 0 : lagMsOf(clock.get({}) as DisputeClock) - first.value.lagMs;
-}
 
 /** Call at the start of each block. `lastBlob` is the number of the newest blob. */
 export function advanceClock(tables: Tables, { timeMs, lastBlob }: Readonly<Record<"timeMs" | "lastBlob", number>>): void {
@@ -28,5 +15,3 @@ export function advanceClock(tables: Tables, { timeMs, lastBlob }: Readonly<Reco
   const isAfterHalt = lagMsOf(next) > lagMsOf(last);
   if (isAfterHalt && tables.records.count > 0 && !tables.halts.has({ lastBlob })) tables.halts.put({ lastBlob }, { lagMs: lagMsOf(last) });
 }
-
-const lagMsOf = (clock: DisputeClock): number => clock.timeMs - clock.disputeMs;

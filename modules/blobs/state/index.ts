@@ -9,8 +9,9 @@ import type { NamespaceService } from "../../namespaces/state/service.ts";
 import { blobs } from "../api.ts";
 import { migrateSpace, readSpace, writeSpace } from "../earlier/space.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
+import { delayMsOf } from "../wire/delay.ts";
 import { BLOB_BYTES_MAX, chunksOf, feeOf, KEPT_KIB_MAX, paddedKibOf, VALIDATORS_MIN } from "../wire/layout.ts";
-import { advanceClock, delayMsOf } from "./halts.ts";
+import { advanceClock } from "./halts.ts";
 
 type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };
 

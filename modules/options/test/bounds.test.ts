@@ -3,7 +3,6 @@
 import t from "tap";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
-import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, IDLE_CHAIN, idOf, order, slotsOf } from "../../margin/test/margin_fixture.ts";
 import { options } from "../api.ts";
