@@ -1,4 +1,4 @@
-/** Command line of the mutation run: `npm run mutants`, see docs/chaos/simulator.md. */
+/** Command line of the mutation run: `npm run mutants`, see simulator/mutants/README.md. */
 
 import process from "node:process";
 import { MODULES } from "../modules/index.ts";
