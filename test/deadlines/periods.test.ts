@@ -1,4 +1,4 @@
-/** The table of docs/concepts/deadlines.md against the real ledger. Each chain begins several periods, and has for each a function that
+/** The table of modules/DEADLINES.md against the real ledger. Each chain begins several periods, and has for each a function that
  *  lets the opponent try, then lets the party act, and says whether the party has kept what was at stake. The table's clock says what to
  *  expect. */
 
@@ -27,7 +27,7 @@ const NOT_BEGUN = [
   "programs: a timer or a program's own period",
 ];
 
-const page = readFileSync(new URL("../../docs/concepts/deadlines.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../modules/DEADLINES.md", import.meta.url), "utf8");
 const rows = page
   .slice(page.indexOf("| Module |"))
   .split("\n")
