@@ -1,5 +1,5 @@
 /** The suite TDH2-R255-FO over any group: threshold encryption of Shoup and Gennaro with a Fujisaki–Okamoto seed, provable shares, and
- *  verifiable dealing. The security argument is in docs/protocol/sealing.md. It holds no secret, no key and no state but caches of public
+ *  verifiable dealing. The security argument is in crypto/SEALING.md. It holds no secret, no key and no state but caches of public
  *  coefficients and commitments. */
 
 import { assert } from "../../types/assert.ts";

@@ -1,5 +1,5 @@
 /** Ciphertexts (sealed parts): encryption, the validity check before ordering, and decryption. Formulas and symbols follow
- *  docs/protocol/sealing.md.
+ *  crypto/SEALING.md.
  *  C1 No decryption share is made for a ciphertext whose proof was not checked under its label.
  *  C2 A seed is accepted only if re-encrypting with it gives the same U and c. So at most one seed fits a ciphertext, and it is the one
  *  that the shares combine to. */

@@ -1,7 +1,7 @@
 /** The execution order of a sealed lane. A sender can grind its transaction id and a leader can vary the lists, so nothing that either
  *  knows before finality may break ties.
  *  LN8 From rules 2 on, a lane runs by group (LN2), then by fee class, highest first. Ties are shuffled with the seeds that decrypted the
- *  lane. Each ciphertext has one decryption result (docs/protocol/sealing.md), which nobody can read before the block is final. So all
+ *  lane. Each ciphertext has one decryption result (crypto/SEALING.md), which nobody can read before the block is final. So all
  *  validators get the same order, and nobody can grind it without knowing all seeds. A second chance in the draw costs a second fee. */
 
 import { sha256 } from "../../crypto/hashes.ts";

@@ -25,6 +25,7 @@ const skip = findPeerFolder(SOLVER_PACKAGE) === undefined && "z3-solver is not i
 const solve = skip ? undefined : await loadSolver();
 const read = (path) => readFileSync(join(PROJECT_ROOT, path), "utf8");
 const PAGE = read("docs/design/proof.md");
+const THEOREMS = read("consensus/proof/THEOREMS.md");
 const OBLIGATIONS = allObligations();
 const range = (count) => [...Array(count).keys()];
 const responseTo = (terms, formula) => solve(`${terms} (assert ${formula}) (check-sat)`, STEPS_MAX).response;
@@ -58,11 +59,11 @@ t.test("the manual: lists every premise and theorem, and each premise is a rule"
   const rules = read("consensus/SPEC.md") + read("engine/replica/SPEC.md");
   t.match(PAGE, `${OBLIGATIONS.length - EXAMPLES.length} lemmas and theorems proved, ${EXAMPLES.length} examples found`);
   for (const id of PREMISE_IDS) {
-    t.ok(PAGE.includes(`| \`${id}\` | ${PREMISES[id].says} |`), id);
+    t.ok(THEOREMS.includes(`| \`${id}\` | ${PREMISES[id].says} |`), id);
     t.ok(new RegExp(`^(### |- \\*\\*)${id.split(".")[0]} `, "m").test(rules), id);
   }
   for (const { name, says, expected } of OBLIGATIONS)
-    if (says && expected === "unsat") t.ok(PAGE.includes(`| \`${name}\` | ${says} |`), name);
+    if (says && expected === "unsat") t.ok(THEOREMS.includes(`| \`${name}\` | ${says} |`), name);
 });
 
 const OF_BLOCK = [
