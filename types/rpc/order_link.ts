@@ -1,4 +1,4 @@
-/** Order links (OL1): their route, and the records that their messages hold. docs/build/order-links.md describes each field. */
+/** Order links (OL1): their route, and the records that their messages hold. node/orders/MESSAGES.md describes each field. */
 
 import type { Height } from "../ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../limits.ts";
