@@ -25,7 +25,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Build an application",
     pages: [
-      ...inFolder("build", "applications modules"),
+      ...inFolder("build", "cluster-alone applications modules"),
       ...inFolder("concepts", "ledger deposits encrypted-mempool trust deadlines consistency"),
       ...inFolder("build", "client transfers events verify http other-languages gateway programs writing-programs namespaces"),
     ],
