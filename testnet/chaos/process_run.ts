@@ -8,6 +8,7 @@ import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { runProbe } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
+import { LOST_FOR_GOOD } from "../../simulator/scenario/losses.ts";
 import type { Speed } from "../../simulator/speed/meter.ts";
 import type { Check, FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { assert } from "../../types/assert.ts";
@@ -39,7 +40,7 @@ import { wordsOfAction } from "./report/faults.ts";
 import { settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
 import { untilAborted } from "./waiting.ts";
-import { createGoOnCheck } from "./whole_quorum.ts";
+import { createGoOnCheck, impairedBy } from "./whole_quorum.ts";
 
 export interface ProcessRunOptions {
   /** Other terminals find the testnet under this name. */
@@ -164,6 +165,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const startMs = performance.now();
   const atMs = (): number => Math.round(performance.now() - startMs);
   const recovery = createRecovery();
+  const storesLost = new Set<number>();
   const injector = createInjector(testnet, plan);
   /** Once agreement is broken, honest validators rightly blame each other as soon as they reconnect. */
   let checkedUntilUs = Number.POSITIVE_INFINITY;
@@ -171,11 +173,13 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     if (expect === "break") checkedUntilUs = Math.min(checkedUntilUs, nowUs());
   };
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
-    if (edge === "begin") recovery.begin();
+    const { action } = planned.fault;
+    if (edge === "begin") recovery.begin(performance.now());
+    if (edge === "begin" && LOST_FOR_GOOD.includes(action.type) && "validator" in action) storesLost.add(action.validator);
     if (edge === "over" || edge === "stays") recovery.end(performance.now());
     if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
     if (edge === "ending") return schedule.isHealing ? stopChecking() : undefined;
-    const { label, validators } = wordsOfAction(planned.fault.action, plan.validators);
+    const { label, validators } = wordsOfAction(action, plan.validators);
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
     if (edge !== "stays")
       output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, validators, atMs: atMs() });
@@ -209,7 +213,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       output.say(`${(atMs() / 1_000).toFixed(1)} s: agreement is broken`);
       broken.abort();
     };
-    const watcher = watch(testnet, { recovery, onBroken, ...context });
+    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context });
     clients.start();
     const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
     const stage = stageOf(testnet, output, signal);
@@ -292,10 +296,17 @@ interface Watcher {
   end(): Promise<readonly Finding[]>;
 }
 
-function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recovery: Recovery; readonly onBroken: () => void }): Watcher {
+interface WatchContext extends ChaosRunContext {
+  readonly recovery: Recovery;
+  /** CF15: validators that have forgotten what they signed, and so sign no more. */
+  readonly storesLost: ReadonlySet<number>;
+  readonly onBroken: () => void;
+}
+
+function watch(testnet: LiveTestnet, context: WatchContext): Watcher {
   const { plan, audit, present, recovery, output, signal } = context;
   const cut = createPartitionCheck(plan.graceMs);
-  const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
+  const goOn = createGoOnCheck(plan, present.isKnownAmong);
   const paced = createPacedClock(LOOK_INTERVAL_MS);
   let isOver = false;
   let isStalled = false;
@@ -312,6 +323,7 @@ function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recov
         states: validators.map(({ state }) => state),
         weights: present.weights,
         faults: testnet.faults.map(({ action }) => action),
+        impaired: [...context.storesLost, ...testnet.inForce.flatMap(({ action }) => impairedBy(action))],
         finalHeight,
         heights: validators.map((row) => row.finalHeight),
       },

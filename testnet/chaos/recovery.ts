@@ -1,7 +1,8 @@
 /** Measures recovery: the time from the end of the last active fault to the next new final block. */
 
 export interface Recovery {
-  begin(): void;
+  /** CF15: a wait that this fault interrupts counts towards `longestMs`. */
+  begin(nowMs: number): void;
   end(nowMs: number): void;
   /** Starts waiting for a recovery, unless one was seen already. */
   require(nowMs: number): void;
@@ -18,10 +19,12 @@ export function createRecovery(): Recovery {
   let height = 0;
   let waiting: { readonly sinceMs: number; readonly height: number } | undefined;
   let longestMs: number | undefined;
+  let interruptedMs = 0;
 
   return {
-    begin() {
+    begin(nowMs) {
       inForce++;
+      if (waiting !== undefined) interruptedMs = Math.max(interruptedMs, Math.round(nowMs - waiting.sinceMs));
       waiting = undefined;
     },
     end(nowMs) {
@@ -43,7 +46,7 @@ export function createRecovery(): Recovery {
       return waiting === undefined;
     },
     get longestMs() {
-      return longestMs;
+      return longestMs === undefined ? undefined : Math.max(longestMs, interruptedMs);
     },
   };
 }

@@ -1,8 +1,11 @@
 /** Checks that the chain makes progress while a connected quorum runs, whatever happens to the other validators. */
 
 import { isQuorumOf } from "../../simulator/checks/quorum.ts";
+import type { FaultAction } from "../../simulator/scenario/manifest.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
+import type { RoleFault } from "../faults/in_force.ts";
 import type { LinkFault } from "../faults/port.ts";
 
 /** A link with less loss than this counts as good. */
@@ -13,13 +16,24 @@ export interface WholeView {
   readonly states: readonly LiveStatus["validators"][number]["state"][];
   readonly weights: readonly number[];
   readonly faults: readonly LinkFault[];
+  /** Validators that may run and yet be unable to vote. */
+  readonly impaired?: readonly number[];
+}
+
+/** CF15: the validator that this fault may keep from voting, if any. */
+export function impairedBy(action: FaultAction | RoleFault): readonly number[] {
+  if (action.type === "diskFull") return action.only === undefined ? [action.validator] : [];
+  if (action.type === "slowDisk") return action.syncMs[1] > DELAY_MS_MAX ? [action.validator] : [];
+  // Two clocks may be off in opposite directions.
+  if (action.type === "clockSkew") return 2 * Math.abs(action.offsetMs) > BLOCK_TIME_DRIFT_MS_MAX ? [action.validator] : [];
+  return [];
 }
 
 /** The largest set of running validators in which each has good links in both directions to a quorum, itself included, so that any of
  *  them can lead. Empty if there is none, although the chain may still progress. */
-export function findWhole({ states, weights, faults }: WholeView): readonly number[] {
+export function findWhole({ states, weights, faults, impaired = [] }: WholeView): readonly number[] {
   const isWell = (left: number, right: number): boolean => !faults.some((fault) => harms(fault, left, right) || harms(fault, right, left));
-  let whole = states.flatMap((state, validator) => (state === "up" ? [validator] : []));
+  let whole = states.flatMap((state, validator) => (state === "up" && !impaired.includes(validator) ? [validator] : []));
   for (;;) {
     const next = whole.filter((one) => {
       const observed = whole.filter((other) => other === one || isWell(one, other));
@@ -44,9 +58,12 @@ export interface GoOnCheck {
 }
 
 /** `stillMsMax` is the longest time that they may need for a block. The first block after a period without such a set counts as recovery,
- *  and is not checked here. `knowsSet` says whether one of these nodes knows the validator set that the weights describe; otherwise they
- *  owe no block. */
-export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly number[]) => boolean = () => true): GoOnCheck {
+ *  and may take `settleMsMax` (CF15). `knowsSet` says whether one of these nodes knows the validator set that the weights describe;
+ *  otherwise they owe no block. */
+export function createGoOnCheck(
+  { stillMsMax, settleMsMax }: Readonly<Record<"stillMsMax" | "settleMsMax", number>>,
+  knowsSet: (nodes: readonly number[]) => boolean = () => true,
+): GoOnCheck {
   let last: { readonly sinceMs: number; readonly height: number; readonly names: string } | undefined;
   const reached = new Map<number, number>();
   let isGoing = false;
@@ -63,7 +80,7 @@ export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly n
       for (const one of risen) reached.set(one, heights[one] ?? -1);
       if (last === undefined || isNew || risen.length > 0 || names !== last.names) last = { sinceMs: nowMs, height: finalHeight, names };
       const ms = Math.round(nowMs - last.sinceMs);
-      if (!isGoing || ms <= stillMsMax) return;
+      if (whole.length === 0 || ms <= (isGoing ? stillMsMax : Math.max(stillMsMax, settleMsMax))) return;
       const detail = `nothing became final above height ${finalHeight} for ${ms} ms, although ${names} run, and each of them is connected to a quorum`;
       found ??= { invariant: "progress", kind: "liveness", validators: whole, detail };
     },

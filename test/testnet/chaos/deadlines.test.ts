@@ -47,7 +47,7 @@ t.test("CF6: settle: waits for a validator that catches up, and not for one that
 });
 
 t.test("CF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {
-  const check = createGoOnCheck(1_000);
+  const check = createGoOnCheck({ stillMsMax: 1_000, settleMsMax: 5_000 });
   const observe = (nowMs: number, finalHeight: number, behind: number): number => {
     const heights = [finalHeight, finalHeight, behind, null];
     check.observe({ states: ["up", "up", "up", "killed"], weights: [1, 1, 1, 1], faults: [], finalHeight, heights }, nowMs);

@@ -80,7 +80,7 @@ for (const name of ["members_partition", "members_partition_sealed"]) {
 t.test("createGoOnCheck: a quorum of the present set owes blocks only if one of its nodes knows that set", async (t) => {
   const view = { states: ["killed", "killed", "up", "up", "up"], weights: [0, 1, 1, 1, 1], faults: [] } as const;
   for (const knows of [true, false]) {
-    const check = createGoOnCheck(1_000, () => knows);
+    const check = createGoOnCheck({ stillMsMax: 1_000, settleMsMax: 5_000 }, () => knows);
     for (const [finalHeight, nowMs] of [
       [1, 0],
       [2, 100],

@@ -69,8 +69,8 @@ t.test("parseChaosOptions: mistakes, each with what is allowed", async (t) => {
 t.test("createRecovery: from the end of the last fault in force to the next final block, the longest counts", async (t) => {
   const recovery = createRecovery();
   recovery.observe(5, 0);
-  recovery.begin();
-  recovery.begin();
+  recovery.begin(0);
+  recovery.begin(0);
   recovery.end(100);
   recovery.observe(6, 150);
   t.equal(recovery.longestMs, undefined, "one fault is still in force");
@@ -79,11 +79,15 @@ t.test("createRecovery: from the end of the last fault in force to the next fina
   t.equal(recovery.isOver, false);
   recovery.observe(7, 500);
   t.equal(recovery.longestMs, 300);
-  recovery.begin();
+  recovery.begin(900);
   recovery.end(1_000);
   recovery.observe(8, 1_010);
   recovery.require(2_000);
   t.match(recovery, { isOver: true, longestMs: 300 });
+  recovery.begin(2_000);
+  recovery.end(3_000);
+  recovery.begin(9_000);
+  t.equal(recovery.longestMs, 6_000, "CF15: a wait that the next fault interrupts");
 });
 
 t.test("createPartitionCheck: a new final block without a quorum, found after the grace, and never where there is a quorum", async (t) => {

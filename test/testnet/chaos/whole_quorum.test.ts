@@ -1,7 +1,7 @@
 /** Who must go on while others cannot. */
 
 import t from "tap";
-import { createGoOnCheck, findWhole } from "../../../testnet/chaos/whole_quorum.ts";
+import { createGoOnCheck, findWhole, impairedBy } from "../../../testnet/chaos/whole_quorum.ts";
 import type { LinkFault } from "../../../testnet/faults/port.ts";
 
 const weights = [1, 1, 1, 1];
@@ -30,7 +30,7 @@ t.test("findWhole: the largest set in which each hears a quorum", async (t) => {
 });
 
 t.test("createGoOnCheck: no block from validators that can make one, found after the time; after a cut only once they go on", async (t) => {
-  const check = createGoOnCheck(1_000);
+  const check = createGoOnCheck({ stillMsMax: 1_000, settleMsMax: 5_000 });
   const observe = (finalHeight: number, nowMs: number, faults: readonly LinkFault[] = []): void =>
     check.observe({ weights, states: UP, faults, finalHeight }, nowMs);
   observe(1, 0);
@@ -47,4 +47,25 @@ t.test("createGoOnCheck: no block from validators that can make one, found after
   t.match(check.findings, [
     { invariant: "progress", kind: "liveness", validators: [0, 1, 2], detail: /above height 3 for 1100 ms, although 0, 1, 2 run/ },
   ]);
+});
+
+t.test("CF15: a quorum that is back owes a block within settleMsMax", async (t) => {
+  const check = createGoOnCheck({ stillMsMax: 1_000, settleMsMax: 5_000 });
+  const observe = (nowMs: number, impaired: readonly number[] = []): number => {
+    check.observe({ weights, states: UP, faults: [], impaired, finalHeight: 2 }, nowMs);
+    return check.findings.length;
+  };
+  t.same([observe(0, [0, 1]), observe(9_000, [0, 1]), observe(10_000), observe(15_000), observe(15_001)], [0, 0, 0, 0, 1]);
+});
+
+t.test("CF15: impairedBy: only a fault that can keep a validator from voting excuses it", async (t) => {
+  const faults = [
+    { type: "diskFull", validator: 0 },
+    { type: "diskFull", validator: 1, only: "index" },
+    { type: "slowDisk", validator: 2, syncMs: [0, 251] },
+    { type: "slowDisk", validator: 3, syncMs: [0, 250] },
+    { type: "clockSkew", validator: 4, offsetMs: -60_000 },
+    { type: "clockSkew", validator: 5, offsetMs: 100 },
+  ] as const;
+  t.same(faults.flatMap(impairedBy), [0, 2, 4]);
 });

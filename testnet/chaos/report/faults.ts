@@ -41,7 +41,7 @@ export function createFaultLog(): FaultLog {
     begin(key, words, atMs) {
       end(key, atMs);
       settle("covered");
-      recovery.begin();
+      recovery.begin(atMs);
       open.set(key, { ...words, fromMs: atMs });
     },
     end,
