@@ -33,7 +33,7 @@ export class StoreError extends Error {
   }
 }
 
-/** The error for an intact store of another format. docs/operate/releases.md lists the formats and the releases that write them. */
+/** The error for an intact store of another format. docs/reference/formats.md lists the formats and the releases that write them. */
 export function storeFormatError(format: { readonly found: number; readonly read: readonly number[] }): StoreError {
   const { found } = format;
   const isLater = found > Math.max(...format.read);

@@ -36,6 +36,8 @@ export function checkBackgroundJobs({ path, text }: { readonly path: string; rea
 }
 
 const UPGRADE_GUIDE = "docs/operate/releases.md";
+/** The guide and its tables. */
+const UPGRADE_PAGES = [UPGRADE_GUIDE, ...["release-changes", "earlier-rules", "formats"].map((name) => `docs/reference/${name}.md`)];
 
 /** Returns `path:line message` for each earlier name of a command. It counts after `sealstone`, and at the start of a code span if a
  *  subcommand follows, since `buy` alone may be anything. Only the upgrade guide may have such names. */
@@ -44,7 +46,7 @@ export function checkEarlierNames(
   names: EarlierNames,
   helpTexts: readonly HelpText[],
 ): string[] {
-  if (path === UPGRADE_GUIDE) return [];
+  if (UPGRADE_PAGES.includes(path)) return [];
   const commands = new Set(helpTexts.map(({ words }) => words.join(" ")));
   return [...text.matchAll(/(?<=(\bsealstone(?:\.ts)?\s+)|`)(?=([a-z][\w-]*(?:\s[a-z][\w-]*)?))/g)].flatMap((match) => {
     const [, program, given = ""] = match;
@@ -58,7 +60,7 @@ export function checkEarlierNames(
 
 /** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. */
 export function checkEarlierReleases({ path, text }: { readonly path: string; readonly text: string }): string[] {
-  const named = path === UPGRADE_GUIDE ? [] : [...text.matchAll(/\breleases?\s\d+\.\d+/gi)];
+  const named = UPGRADE_PAGES.includes(path) ? [] : [...text.matchAll(/\breleases?\s\d+\.\d+/gi)];
   return named.map(({ index }) => `${path}:${text.slice(0, index).split("\n").length} names a release: move that to ${UPGRADE_GUIDE}`);
 }
 

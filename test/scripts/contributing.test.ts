@@ -1,4 +1,4 @@
-/** The module of CONTRIBUTING.md, written out of the page and run. */
+/** The module of "Adding a module", written out of the page and run. */
 
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -10,12 +10,12 @@ import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 
 const isDeno = "Deno" in globalThis;
 
-t.test("CONTRIBUTING.md: the example module passes its test", { skip: isDeno && "the example runs on Node" }, async (t) => {
+t.test("Adding a module: the example module passes its test", { skip: isDeno && "the example runs on Node" }, async (t) => {
   const root = mkdtempSync(join(tmpdir(), "sealstone-contributing-"));
   t.teardown(() => rmSync(root, { recursive: true }));
   symlinkSync(join(PROJECT_ROOT, "node_modules"), join(root, "node_modules"));
   writeFileSync(join(root, "package.json"), '{ "type": "module" }');
-  const page = readFileSync(join(PROJECT_ROOT, "CONTRIBUTING.md"), "utf8");
+  const page = readFileSync(join(PROJECT_ROOT, "docs/contributing/modules.md"), "utf8");
   const files = [...page.matchAll(/^`(modules\/tips\/[\w/.]+)`.*?```ts\n(.*?)```/gms)];
   t.equal(files.length, 3);
   for (const [, path, code] of files) {

@@ -1,5 +1,6 @@
 /** Which changes the kernel, modules, shards and the engine see, and from which height. */
 
+import { readFileSync } from "node:fs";
 import t from "tap";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { withFinality } from "../../../crypto/planned_finality.ts";
@@ -199,6 +200,11 @@ t.test("RV2: the warning names the problems of the chain's own modules, and only
     describeOlderRevision(0, ["kernel", "margin"]),
     /is \d\. Its modules have \d\d known problems\. See "Chains at revision 0" [^.]+\.$/,
   );
+});
+
+t.test("describeOlderRevision: the upgrade guide has what the warning cites, for each earlier revision", async (t) => {
+  const guide = readFileSync(new URL("../../../docs/operate/releases.md", import.meta.url), "utf8");
+  for (const earlier of REVISIONS.slice(0, -1)) t.match(guide, `[Chains at revision ${earlier}]`);
 });
 
 t.test("RV4: a chain of each revision can be raised to the next one", async (t) => {

@@ -13,70 +13,94 @@ export interface Chapter {
 const inFolder = (folder: string, names: string): string[] => names.split(" ").map((name) => `docs/${folder}/${name}.md`);
 
 export const CHAPTERS: readonly Chapter[] = [
-  { title: "Start", pages: ["docs/index.md", "docs/quick-start.md", "docs/maturity.md"] },
+  { title: "Start", pages: ["docs/index.md", "docs/quick-start.md", "docs/maturity.md", "docs/concepts/glossary.md"] },
   {
-    title: "Run a cluster and break it",
+    title: "Run a testnet and break it",
     pages: [
       ...inFolder("build", "testnet dashboard"),
-      ...inFolder("concepts", "finality"),
-      ...inFolder("chaos", "faults scenarios kernel reports debugging simulator clients attacks profit harm custody"),
+      ...inFolder("chaos", "faults scenarios kernel reports debugging"),
+      ...inFolder("chaos", "simulator clients attacks"),
     ],
   },
   {
-    title: "Build an application",
+    title: "Run validators",
+    pages: [
+      ...inFolder("operate", "network closed-network install deploy node monitoring"),
+      ...inFolder("operate", "validators signer standby slashing"),
+      ...inFolder("operate", "state-sync pruning restore new-chain"),
+      ...inFolder("operate", "fast-finality shared-checks builder"),
+      ...inFolder("operate", "releases upgrades"),
+    ],
+  },
+  {
+    title: "How it works",
+    pages: [
+      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency trust"),
+      ...inFolder("protocol", "consensus ledger sealing network storage"),
+      ...inFolder("design", "decisions proof speed"),
+    ],
+  },
+  {
+    title: "Build on it",
     pages: [
       ...inFolder("build", "cluster-alone applications modules"),
-      ...inFolder("concepts", "ledger deposits encrypted-mempool trust deadlines consistency"),
-      ...inFolder("build", "client transfers events verify http other-languages gateway programs writing-programs namespaces"),
-    ],
-  },
-  {
-    title: "Run a venue",
-    pages: [
-      ...inFolder(
-        "venue",
-        "launch day-by-day venue-file operators genesis custody custody-recovery custody-exit site many-pages keys markets feeds price-sources perpetuals margin losses maker program-settings fee-funds wrong-index",
-      ),
-      ...inFolder("build", "surveillance"),
-      ...inFolder("venue", "fees rent settlement bridges"),
-      ...inFolder("venue", "back-office"),
-      ...inFolder("build", "reconcile outside-books"),
-    ],
-  },
-  {
-    title: "Operate a venue's validators",
-    pages: [
-      ...inFolder(
-        "operate",
-        "network closed-network install deploy node monitoring validators slashing signer standby state-sync pruning restore new-chain fast-finality shared-checks",
-      ),
-      ...inFolder("concepts", "builders"),
-      ...inFolder("operate", "builder upgrades releases custody-version-2"),
+      ...inFolder("build", "client transfers events verify http other-languages gateway"),
+      ...inFolder("build", "bundles writing-builders"),
     ],
   },
   {
     title: "Trade",
     pages: [
-      ...inFolder(
-        "build",
-        "trading perpetuals trading-screen trading-history options lending guards rekey hyperliquid ccxt fix order-links bundles writing-builders",
-      ),
+      ...inFolder("build", "trading perpetuals trading-history trading-screen options lending"),
+      ...inFolder("build", "guards rekey"),
+      ...inFolder("build", "hyperliquid ccxt fix order-links"),
     ],
   },
   {
-    title: "Scaling and privacy",
-    pages: [...inFolder("venue", "shards"), ...inFolder("build", "rollups blobs channels private-transfers hidden")],
+    title: "Run a venue",
+    pages: [
+      ...inFolder("venue", "launch venue-file operators genesis keys site many-pages"),
+      ...inFolder("venue", "day-by-day back-office fees fee-funds"),
+      ...inFolder("build", "surveillance"),
+      ...inFolder("venue", "markets feeds price-sources perpetuals maker program-settings"),
+      ...inFolder("venue", "margin losses wrong-index"),
+      ...inFolder("concepts", "deadlines"),
+      ...inFolder("chaos", "profit harm"),
+      ...inFolder("venue", "custody custody-recovery"),
+      ...inFolder("operate", "custody-version-2"),
+      ...inFolder("venue", "custody-exit"),
+      ...inFolder("chaos", "custody"),
+    ],
+  },
+  {
+    title: "Optional modules",
+    pages: [
+      ...inFolder("build", "programs writing-programs namespaces"),
+      ...inFolder("venue", "settlement bridges"),
+      ...inFolder("build", "reconcile outside-books"),
+      ...inFolder("venue", "rent shards"),
+      ...inFolder("build", "rollups blobs channels"),
+      ...inFolder("build", "private-transfers hidden"),
+    ],
   },
   {
     title: "Reference",
     pages: [
-      ...inFolder("concepts", "glossary"),
-      ...inFolder("reference", "commands configuration venue venue-changes genesis rpc result-codes costs metrics index-tables sdk"),
+      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics"),
+      ...inFolder("reference", "venue venue-changes index-tables"),
+      ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
   },
-  { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
-  { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/proof.md", "docs/design/speed.md"] },
-  { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },
+  {
+    title: "Contribute",
+    pages: [
+      "CONTRIBUTING.md",
+      "docs/ARCHITECTURE.md",
+      ...inFolder("contributing", "modules rules conventions"),
+      "SECURITY.md",
+      "CHANGELOG.md",
+    ],
+  },
 ];
 
 /** Returns a message for each page of the manual that has no place, and for each place without a page. */
