@@ -7,7 +7,7 @@ import { asksForHelp, helpOf, readOptions } from "../node/command/options.ts";
 import { runCommand } from "../node/command/run.ts";
 import { NODE_VERSION_MIN } from "../node/command/versions.ts";
 import { builtSite, loadPage } from "../node/dashboard/files.ts";
-import { buildPackage, isOwnCheckout } from "./package/build.ts";
+import { buildPackage, isOwnCheckout, isTemporaryClone } from "./package/build.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
 const OPTIONS = {
@@ -34,6 +34,8 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const options = readOptions(args, OPTIONS);
   if (options["for-install"] === true && isOwnCheckout()) {
+    // Nothing will run from its sources.
+    if (isTemporaryClone()) return EXIT_CODES.ok;
     // The dashboard cannot be built without the development packages. Users who open it then get a message.
     await loadPage().catch(() => undefined);
     // Vite refuses two builds at once, so tests that run side by side must find the site built.

@@ -1,6 +1,5 @@
-/** Sources to package: compiled by TypeScript, with the files that modules read at run time beside them. */
+/** Sources to package: compiled, with the files that modules read at run time beside them. */
 
-import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import process from "node:process";
@@ -19,17 +18,23 @@ export function isOwnCheckout(): boolean {
   return calledIn !== undefined && resolve(calledIn) === resolve(PROJECT_ROOT);
 }
 
+/** For an install from a git URL, npm runs `npm install` in a temporary clone with this variable set, and packs the clone afterwards. */
+export const isTemporaryClone = (): boolean => process.env._PACOTE_NO_PREPARE_ !== undefined;
+
 export async function buildPackage(): Promise<void> {
   rmSync(TARGET, { recursive: true, force: true });
-  const compiler = join(PROJECT_ROOT, "node_modules", "typescript", "bin", "tsc");
-  // The compiler's output goes to standard error, because npm parses our standard output.
-  execFileSync(process.execPath, [compiler, "-p", "tsconfig.package.json"], { cwd: PROJECT_ROOT, stdio: ["ignore", 2, 2] });
+  // It imports development packages, which a checkout may lack when it is installed.
+  (await import("./compile.ts")).compile(join(PROJECT_ROOT, "tsconfig.package.json"));
   for (const folder of readdirSync(TARGET)) copyAssets(folder);
   // `sealstone init` copies the sources of the examples. The second folder is a released path.
   for (const folder of ["examples", join("scripts", "examples")])
     cpSync(join(PROJECT_ROOT, "examples"), join(TARGET, folder), { recursive: true, filter: (path) => !path.endsWith(".md") });
   const scripts = scriptsIn(TARGET);
-  for (const file of scripts) writeFileSync(file, adapted(readFileSync(file, "utf8")));
+  for (const file of scripts) {
+    const compiled = readFileSync(file, "utf8");
+    const text = adapted(compiled);
+    if (text !== compiled) writeFileSync(file, text);
+  }
   const missing = missingImportsOf(scripts);
   assert(missing.length === 0, `every lazy import is in the package, but not ${missing.join(", ")}`);
   await buildPage(join(TARGET, "client", "dashboard", "built"));
