@@ -1,189 +1,26 @@
-/** UP16 on real processes: a venue of release 0.4.0 gets this release, one validator and one program at a time, and then takes a plan.
- *  The programs are the same lines with either SDK. */
+/** UP16 on real processes: a venue of release 0.5.0 gets this release, one validator and one program at a time, and then takes a plan. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 import t from "tap";
-import * as currentSdk from "../../client/index.ts";
-import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { runSealstone } from "../support/run_sealstone.ts";
-import { until } from "./local_nodes.ts";
-import { checkOut, skipWithout } from "./releases.ts";
-import { startVenue, VALIDATORS } from "./running_venue.ts";
+import { skipWithout } from "./releases.ts";
+import { VALIDATORS } from "./running_venue.ts";
+import { fillOldStop, takePlan, upgradeProcesses } from "./trading_venue.ts";
 
 t.setTimeout(1_200_000);
 
-const RELEASE = "2da39836";
-const FILE = `
-name: upgraded
-validators: 4
-chain: { heartbeat: 500ms, sealing: false }
-assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
-accounts:
-  long: { balances: [100000 USD] }
-  short: { balances: [100000 USD] }
-  signer: {}
-spot:
-  markets: { ETH/USD: { tick: 0.01 } }
-  minimumOrders: [10 USD]
-keys: { signers: [signer], threshold: 1, delay: 0s, guardian: guardian }
-feeds:
-  reporters: 4
-  prices: { BTC/USD: { jumpLimit: 5% } }
-perpetuals:
-  feeTiers: [{ from: 10000 USD, taker: 0.04%, maker: 0.005% }, { from: 9000000 USD, taker: 0.02%, maker: 0% }]
-  contracts: { BTC/USD: { tick: 0.5, lot: 0.001, initialMargin: 10% } }
-guards: { pause: 15m }
-`;
-const market = "BTC-PERP";
-const TRADERS = ["long", "short"];
-const REPORTERS = ["reporter-1", "reporter-2", "reporter-3"];
-const PROGRAMS = [...TRADERS, "signer", "guardian", ...REPORTERS];
-const MINUTE_MS = 60_000;
-/** X160: the first accounts have a checkpoint at midnight, which makes their profit pending. */
-const MIDNIGHT_MS = Date.UTC(2026, 0, 1);
+const RELEASE = "7a88b491";
 
-async function openVenue(t) {
-  const checkout = checkOut(t, RELEASE);
-  const releasedSdk = await import(pathToFileURL(join(checkout, "client", "index.ts")).href);
-  const venue = await startVenue(t, { checkout, file: FILE, startMs: MIDNIGHT_MS - 10 * MINUTE_MS });
-  function clientOf(sdk, name) {
-    const account = readFileSync(venue.seedFileOf(name), "utf8").trim();
-    return sdk.createClient({ url: venue.urls, account, deadlineMs: 120_000 }).use(sdk.margin).use(sdk.oracles);
-  }
-  const programs = Object.fromEntries(PROGRAMS.map((name) => [name, clientOf(releasedSdk, name)]));
-  const feed = { price: "60500", isOn: true };
-  const reporting = REPORTERS.map(async (name) => {
-    // A report may be late or lost while a validator restarts. The next one does not wait for it, or the index would go stale.
-    const reports = [];
-    for (; feed.isOn; await sleep(1_500)) {
-      const signal = AbortSignal.timeout(5_000);
-      reports.push(programs[name].oracles.report({ "BTC/USD": feed.price }, { prove: false, signal }).catch(() => undefined));
-    }
-    await Promise.all(reports);
-  });
-  t.teardown(() => {
-    feed.isOn = false;
-    return Promise.all(reporting);
-  });
-  async function moveMark(price) {
-    feed.price = price;
-    await until(`the contract trades at ${price}`, async () => {
-      const { status, mark } = await programs.long.margin.contract(market);
-      return status === "live" && Number(mark) === Number(price);
-    });
-  }
-  return { ...venue, releasedSdk, clientOf, programs, moveMark };
-}
-
-async function trade({ programs: { long, short, signer }, moveMark, setTime }) {
-  for (const trader of [long, short]) await trader.margin.deposit({ amount: "20000" });
-  // X42: a jump of the clock is an outage, which starts a grace period only once there are positions.
-  const jumpedMs = MIDNIGHT_MS - MINUTE_MS / 2;
-  const indexMs = async () => (await long.oracles.index("BTC/USD", { prove: false })).validMs;
-  await moveMark("60500");
-  setTime(jumpedMs);
-  await until("the index is valid again", async () => (await indexMs()) > jumpedMs);
-  await short.margin.sell({ market, size: "1", price: "60000" });
-  await long.margin.buy({ market, size: "1", price: "60000" });
-  await long.margin.buy({ market, size: "0.1", price: "58000" });
-  await short.margin.sell({ market, size: "0.1", price: "63000" });
-  await long.margin.trigger({ market, kind: "stop", side: "sell", size: "0.5", triggerPrice: "59800", limit: "59700", rests: true });
-  await short.margin.trigger({ market, kind: "stop", triggerPrice: "65000" });
-  // The plan repeats the tiers of the genesis, which must not come back.
-  await signer.margin.removeFeeTier({ volume: "9000000" });
-  await signer.margin.setFeeTier({ volume: "10000", takerFee: "0.03%", makerFee: "0.004%" });
-  await until("the checkpoint has passed", async () => (await indexMs()) > MIDNIGHT_MS);
-}
-
-const micros = (dollars) => Math.round(1e6 * Number(dollars));
-
-/** Funding goes on at 0.0002 USD a second. Equity is exact without it, and the profit to be released is rounded to dollars. */
-async function accountOf({ margin }) {
-  const { equity, positions, triggers, initialMargin, maintenanceMargin } = await margin.health();
-  const { releases, waitSeconds, frozenUntilMs } = await margin.withdrawals();
-  const { size: provenSize } = await margin.provePosition({ market });
-  const margins = { initialMargin, maintenanceMargin };
-  return {
-    equity: micros(equity) + micros(positions[0].fundingPaid),
-    margins,
-    positions: positions.map(({ market, side, size, entryPrice, profit }) => ({ market, side, size, entryPrice, profit })),
-    provenSize,
-    triggers,
-    releases: releases.map(({ amount, atMs }) => ({ amount: Math.round(Number(amount)), atMs })).filter(({ amount }) => amount > 0),
-    waitSeconds,
-    frozenUntilMs,
-    orders: await margin.orders(),
-    fees: await margin.fees(),
-  };
-}
-
-async function succeed(...words) {
-  const { code, json, stderr } = await runSealstone(...words, "--json");
-  if (code !== 0) throw new Error(`${words.join(" ")}: ${stderr}`);
-  return json;
-}
-
-/** Runs the manual's line, and has three validators sign. */
-async function takePlan({ at, own, urls, seedFileOf, reach, statusOf }) {
-  const { text } = blocksOf("docs/operate/upgrades.md").find(({ language, text }) => language === "sh" && text.includes("--latest"));
-  const words = text.trim().split(" ").slice(2);
-  const plan = await succeed(...words.map((word) => ({ "+100000": "+150", "plan.json": at(word) })[word] ?? word), "--node", urls[0]);
-  const signatures = [0, 1, 2].map((validator) => at(`v${validator}.sig.json`));
-  for (const [validator, out] of signatures.entries()) {
-    const key = ["--key-file", own(validator, "keys.json"), "--passphrase-file", own(validator, "passphrase")];
-    await succeed("upgrade", "sign", plan.planFile, ...key, "--out", out);
-  }
-  await succeed("upgrade", "submit", ...signatures, "--seed-file", seedFileOf("signer"), "--node", urls[0]);
-  for (let { executedHeight: height } = await statusOf(0); height < plan.height; height += 20) await reach(0, height);
-  for (const validator of VALIDATORS) await reach(validator, plan.height + 8);
-  return plan;
-}
-
-t.test("UP16: a venue of 0.4.0 is upgraded while it runs, and every account stays the same", { skip: skipWithout(RELEASE) }, async (t) => {
-  const venue = await openVenue(t);
-  const { programs, clientOf, urls, at } = venue;
-  const accounts = () => Promise.all(TRADERS.map((name) => accountOf(programs[name])));
-  const plan = (...words) => succeed("upgrade", "plan", ...words, "--node", urls[0]);
-  await trade(venue);
-  await programs.guardian.margin.freezeProfits({ seconds: 3_600 });
-  const before = await accounts();
-  // The long has won 500, and paid 0.045 % of 60,000. Profit that was not pending yet would be released at 08:00.
-  const pending = [{ amount: 473, atMs: MIDNIGHT_MS + 240 * MINUTE_MS }];
-  t.hasStrict(before[0], {
-    equity: micros(20_473),
-    orders: [{ price: "58000.0" }],
-    releases: pending,
-    triggers: [{ rests: true }],
-    fees: { contracts: [{ takerFee: "0.03%" }] },
-  });
-
-  for (const validator of VALIDATORS) await venue.upgrade(validator);
-  t.strictSame(await accounts(), before, "new validators, old programs");
-  for (const name of PROGRAMS) {
-    programs[name] = clientOf(currentSdk, name);
-    t.strictSame(await accounts(), before, `${name} has the new SDK`);
-  }
-  t.match(await programs.guardian.margin.module.freezeProfits({ seconds: 0 }), { type: "notSent", advice: /version 1.*--latest/ });
+t.test("UP16: a venue of 0.5.0 is upgraded while it runs, and every account stays the same", { skip: skipWithout(RELEASE) }, async (t) => {
+  const venue = await upgradeProcesses(t, RELEASE);
+  const { programs, clientOf, at, accounts, before, plan } = venue;
   t.equal((await plan("--venue", at("venue.yaml"))).plan, null, "UP17: the venue's file asks for no plan");
-  t.hasStrict((await plan("margin", "--height", "+1000", "--out", at("margin.json"))).modules, [{ name: "margin", version: 1 }]);
 
-  const { raises, trial, cautions } = await takePlan(venue);
-  const versions = Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]]));
-  t.hasStrict(versions, { margin: [1, 2], venue: [1, 2], revision: [1, 2] });
+  const { raises, trial } = await takePlan(venue);
+  t.strictSame(Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]])), { margin: [2, 3], revision: [2, 3] });
   t.equal(trial.type, "applied");
-  t.match(cautions, [/one-way/, /SDK of release 0\.4\.0/]);
-  for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 2);
-  t.hasStrict((await plan("revision", "--latest")).raises, [{ name: "revision", from: 2, to: 3 }], "RV4: a second plan goes on");
+  for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 3);
   t.strictSame(await accounts(), before, "after the plan");
-  await t.rejects(clientOf(venue.releasedSdk, "long").margin.health(), { reason: "otherDeclaration" });
 
-  await venue.moveMark("59750");
-  const { long, short } = programs;
-  await until("the stop order of 0.4.0 rests in the book", async () => (await long.margin.orders()).length === 2);
-  await venue.moveMark("59750");
-  await short.margin.buy({ market, size: "0.5", price: "59700" });
-  t.equal((await long.margin.positions())[0].size, "0.500");
+  for (const name of ["long", "short"]) programs[name] = clientOf(venue.releasedSdk, name);
+  t.strictSame(await accounts(), before, "the SDK of 0.5.0 keeps working");
+  await fillOldStop(t, venue);
 });
