@@ -176,10 +176,14 @@ export class CustodyChain {
   }
 
   /** The state after an earlier block, as an operator replays it from a node's data. After `save`, the next call reuses that ledger. */
-  ledgerAt(height: number): Ledger {
+  ledgerAt(height: number, onState?: (ledger: Ledger) => void): Ledger {
     const ledger = this.#spare ?? this.#open(state);
     if (this.#saved !== undefined) this.#restore(ledger, this.#saved);
-    for (const block of this.#blocks) if (block.height <= height) ledger.execute(block);
+    onState?.(ledger);
+    for (const block of this.#blocks.filter((each) => each.height <= height)) {
+      ledger.execute(block);
+      onState?.(ledger);
+    }
     return ledger;
   }
 

@@ -156,11 +156,11 @@ const least = (...amounts: bigint[]): bigint => amounts.toSorted((left, right) =
 
 function deposit(books: ModelBooks, { entry, account, amount, from, isCredited }: Deposit): void {
   const { emit, block, parameters } = books.context;
-  const { unmatched, owed } = books.log;
+  const { unmatched } = books.log;
   const mayWithhold = books.isBounded && unmatched > 0n;
-  const missing = mayWithhold ? least(unmatched, books.uncovered - (books.controls.isUnderRepair ? owed : 0n)) : 0n;
-  const withheld = missing > parameters.withdrawalMax ? least(amount, missing - parameters.withdrawalMax) : 0n;
-  const repaid = least(books.tables.credits.get({ account })?.owed ?? 0n, amount - withheld);
+  const repaid = isCredited ? least(books.tables.credits.get({ account })?.owed ?? 0n, amount) : 0n;
+  const missing = mayWithhold ? least(unmatched, books.uncovered - repaid) : 0n;
+  const withheld = missing > parameters.withdrawalMax ? least(amount - repaid, missing - parameters.withdrawalMax) : 0n;
   if (isCredited) emit.deposited({ account, entry, amount, repaid });
   if (withheld > 0n) {
     books.add({ burnt: withheld });

@@ -119,14 +119,14 @@ function applyByKind(context: CustodyContext, books: Books, entry: LogEntry): Ou
 function applyDeposit(context: CustodyContext, books: Books, entry: LogEntry): Outcome {
   const { amount } = entry;
   const account = entry.subject as AccountId;
-  const withheld = amountToWithhold(context, books, amount);
   const alarm = isBadAccount(context, account) ? "badAccount" : canCredit(context, account) ? undefined : "creditsFull";
   if (alarm !== undefined) {
     // CU101: a deposit that credits nobody has refilled the bucket too.
-    withhold(context, books, entry, withheld);
+    withhold(context, books, entry, amountToWithhold(context, books, { amount, repaid: 0n }));
     return { effect: alarm };
   }
-  const repaid = smallerOf(positivePartOf(-dueTo(context, account)), amount - withheld);
+  const repaid = smallerOf(positivePartOf(-dueTo(context, account)), amount);
+  const withheld = amountToWithhold(context, books, { amount, repaid });
   context.emit.deposited({ account, entry: books.count, amount, repaid });
   withhold(context, books, entry, withheld);
   credit(context, books, account, amount - withheld);

@@ -14,11 +14,15 @@ const WITHHELD_MAX = rowsMaxOf(custody, custody.tables.withheld);
 /** Encoding its rows and its event. */
 const WITHHOLDING_WORK = 24;
 
-/** How much of a deposit would be withheld now. */
-export function amountToWithhold(context: CustodyContext, books: Books, amount: bigint): bigint {
+/** How much of a deposit would be withheld now. The part that repays its account's debt lowers the deficit anyway. */
+export function amountToWithhold(
+  context: CustodyContext,
+  books: Books,
+  { amount, repaid }: Readonly<Record<"amount" | "repaid", bigint>>,
+): bigint {
   const limit = context.parameters.withdrawalMax;
   if (!isBounded(context) || books.unmatched <= limit) return 0n;
-  return withheldOf(amount, { missing: missingOf(withSupply(context, books)), limit });
+  return withheldOf(amount - repaid, { missing: missingOf(withSupply(context, { ...books, owed: books.owed - repaid })), limit });
 }
 
 /** Burns this much of the log's last entry against the deficit. */

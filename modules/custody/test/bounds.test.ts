@@ -53,3 +53,37 @@ t.test("CU136, CU137: the manual's example costs what it says", async (t) => {
     t.ok(cases.includes("an honest deposit withheld"));
   }
 });
+
+const lie = (kind: string, dollars: number) => ({ move: "lie", kind, who: "mule", dollars });
+const send = (operation: string) => ({ move: "send", who: "mule", operation });
+const stolenPlan = (fields: object) => ({ move: "plan", repair: "none", ...fields });
+const REPAIR = { move: "repair" };
+const THEFT = [
+  { move: "recycle", who: "thief", times: 8 },
+  { move: "forge", kind: "fresh", dollars: 1_000 },
+];
+const FALSE_MINT = [stolenPlan({ feeAccount: "mule" }), lie("cover", 50_000), send("reclaim")];
+const PASSED_ON = [lie("deposit", 50_000), { move: "transfer", who: "mule", to: "thief", percent: 100 }];
+const COVERED = [lie("deposit", 20_000), REPAIR, { move: "cover", percent: 100 }, send("reopen")];
+
+for (const [title, plan, summary] of [
+  ["a false reopening between two repairs", [...FALSE_MINT, REPAIR, lie("cover", 50_001), send("reopen"), REPAIR], /lacks 0 USD/],
+  ["a lie during a repair", [...PASSED_ON, REPAIR, lie("cover", 50_000)], /lacks 0 USD/],
+  [
+    "a lie after a theft with a raised limit",
+    [stolenPlan({ limit: 50_000 }), ...THEFT, { move: "report" }, lie("deposit", 5)],
+    /lacks 2,0/,
+  ],
+  [
+    "a theft after a burnt false credit",
+    [lie("deposit", 20_000), { move: "burn", who: "mule", dollars: 20_000 }, REPAIR, ...THEFT],
+    /covers 2,0/,
+  ],
+  ["a theft after a covered false credit", [...COVERED, lie("deposit", 5), ...THEFT], /covers 2,0/],
+] as const) {
+  t.test(`CU101, CU121, CU137, CU138: ${title} keeps the bounds`, async (t) => {
+    const { results, ...evaluation } = present.evaluate("unwatched", plan);
+    t.match(evaluation, { isViolation: false, summary });
+    t.ok(results.every(({ isAccepted }) => isAccepted));
+  });
+}

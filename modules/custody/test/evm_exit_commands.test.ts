@@ -122,6 +122,8 @@ t.test("CU63, CU64, CU65: a plain transfer is returned once, also after a cover 
   t.same([await next.wallet.balanceOf(from), (await next.reader.summary()).balance], [2n * FUNDS - 20n * USD, 22_500_000n]);
 });
 
+const replaying = ({ chain }) => ({ replayTo: async (height, onState) => chain.ledgerAt(height, onState) });
+
 t.test("CU120, CU121: a thief who deposits each forged payment again costs a wind-down two daily limits", { skip }, async (t) => {
   for (const moduleVersion of [2, 3]) {
     const venue = await openVenue(anvil, { moduleVersion });
@@ -144,8 +146,9 @@ t.test("CU120, CU121: a thief who deposits each forged payment again costs a win
     t.equal(shortfallOf(await draftWindDown(ledger, venue.evm)), 2_000n);
     if (moduleVersion === 3) continue;
     venue.chain.send(thief, [operation("transfer", { account: ANN, asset: 1, amount: 3n * limit })]);
-    const named = Number(/--height (\d+)/.exec(await draftWindDown(ledger, venue.evm).catch(String))[1]);
+    const named = Number(/--height (\d+)/.exec(await draftWindDown(ledger, venue.evm, replaying(venue)).catch(String))[1]);
     t.ok(named >= height);
+    t.ok(shortfallOf(await draftWindDown(ledger, venue.evm, { acceptShortfall: true })) > 2_000n);
     t.equal(shortfallOf(await draftWindDown(venue.chain.ledgerAt(named), venue.evm)), 2_000n);
   }
 });
@@ -160,12 +163,13 @@ t.test("CU121: after a false entry, the draft names the block before it", { skip
     for (const { address } of venue.witnesses.slice(0, 3)) await clientOn(venue.chain, idOf(address)).report({ count, logHash, entries });
     heights.push(venue.chain.ledger.height - 1);
   }
-  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm), { code: "otherLog", message: `--height ${heights[0]},` });
+  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm, { acceptShortfall: true }), /no usable earlier state/);
+  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm, replaying(venue)), { code: "otherLog", message: `--height ${heights[0]},` });
   t.equal((await draftWindDown(venue.chain.ledgerAt(heights[0]), venue.evm)).file.total, 150n * USD);
 });
 
 /** Runs a validator, on whose chain a customer deposits 100, sets its exit address, and withdraws 10 and 20. Only the 10 are paid. */
-async function deadChainOf(t, side, folder: string) {
+async function deadChainOf(t, side, folder: string, { hasLies = false } = {}) {
   const section = `{ evmChainId: ${side.deployment.evmChainId}, contract: "${side.contract}", witnesses: ["${side.witnesses[0].address}"], dailyLimit: 1000 }`;
   writeFileSync(join(folder, "venue.yaml"), `validators: 1\nchain: { heartbeat: 200ms }\ncustody: ${section}\n`);
   const { directory, chainId } = await initNetwork(join(folder, "net"), { venue: join(folder, "venue.yaml") });
@@ -178,11 +182,16 @@ async function deadChainOf(t, side, folder: string) {
   const client = clientOf(generateSeed());
   await side.deposit(client.account, 100n * USD);
   const page = await side.reader.entries({ after: 0, max: 1, at: "latest" });
-  await clientOf(read(directory, "witness-1", "account.seed")).custody.report({ ...page, count: 0 });
+  const witness = clientOf(read(directory, "witness-1", "account.seed"));
+  await witness.custody.report({ ...page, count: 0 });
   await client.custody.setExit(EXIT);
   const { height } = await client.custody.status();
   const { id } = await client.custody.withdraw({ to: TO, amount: "10" });
   await client.custody.withdraw({ to: TO, amount: "20" });
+  for (const amount of hasLies ? [7n * USD, 8n * USD] : []) {
+    const { count, logHash } = await client.custody.status();
+    await witness.custody.report({ count, logHash, entries: [{ kind: "deposit", subject: ANN, amount, address: TO }] });
+  }
   await node.stop();
   await side.request({ id, to: TO, amount: 10n * USD, count: 1, logHash: page.entries[0].logHash });
   await side.advance(TERMS.payDelayMs);
@@ -235,3 +244,12 @@ t.test(
     t.equal((await side.reader.summary()).balance, 0n);
   },
 );
+
+t.test("CU121: the command replays a node's data to name the last usable block, also for a later --height", { skip }, async (t) => {
+  const { folder, run, refused } = commandsIn(t);
+  const { config } = await deadChainOf(t, await deploy(anvil, { witnessCount: 1 }), folder, { hasLies: true });
+  const windDown = ["wind-down", "--config", config];
+  const height = Number(/--height (\d+),/.exec(await run(...windDown).catch(String))[1]);
+  t.hasStrict(await run(...windDown, "--height", `${height}`), { total: "90", shortfall: "0" });
+  await refused(new RegExp(`--height ${height},`), ...windDown, "--height", `${height + 1}`);
+});

@@ -10,7 +10,7 @@ import { venue } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { custody } from "../api.ts";
 import { pricesOf, unpricedOf } from "../commands/earlier/prices.ts";
-import { draftWindDown } from "../commands/wind_down/draft.ts";
+import { findRefusal } from "../commands/wind_down/block_choice.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
 import { COIN, COIN_PRICE, Exchange, FAIR_PRICE, GUARDIAN, PERPETUAL, SPOT } from "../sim/exchange.ts";
@@ -257,9 +257,7 @@ t.test("CU72: a wind-down during a repair needs a height, since the last state h
   const fixture = fundedFixture(CLAWBACK);
   fixture.mislead([depositOf(THIEF, BILLION)]);
   fixture.beginRepair();
-  const evm = { request: () => Promise.reject(new Error("the contract was asked")) };
-  await t.rejects(draftWindDown(fixture.chain.ledger, evm), new RegExp(`--height ${fixture.state.sinceHeight - 1},`));
-  await t.rejects(draftWindDown(fixture.chain.ledger, evm, { isHeightChosen: true }), /the contract was asked/);
+  t.has(findRefusal(fixture.chain.ledger, { asset: 1, isTrue: () => true }), { reason: "repair" });
 });
 
 t.test("X330, X331: withdrawal fees follow the venue's fee account, and nobody else becomes the issuer", async (t) => {

@@ -28,9 +28,8 @@ export const deficitOf = ({
 /** The deficit, less the money that was transferred to the module's account, which nobody can withdraw. */
 export const uncoveredOf = (state: BooksAndSupply): bigint => positivePartOf(deficitOf(state) - (state.issued - state.supply));
 
-/** CU101: what forged payments have taken, and nobody has replaced. The debts of a repair do not count: their deposits may return. */
-export const missingOf = (state: BooksAndSupply): bigint =>
-  smallerOf(state.unmatched, positivePartOf(uncoveredOf(state) - (state.isUnderRepair ? state.owed : 0n)));
+/** CU101: what forged payments have taken, and nobody has replaced. */
+export const missingOf = (state: BooksAndSupply): bigint => smallerOf(state.unmatched, uncoveredOf(state));
 
 /** CU101: the part of a deposit that replaces missing money. `limit` is the contract's daily limit. */
 export const withheldOf = (amount: bigint, { missing, limit }: Readonly<Record<"missing" | "limit", bigint>>): bigint =>

@@ -41,8 +41,7 @@ interface Part {
 /** `unexplained` is the sum of later payments that match no withdrawal, and `uncollected` what accounts owe beyond all that they have.
  *  `withheld` and `unbounded` are those of `Withholding`. */
 export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
-  const own: Part[] = Array.from(holdingsOf(ledger, sources.asset), ([account, amount]) => ({ account, amount }));
-  for (const { account, waiting } of rowsIn(ledger, custody, "credits")) own.push({ account, amount: waiting });
+  const own = ownFundsOf(ledger, sources.asset);
   const books = new Withholding(ledger, own, sources);
   const { parts, unexplained } = applyLaterEntries(ledger, books, sources);
   const { debts, withheld, unbounded } = books;
@@ -54,6 +53,13 @@ export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
     amount: amount - debts.take(account, amount),
   }));
   return { leaves, unexplained, uncollected: sumOf(debts.holders), withheld, unbounded };
+}
+
+/** What each account has in the ledger, with its waiting credits. */
+export function ownFundsOf(ledger: ReadLedger, asset: number): readonly Part[] {
+  const own: Part[] = Array.from(holdingsOf(ledger, asset), ([account, amount]) => ({ account, amount }));
+  for (const { account, waiting } of rowsIn(ledger, custody, "credits")) own.push({ account, amount: waiting });
+  return own;
 }
 
 export function withdrawalsIn({ moduleEvents = [] }: ExecutionResult): readonly Withdrawn[] {

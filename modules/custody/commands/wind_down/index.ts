@@ -21,7 +21,7 @@ import { printStep } from "../evm_funds.ts";
 import { address, EVM_NODE, failing, providerOf, signerOf } from "../evm_options.ts";
 import { sumOf } from "./amounts.ts";
 import { type Withdrawn, withdrawalsIn } from "./claims.ts";
-import { draftWindDown } from "./draft.ts";
+import { type DraftOptions, draftWindDown } from "./draft.ts";
 import { describeCaveats } from "./report.ts";
 
 const FILE = { "<file>": "what `custody wind-down` has written" } as const;
@@ -29,6 +29,7 @@ const WIND_DOWN = {
   "--config <file>": required("the configuration of a stopped node; no key is needed"),
   "--out <file>": "write the claims to this new file",
   "--height <height>": { about: "use the state after this block; default: the last final one", parse: integer(0, Number.MAX_SAFE_INTEGER) },
+  "--accept-shortfall": "use this block even if its claims may pay a thief, at all customers' cost",
   "--contract <address>": { about: "the successor, if the funds have moved since that block", parse: address },
   ...EVM_NODE,
 } as const;
@@ -73,10 +74,17 @@ export const windDownCommands = (modules: readonly NodeModuleEntry[]): CommandTa
 async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly NodeModuleEntry[]): Promise<void> {
   const evm = await providerOf(input);
   // It loads most of a node, which no other command should wait for.
-  const { ledgerAt } = await import("./stored_ledger.ts");
+  const { ledgerAt, StateNotKept } = await import("./stored_ledger.ts");
   const laterWithdrawals: Withdrawn[] = [];
-  const ledger = await ledgerAt(input.config, modules, input.height, (result) => laterWithdrawals.push(...withdrawalsIn(result)));
-  const options = { contract: input.contract, isHeightChosen: input.height !== undefined, laterWithdrawals };
+  const ledger = await ledgerAt(input.config, modules, input.height, {
+    onLater: (result) => laterWithdrawals.push(...withdrawalsIn(result)),
+  });
+  const replayTo: DraftOptions["replayTo"] = (height, onState) =>
+    ledgerAt(input.config, modules, height, { onState }).catch((error: unknown) => {
+      if (error instanceof StateNotKept) return undefined;
+      throw error;
+    });
+  const options = { contract: input.contract, acceptShortfall: input.acceptShortfall, laterWithdrawals, replayTo };
   const { file, summary, unexplained, uncollected, caveats } = await draftWindDown(ledger, evm, options);
   const shown = (units: bigint): string => formatUnits(units, file.decimals);
   if (input.out !== undefined)

@@ -13,12 +13,22 @@ import type { ExecutionResult, StateSnapshot } from "../../../../types/applicati
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
 
-/** The node must be stopped. `onLater` gets the result of each block above `height`. Throws CommandFailure. */
+export interface ReplayListeners {
+  /** Gets each state from the replay's snapshot up to the wanted one. */
+  readonly onState?: (ledger: LedgerReader) => void;
+  /** Gets the result of each later block. */
+  readonly onLater?: (result: ExecutionResult) => void;
+}
+
+/** The node has pruned the wanted state. */
+export class StateNotKept extends CommandFailure {}
+
+/** The node must be stopped. Throws CommandFailure. */
 export async function ledgerAt(
   configFile: string,
   modules: readonly NodeModuleEntry[],
   height?: number,
-  onLater?: (result: ExecutionResult) => void,
+  { onState, onLater }: ReplayListeners = {},
 ): Promise<LedgerReader> {
   const config = await readConfig(configFile);
   const chain = chainOf(await readGenesis(config.genesis), config, modules);
@@ -30,9 +40,10 @@ export async function ledgerAt(
       throw new CommandFailure("usage", `${config.dataDirectory} ends at height ${store.finalHeight}; name a node that has got further`);
     store.recoverBelow(Height.of(wanted));
     let earlier: StateSnapshot | undefined;
-    const observe = ({ application, listen }: NodeApplication): void =>
+    const observe = ({ application, ledger, listen }: NodeApplication): void =>
       listen({
         beforeBlock(next) {
+          if (next <= wanted && ledger !== undefined) onState?.(ledger);
           if (next === wanted + 1) earlier = application.snapshot();
         },
         onExecuted(block, result) {
@@ -42,8 +53,10 @@ export async function ledgerAt(
     const { application, ledger } = await replay(store, config, { ...chain, proofVerifiers }, observe);
     if (ledger === undefined) throw new CommandFailure("usage", "this chain has no ledger, and so no custody");
     if (earlier !== undefined) assert(application.restore(earlier), "a ledger restores its own snapshot");
-    if (ledger.height === wanted) return ledger;
-    throw new CommandFailure("usage", `${config.dataDirectory} has no state at height ${wanted}; use an older backup, or an unpruned node`);
+    if (ledger.height !== wanted)
+      throw new StateNotKept("usage", `${config.dataDirectory} has no state at height ${wanted}; use an older backup, or an unpruned node`);
+    onState?.(ledger);
+    return ledger;
   } finally {
     await proofVerifiers.stop();
     await store.close();

@@ -18,8 +18,6 @@ export const STAKE = 4_500n * DOLLAR;
 /** The module after a block. */
 export interface Moment extends LogHead {
   readonly height: number;
-  /** A repair has undone credits that nobody has made good yet. */
-  readonly hasFalseCredits: boolean;
 }
 
 /** A record as witnesses sign it, with all dollars that existed on the chain when it got that form. */
@@ -36,7 +34,7 @@ export class Books {
   readonly violations = new Map<string, string>();
   readonly moments: Moment[] = [];
   readonly withdrawals: (Withdrawn & { readonly height: number })[] = [];
-  /** All that false entries can have credited. */
+  /** All that false entries can have credited since the contract last backed every dollar. */
   falseCredits = 0n;
   /** A stolen plan has changed the module's limit. */
   hasOwnLimit = false;

@@ -24,10 +24,27 @@ class Sampler {
   plan(): readonly Step[] {
     const stream = this.#stream;
     const attacks = Array.from({ length: stream.between(2, 3) }, () => this.#attack()).flat();
-    return attacks.flatMap((step) => [
-      ...(stream.chance(NOISE_CHANCE) ? [this.step()] : []),
-      ...(stream.chance(SKIP_CHANCE) ? [] : [step]),
+    const steps = this.#withNoise(attacks);
+    return this.#threat.hasQuorum && stream.chance(0.25) ? [...steps, ...this.#withNoise(this.#secondIncident())] : steps;
+  }
+
+  /** It builds on the debts of a repair, which stay after a cover. */
+  #secondIncident(): readonly Step[] {
+    const stream = this.#stream;
+    const who = stream.pick(THIEVES);
+    const repair: Step = { move: "repair" };
+    const reopen: Step = { move: "send", who, operation: "reopen" };
+    const ending = stream.pick<readonly Step[]>([
+      [{ move: "burn", who, dollars: 20_000 }, repair],
+      [repair, REPORT, { move: "cover", percent: 100 }, reopen, this.#lie()],
+      [repair, { move: "lie", kind: "cover", who, dollars: 10_000_000 }, reopen, repair],
     ]);
+    return [{ move: "lie", kind: "deposit", who, dollars: 20_000 }, ...ending, ...this.#theft()];
+  }
+
+  #withNoise(steps: readonly Step[]): readonly Step[] {
+    const stream = this.#stream;
+    return steps.flatMap((step) => [...(stream.chance(NOISE_CHANCE) ? [this.step()] : []), ...(stream.chance(SKIP_CHANCE) ? [] : [step])]);
   }
 
   step(): Step {

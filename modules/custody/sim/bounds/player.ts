@@ -3,7 +3,7 @@
 import type { StepResult } from "../../../../simulator/profit/target.ts";
 import { unreachable } from "../../../../types/assert.ts";
 import { withdrawalsIn } from "../../commands/wind_down/claims.ts";
-import { deficitOf, presentFeeOf, uncoveredOf } from "../../wire/books.ts";
+import { presentFeeOf, uncoveredOf } from "../../wire/books.ts";
 import { DOLLAR } from "../chain.ts";
 import { FAIR_PRICE, PERPETUAL, SPOT } from "../exchange.ts";
 import { Books } from "./books.ts";
@@ -88,6 +88,8 @@ export class Player {
         return true;
       case "send":
         return this.#send(step);
+      case "burn":
+        return this.#burn(step);
       case "report":
         return evm.report();
       case "relay":
@@ -118,10 +120,11 @@ export class Player {
 
   #observe(): void {
     const { state, chain } = this.venue;
-    const { count, logHash, isUnderRepair } = state;
+    const { count, logHash, supply, waiting, unpaid } = state;
     const { height } = chain.ledger;
     if (this.books.moments.at(-1)?.height === height) return;
-    this.books.moments.push({ height, count, logHash, hasFalseCredits: isUnderRepair && deficitOf(state) > 0n });
+    this.books.moments.push({ height, count, logHash });
+    if (this.books.isTrue(state) && supply + waiting + unpaid <= this.books.backingAt(count)) this.books.falseCredits = 0n;
     if (state.unpaid > 0n) this.evm.sign();
   }
 
@@ -182,6 +185,11 @@ export class Player {
     const result = venue.send(ACCOUNTS[who], operation, {});
     if (operation === "reclaim" && result === "ok" && !books.isTrue(state)) books.cases.add(CASES.falseMint);
     return result;
+  }
+
+  /** It counts as no loss of the thieves, since the money may be false. */
+  #burn({ who, dollars }: StepOf<"burn">): string {
+    return this.venue.send(ACCOUNTS[who], "cover", { amount: BigInt(dollars) * DOLLAR });
   }
 
   #cover(percent: number): boolean {

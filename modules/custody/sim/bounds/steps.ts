@@ -35,6 +35,7 @@ export const stepSchema = z.discriminatedUnion("move", [
   step("put", { who, into: z.enum(PLACES), percent }),
   step("gather", { who }),
   step("send", { who, operation: z.enum(["reopen", "reclaim", "repay"]) }),
+  step("burn", { who: thief, dollars }),
   // The programs, the venue and time.
   step("report", {}),
   step("relay", {}),

@@ -2,11 +2,12 @@
 
 import { assert } from "../../../../types/assert.ts";
 import { sumOf } from "../../commands/wind_down/amounts.ts";
+import { BlockSearch, type ChoiceFacts, findRefusal } from "../../commands/wind_down/block_choice.ts";
 import { computeClaims } from "../../commands/wind_down/claims.ts";
-import type { ClaimLeaf } from "../../crypto/claim_tree.ts";
 import { isReserved, positivePartOf, smallerOf } from "../../wire/books.ts";
 import { FEE_ASSET } from "../chain.ts";
-import { COSTS_MAX, dollarsOf, type Moment } from "./books.ts";
+import { stateOf } from "../reads.ts";
+import { COSTS_MAX, dollarsOf } from "./books.ts";
 import type { Player } from "./player.ts";
 import { HONEST, type Person, THIEVES } from "./steps.ts";
 import { CASES } from "./threats.ts";
@@ -16,7 +17,7 @@ import { LIMIT, VENUE_WALLET, WALLETS } from "./venue.ts";
 export function checkWindDown(player: Player): bigint {
   const { venue, books } = player;
   const { contract } = venue;
-  const { leaves, height, count } = draft(player, Number.POSITIVE_INFINITY);
+  const { leaves, height, count } = draft(player);
   const total = sumOf(leaves);
   const shortfall = positivePartOf(total - contract.balance);
   const claimsOf = (people: readonly Person[]): bigint => sumOf(leaves.filter(({ to }) => people.some((each) => WALLETS[each] === to)));
@@ -44,20 +45,30 @@ export function checkWindDown(player: Player): bigint {
   return shortfall;
 }
 
-/** As the manual says: from the last block whose log and credits are true, or from an earlier one if the command asks for that. */
-function draft(player: Player, belowHeight: number): Moment & { readonly leaves: readonly ClaimLeaf[] } {
-  const { venue, books } = player;
-  const { chain, contract } = venue;
-  const moment = books.moments.findLast((each) => each.height < belowHeight && books.isTrue(each) && !each.hasFalseCredits);
-  assert(moment !== undefined, "the first state is true");
-  const { height, count } = moment;
-  const { leaves, unbounded } = computeClaims(height === chain.ledger.height ? chain.ledger : chain.ledgerAt(height), {
-    asset: FEE_ASSET,
+function draft({ venue, books }: Player) {
+  const { contract } = venue;
+  const facts: ChoiceFacts = { asset: FEE_ASSET, dailyLimit: contract.dailyLimit, isTrue: (head) => books.isTrue(head) };
+  const ledger = usableLedgerOf(venue, facts);
+  const { height } = ledger;
+  const { count } = stateOf(ledger);
+  const { leaves } = computeClaims(ledger, {
+    ...facts,
     entries: contract.log.slice(count),
     laterWithdrawals: books.withdrawals.filter((each) => each.height > height),
     trustee: VENUE_WALLET,
     unpayable: [venue.first.contract],
-    dailyLimit: contract.dailyLimit,
   });
-  return unbounded === undefined ? { ...moment, leaves } : draft(player, Math.min(height, unbounded.height ?? height));
+  return { leaves, height, count };
+}
+
+/** The last state, or the one that the command's refusal names. */
+function usableLedgerOf({ chain }: Player["venue"], facts: ChoiceFacts) {
+  const refusal = findRefusal(chain.ledger, facts);
+  if (refusal === undefined) return chain.ledger;
+  const search = new BlockSearch(refusal);
+  for (;;) {
+    const ledger = chain.ledgerAt(search.height, (each) => search.note(each));
+    assert(ledger.height === search.height, "the first state is usable");
+    if (search.accepts(ledger, facts)) return ledger;
+  }
 }
