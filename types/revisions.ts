@@ -220,6 +220,11 @@ export const CHANGES = {
     modules: ["options"],
     without: "A restarted node can count slightly more or less work for portfolios, and then diverges in a block at its limit of work.",
   },
+  poolsEndAtFinalMark: {
+    revision: 3,
+    modules: ["hidden"],
+    without: "A hidden pool ignores the price at which the venue settles its perpetual, so a manipulator keeps its gain there.",
+  },
   holdsWaitForPrices: {
     revision: 3,
     modules: ["hidden"],

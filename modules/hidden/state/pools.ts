@@ -2,7 +2,7 @@
 
 import type { Market } from "../../../types/markets/markets.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { STATUS } from "../../margin/state/service.ts";
+import { finalPriceOf, STATUS } from "../../margin/state/service.ts";
 import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../api.ts";
 import type { ListedPool } from "../wire/pool_list.ts";
 import {
@@ -103,11 +103,12 @@ export function retirePool(context: HiddenContext, { pool }: HiddenInput<"retire
   return "ok";
 }
 
-/** HO45: a held pool begins its wind-up instead, since its period may stand still. Retiring it at v would let its holder keep the gap. */
+/** HO45: a held pool begins its wind-up instead, since its period may stand still. Retiring it at v would let its holder keep the gap.
+ *  A wind-up that has begun goes on, since it has its own time limit. */
 function retireUnlessHeld(context: HiddenContext, number: number, reason: Reason): void {
   const hold = holdOf(context, number);
-  if (hold === undefined || hold.isWindingUp || !context.changes.holdsWaitForPrices) retire(context, number, reason);
-  else putHold(context, number, { target: hold.target, isOver: true });
+  if (hold === undefined || !context.changes.holdsWaitForPrices) retire(context, number, reason);
+  else if (!hold.isWindingUp) putHold(context, number, { target: hold.target, isOver: true });
 }
 
 /** HO34: `target` is 0 unless v is held. HO36: the wind-up begins once the period is over. */
@@ -154,14 +155,15 @@ export function advanceValue(
   const lotValue = before.lots * mark.lotValue;
   const target = lotValue - before.lots * (mark.funding - before.fundingBase);
   if (target < 1 || lotValue < 1 || Math.max(target, lotValue) >= LOT_GRAINS_LIMIT) return loseValue();
-  const isAtRest = !before.isHeld && before.graceUntilMs === 0;
+  const isAtRest = !mark.isFinal && !before.isHeld && before.graceUntilMs === 0;
   if (isAtRest && target === before.value && lotValue === before.lotValue && mark.hasIndex === before.hasIndex) return;
-  if (!work.canStep) return wait();
+  // HO46: the next block may no longer know a final mark.
+  if (!work.canStep && !mark.isFinal) return wait();
   const bands = entriesIn(tables.bands, number);
   work.chargeAfter(WORK.row * bands.length);
   const edges = bands.map(({ value }) => bindingEdgesOf(context, value));
   // HO34: a held v steps once a second, so that one renewal does not outdate the others that were made from the same v.
-  const isKept = hold?.target === target && !isNewSecond;
+  const isKept = hold?.target === target && !isNewSecond && !mark.isFinal;
   const value = isKept ? before.value : Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
   const valuation: Valuation = { value, lotValue };
   const nowMs = disputeTimeOf(tables.clock);
@@ -172,9 +174,11 @@ export function advanceValue(
   const isReleased = before.isHeld && value !== before.value;
   const graceUntilMs = isReleased ? nowMs + GRACE_MS : nowMs < before.graceUntilMs ? before.graceUntilMs : 0;
   tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs, graceUntilMs });
-  const isOver = isHeld && !isKept && (mark.hasIndex || !needsIndex) && nowMs - heldSinceMs >= parameters.patienceMs;
+  const isLate = !isKept && (mark.hasIndex || !needsIndex) && nowMs - heldSinceMs >= parameters.patienceMs;
+  const isOver = isHeld && (isLate || mark.isFinal);
   if (isOver && isFirstVersion(context)) return retire(context, number, "heldAtEdge");
   if (!isFirstVersion(context) && (isHeld || hold !== undefined)) putHold(context, number, { target: isHeld ? target : 0, isOver });
+  if (mark.isFinal && !isHeld) return retire(context, number, "noValue");
   if (isOver || graceUntilMs > 0) return;
   for (const { key, value: band } of bands) {
     if (band.request === 0 && isNearEdge(edgesOf(band), valuation, PERCENT.lapse)) lapse(context, key, { band, value });
@@ -210,13 +214,15 @@ function marginTermsOf(context: HiddenContext, { market, lots }: HiddenInput<"op
   return { kind: "margin", feePpm: 0, collectMs: 0, value: lotValue, lotValue, hasIndex: true, fundingBase: mark.funding };
 }
 
-/** Of one lot of a perpetual. Undefined: the market is none, or is being delisted. */
+/** Of one lot of a perpetual. Undefined: the market is none, or has been delisted. */
 function markOf(
-  { margin: { store } }: HiddenContext,
+  { margin: { store }, changes }: HiddenContext,
   market: number,
-): { lotValue: number; funding: number; hasIndex: boolean } | undefined {
+): { lotValue: number; funding: number; hasIndex: boolean; isFinal: boolean } | undefined {
   store.sync();
   const contract = store.contract(market);
-  if (contract === undefined || contract.status === STATUS.settling) return undefined;
-  return { lotValue: contract.price.lotValue, funding: contract.price.whole + FUNDING_OFFSET, hasIndex: contract.status === STATUS.live };
+  const isFinal = contract === undefined || contract.status === STATUS.settling;
+  if (isFinal && !changes.poolsEndAtFinalMark) return undefined;
+  const price = finalPriceOf(store, market) ?? contract?.price;
+  return price && { lotValue: price.lotValue, funding: price.whole + FUNDING_OFFSET, hasIndex: contract?.status === STATUS.live, isFinal };
 }

@@ -5,12 +5,14 @@ import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { BTC, DOLLAR, op } from "../../margin/sim/fixture.ts";
 import { HiddenFixture, MARGIN_POOL as pool } from "../sim/fixture.ts";
 
+const halt = { type: "marketSet", market: BTC, state: "cancelsOnly", batchMs: 0 };
+
 /** Alice is long 1,000 USD against Bob, in bands of 50 %. Carol's one lot at 10 % holds the pool at 90, and the index is 88. */
-function heldPool(revision = LATEST_REVISION) {
+function heldPool(revision = LATEST_REVISION, { rate = 50 } = {}) {
   const fixture = new HiddenFixture({ revision });
   const of = (name) => fixture.owner(name, pool);
   for (const name of ["alice", "bob", "carol", "dave"]) fixture.send(name, ["deposit", of(name).deposit("cash", 1_000 * DOLLAR)]);
-  fixture.send("bob", ["deal", of("bob").deal(of("alice"), { lots: 1_000, rate: 50 })]);
+  fixture.send("bob", ["deal", of("bob").deal(of("alice"), { lots: 1_000, rate })]);
   fixture.send("dave", ["deal", of("dave").deal(of("carol"), { lots: 1, rate: 10 })]);
   /** Returns the seconds for which the pool was live. The validators open what is requested, unless they are silent. */
   function pass(seconds, price, { isSilent = false } = {}) {
@@ -56,7 +58,6 @@ t.test("HO45: the period goes on with what was left of it", async (t) => {
 });
 
 t.test("HO45: if the price never returns, the venue's retirement or settlement winds the pool up at the last price", async (t) => {
-  const halt = { type: "marketSet", market: BTC, state: "cancelsOnly", batchMs: 0 };
   const endings = [
     (fixture) => fixture.send("venue", ["retirePool", { pool }]),
     (fixture) => fixture.run([["venue", halt, op("settleContract", { market: BTC })]])[0],
@@ -69,5 +70,33 @@ t.test("HO45: if the price never returns, the venue's retirement or settlement w
     t.equal(end(fixture), "ok");
     pass(4, 0);
     t.same([fixture.pool(pool).isLive, lossOfAlice()], [false, 120]);
+  }
+});
+
+t.test("HO45: a retirement during a wind-up changes nothing", async (t) => {
+  const { fixture, pass, lossOfAlice } = heldPool(LATEST_REVISION, { rate: 20 });
+  pass(3, 7_800);
+  t.same(fixture.run([["venue", halt, op("settleContract", { market: BTC })]]), ["ok"]);
+  t.equal(fixture.send("venue", ["retirePool", { pool }]), "ok");
+  pass(6, 0);
+  t.same([fixture.pool(pool).isLive, lossOfAlice()], [false, 220]);
+});
+
+t.test("HO46: a pool ends at the price that the venue names, and before revision 3 at the last index", async (t) => {
+  for (const { revision = LATEST_REVISION, price, index, isSameSecond = false, loss } of [
+    { revision: 2, price: 9_900, index: 9_700, loss: 30 },
+    { price: 9_900, index: 9_700, loss: 10 },
+    { price: 9_900, index: 9_700, isSameSecond: true, loss: 10 },
+    { price: 9_900, index: 8_000, loss: 10 },
+    { price: 8_800, index: 9_700, loss: 120 },
+  ]) {
+    const { fixture, pass, lossOfAlice } = heldPool(revision);
+    pass(2, price);
+    fixture.run([["venue", halt]]);
+    pass(3, index);
+    t.same(fixture.run([["venue", op("settleAt", { market: BTC, price, priceDecimals: 2 })]]), ["ok"]);
+    if (isSameSecond) fixture.run([]);
+    pass(6, index);
+    t.same([fixture.pool(pool).isLive, lossOfAlice()], [false, loss], `${price} at an index of ${index}`);
   }
 });

@@ -13,6 +13,7 @@ import { moveToSuccessor, settleLots } from "./succession.ts";
 import { equityOf, holdersOf, maintenanceOf } from "./valuation.ts";
 
 export function beginBlock(store: Store): void {
+  store.settledPrices.clear();
   advanceSecond(store);
   // X131: the other half is for calls and liquidations.
   let budget = closableOf(store.context.work.left / 2, store.limits.settledMax);
@@ -42,6 +43,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
   const used = (contract.state.successor === 0 ? closeHolders : moveToSuccessor)(store, contract, budget);
   if (contract.holders.size === 1 && contract.triggers.size === 0) {
     store.removePosition(fund.positionIn(contract) as Position);
+    store.settledPrices.set(market, contract.price);
     store.removeContract(contract);
     store.context.oracles.boundJumps({ feed: contract.listing.feed, market }, undefined);
     store.context.markets.closeContract(market);

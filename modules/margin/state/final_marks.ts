@@ -1,7 +1,7 @@
 /** The last move of a settling contract's mark, and the range from which the venue may choose it (X275). */
 
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
-import type { Contract, NewPrice } from "./records.ts";
+import { type Contract, type NewPrice, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 
 export const HOUR_MS = 3_600_000;
@@ -12,6 +12,14 @@ export const finalMovesOf = ({ contracts }: Store): NewPrice[] =>
     const mark = contract.state.finalMark;
     return mark === 0 ? [] : { contract, price: { ...contract.price, mark, lotValue: mark * contract.listing.tickValue } };
   });
+
+/** The price at which this market's positions end. Undefined unless it is settling, or this block has settled it. */
+export function finalPriceOf(store: Store, market: number): Price | undefined {
+  const contract = store.contract(market);
+  if (contract === undefined) return store.settledPrices.get(market);
+  if (contract.status !== STATUS.settling) return undefined;
+  return finalMovesOf(store).find((move) => move.contract === contract)?.price ?? contract.price;
+}
 
 /** Call when a contract's new mark has taken effect. */
 export function noteMark(store: Store, contract: Contract): void {

@@ -30,6 +30,7 @@ export * from "./collateral.ts";
 export { loanOf, payablePartOf } from "./credit.ts";
 export { emitClosed } from "./events.ts";
 export { checkExposure } from "./exposure.ts";
+export { finalPriceOf } from "./final_marks.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil, sumOf } from "./numbers.ts";
 export { endOrders } from "./orders.ts";

@@ -21,6 +21,8 @@ export type { AccountKey };
 export class Store extends Cache implements Undoable {
   /** MC1: the scaled base units that the flushed edits since the last check have created. */
   imbalance = 0;
+  /** The last prices of the contracts that this block has settled and removed, by market. Later modules' hooks read them. */
+  readonly settledPrices = new Map<number, Contract["price"]>();
   readonly journal: Journal;
   sideTables: SideTables;
   readonly #pending: (Pool | Contract | Account | Position)[] = [];
