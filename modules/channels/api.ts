@@ -12,7 +12,8 @@ const channel = t.u64;
 const amounts = { amount0: t.u128, amount1: t.u128 };
 const signatures = { clientSignature: t.bytes(64), providerSignature: t.bytes(64) };
 const signedHash = { channel, version: t.u64, hash: t.hash, isFinal: t.bool, ...signatures };
-const encrypted = t.bytes(64);
+/** One copy of 64 bytes, or each party's if they differ. */
+const encrypted = t.bytes(128);
 const shares = { client0: t.u128, client1: t.u128, provider0: t.u128, provider1: t.u128 };
 const terms = { provider: t.account, clientKey: t.hash, providerKey: t.hash, asset0: t.u32, asset1: t.u32, periodMs: t.u64 };
 /** `shares` are the deposits, and once the channel is settled, what is left to collect. `version`, `hash` and `isFinal` describe the

@@ -54,6 +54,8 @@ export interface ChannelUpdate {
 type Stored = Entry<Held<"client">> & { readonly value: Held<"client"> };
 
 const [RESPONSE_MS, JOIN_MS, ENFORCE_MS, TOWER_MS, RETRY_MS] = [5_000, 30_000, 30_000, 3_000, 200];
+/** CH17: a trade waits only so long for the towers, since its quote must stay enforceable. */
+const ANNOUNCE_TRADE_MS = 500;
 /** A quote with less time left might not reach the chain. The rest allows for clocks that differ. */
 const QUOTE_LEFT_MS_MIN = 3_000;
 
@@ -205,6 +207,7 @@ export class ClientSide {
     const { record } = this.view;
     // CH3: a countersignature that comes after the payout moves no money.
     if (record?.phase === "settled" && record.version < state.version - 1) throw channelError("channelClosing");
+    await this.#towers.announce(this.view, state, quote === null ? TOWER_MS : ANNOUNCE_TRADE_MS);
     const message = this.#signingBytes({ ...state, hash: stateHashOf(state), expiryMs: 0 });
     const signature = this.#sign(message);
     const untilMs = clock.nowMs() + (quote === null && !state.isFinal ? RESPONSE_MS : QUOTE_MS.countersign);

@@ -3,8 +3,8 @@
 import { sharedSecretOf } from "../../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { ChannelRecord } from "../api.ts";
-import type { StateContent } from "../crypto/channel_state.ts";
-import { contentSigningBytes, decryptContent, encryptContent } from "../crypto/encrypted_content.ts";
+import { type StateContent, stateHashOf } from "../crypto/channel_state.ts";
+import { CONTENT_BYTES, contentSigningBytes, decryptContent, encryptContent, proposalSigningBytes } from "../crypto/encrypted_content.ts";
 import { type Party, response, towerRequest } from "../wire/messages.ts";
 import { signedHashOf } from "./dispute.ts";
 import type { ChannelLink, ChannelPorts } from "./ports.ts";
@@ -44,6 +44,17 @@ export class PartyTowers {
     return notifyTowers(towers, { ...signed, content }, deadlineMs);
   }
 
+  /** CH17: gives the towers a proposal's content. A tower that does not respond in time stops no payment. */
+  async announce(view: ChainView, state: StateContent & { readonly version: number }, deadlineMs: number): Promise<void> {
+    const { towers } = this.#options;
+    const secret = towers.length === 0 ? undefined : view.record && this.#secretOf(view, view.record);
+    if (secret === undefined) return;
+    const proposed = { version: state.version, hash: stateHashOf(state), encrypted: encryptContent(secret, state) };
+    const signature = this.#sign(proposalSigningBytes(proposed));
+    const request = towerRequest.write({ type: "expect", channel: view.channel, ...proposed, signature });
+    await Promise.all(towers.map((tower) => tower.request(request, deadlineMs)));
+  }
+
   /** The content behind the record's winning hash, from a tower or else from the chain. Throws ClientError. */
   async recover(view: ChainView, record: ChannelRecord): Promise<StateContent | undefined> {
     const [{ towers, chain }, { channel }, { hash }] = [this.#options, view, record];
@@ -54,7 +65,10 @@ export class PartyTowers {
       const got = response.read(await tower.request(towerRequest.write({ type: "recall", channel, hash }), RECALL_MS));
       return got?.type === "contents" ? got.copies : [];
     };
-    return open((await Promise.all(towers.map(copiesOf))).flat()) ?? open([(await chain.contentOf(channel, view.height)) ?? []].flat());
+    const recalled = open((await Promise.all(towers.map(copiesOf))).flat());
+    if (recalled !== undefined) return recalled;
+    const onChain = await chain.contentOf(channel, view.height);
+    return onChain && open([onChain.subarray(0, CONTENT_BYTES), onChain.subarray(CONTENT_BYTES)]);
   }
 
   #secretOf(view: ChainView, record: ChannelRecord): Uint8Array | undefined {

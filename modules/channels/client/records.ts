@@ -1,7 +1,7 @@
 /** CH3: what the client, the provider and a tower keep of a channel. */
 
 import { type Infer, type Schema, t } from "../../../types/schema/index.ts";
-import { acceptedQuote, copyFields, signatureFields, stateFields, watchedFields } from "../wire/messages.ts";
+import { acceptedQuote, copyFields, proposedFields, signatureFields, stateFields, watchedFields } from "../wire/messages.ts";
 import { channelError } from "./errors.ts";
 import type { ChannelPorts } from "./ports.ts";
 
@@ -22,8 +22,13 @@ const SCHEMAS = {
     pending: t.nullable(proposal),
   }),
   provider: t.object({ ...shared, firm: t.nullable(firmState) }),
-  // Release 0.5.0 wrote no copies, and ignores them.
-  tower: t.object({ ...shared, signed: t.object(watchedFields), copies: t.optional(t.list(t.object(copyFields), 2)) }),
+  // Release 0.5.0 wrote only `signed`.
+  tower: t.object({
+    ...shared,
+    signed: t.optional(t.object(watchedFields)),
+    copies: t.optional(t.list(t.object(copyFields), 2)),
+    proposed: t.optional(t.list(t.object(proposedFields), 2)),
+  }),
 };
 
 export type FirmState = Infer<typeof firmState>;

@@ -1,11 +1,19 @@
 /** CH7: a watchtower. It gets signed hashes and encrypted contents (CH15), so it learns no amounts. Its only move is to send a newer
  *  state. */
 
-import { bytesEqual } from "../../../types/bytes.ts";
+import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import type { ChannelRecord } from "../api.ts";
 import { isSignedBy, stateSigningBytes } from "../crypto/channel_state.ts";
-import { contentSigningBytes } from "../crypto/encrypted_content.ts";
-import { type ChannelResponse, type Refusal, response, type TowerRequest, towerRequest, type WatchRequest } from "../wire/messages.ts";
+import { contentSigningBytes, proposalSigningBytes } from "../crypto/encrypted_content.ts";
+import {
+  type ChannelResponse,
+  type ExpectRequest,
+  type Refusal,
+  response,
+  type TowerRequest,
+  towerRequest,
+  type WatchRequest,
+} from "../wire/messages.ts";
 import { overrules } from "./dispute.ts";
 import { expectClientError } from "./errors.ts";
 import type { ChannelChain, ChannelMove, ChannelPorts, ChannelSuite } from "./ports.ts";
@@ -24,6 +32,8 @@ export interface TowerSettings {
   readonly onEvent?: ((event: TowerEvent) => void) | undefined;
 }
 
+type Kept = Pick<Held<"tower">, "signed" | "copies" | "proposed">;
+
 /** CH14: `hasFees` says whether the account can pay the answers in one more channel. */
 export async function createTower(options: ChannelPorts & TowerSettings & { hasFees?(): Promise<boolean> }): Promise<ChannelService> {
   const { chain, suite, accounts, onEvent, hasFees } = options;
@@ -31,17 +41,19 @@ export async function createTower(options: ChannelPorts & TowerSettings & { hasF
   const channels = new ServedChannels(options, records);
   await channels.load();
 
-  function findRefusal(record: ChannelRecord, signed: WatchRequest): Refusal | undefined {
+  function findRefusal(record: ChannelRecord, signed: WatchRequest | ExpectRequest): Refusal | undefined {
     // Anybody can offer a channel in a provider's name, with both keys its own.
     if (record.phase === "offered" || record.phase === "settled") return "notSeen";
     if (accounts?.some((account) => account === record.client || account === record.provider) === false) return "declined";
+    if (signed.type === "expect")
+      return isSignedBy(suite.verify, record.clientKey, proposalSigningBytes(signed), signed.signature) ? undefined : "badSignature";
     const message = stateSigningBytes(record.chainId, { ...signed, expiryMs: 0 });
     const isByClient = signed.version % 2 === 0 && isSignedBy(suite.verify, record.clientKey, message, signed.clientSignature);
     const isByBoth = isByClient && isSignedBy(suite.verify, record.providerKey, message, signed.providerSignature);
     return isByBoth && isContentSigned(suite, record, signed) ? undefined : "badSignature";
   }
 
-  async function watch(signed: WatchRequest): Promise<ChannelResponse> {
+  async function watch(signed: WatchRequest | ExpectRequest): Promise<ChannelResponse> {
     const check = async (record: ChannelRecord) => findRefusal(record, signed) ?? ((await hasFees?.()) === false ? "declined" : undefined);
     const served = channels.get(signed.channel) ?? (await channels.admit(signed.channel, check));
     if (typeof served === "string") return refuse(served);
@@ -50,8 +62,8 @@ export async function createTower(options: ChannelPorts & TowerSettings & { hasF
     if (refusal !== undefined) return refuse(refusal);
     await served.enqueue(async () => {
       const entry = await records.read(signed.channel);
-      const next = heldAfter(entry.value, signed);
-      if (next !== undefined) await entry.replace({ format: 1, height: served.view.height, ...next });
+      const next = signed.type === "watch" ? withState(entry.value ?? {}, signed) : withProposal(entry.value ?? {}, signed);
+      if (next !== undefined) await entry.replace({ ...entry.value, format: 1, height: served.view.height, ...next });
     });
     return { type: "watching" };
   }
@@ -59,17 +71,17 @@ export async function createTower(options: ChannelPorts & TowerSettings & { hasF
   /** Anybody may ask, since only the parties can read the response. */
   async function recall({ channel, hash }: Extract<TowerRequest, { readonly type: "recall" }>): Promise<ChannelResponse> {
     const held = channels.get(channel) && (await records.read(channel)).value;
-    const copies = held?.signed.hash === hash ? (held.copies ?? []) : [];
-    return { type: "contents", copies: copies.map(({ encrypted }) => encrypted) };
+    return { type: "contents", copies: copiesOf(held ?? {}, hash) };
   }
 
   async function advance({ view }: ServedChannel): Promise<boolean> {
     const record = await view.look();
     if (record === undefined || record.phase === "settled") return true;
     const held = record.phase === "closing" ? (await records.read(view.channel)).value : undefined;
-    if (held === undefined || !overrules(held.signed, record, await chain.disputeMs())) return false;
-    const { version } = held.signed;
-    if ((await submit(chain, held)) === "ok") onEvent?.({ type: "overruled", channel: view.channel, version, replaced: record.version });
+    if (held?.signed === undefined || !overrules(held.signed, record, await chain.disputeMs())) return false;
+    const { version, hash } = held.signed;
+    if ((await submit(chain, held.signed, copiesOf(held, hash))) === "ok")
+      onEvent?.({ type: "overruled", channel: view.channel, version, replaced: record.version });
     return false;
   }
 
@@ -77,7 +89,7 @@ export async function createTower(options: ChannelPorts & TowerSettings & { hasF
     async handle(json) {
       const request = towerRequest.read(json);
       if (request === undefined) return response.write(refuse("malformed"));
-      return channels.respond(request.channel, request.type === "watch" ? watch(request) : recall(request));
+      return channels.respond(request.channel, request.type === "recall" ? recall(request) : watch(request));
     },
     tick: () => channels.tick(advance),
   };
@@ -89,23 +101,35 @@ function isContentSigned({ verify }: ChannelSuite, record: ChannelRecord, { hash
 }
 
 /** Undefined: the request adds nothing. Each party has one place for its copy, and honest parties send the same bytes. */
-function heldAfter(
-  held: Held<"tower"> | undefined,
-  { content, ...signed }: WatchRequest,
-): Pick<Held<"tower">, "signed" | "copies"> | undefined {
+function withState(held: Kept, { content, ...signed }: WatchRequest): Kept | undefined {
   const given = content === undefined ? [] : [{ party: content.party, encrypted: content.encrypted }];
-  if (signed.version > (held?.signed.version ?? 0)) return { signed, copies: given };
-  if (content === undefined || held?.signed.hash !== signed.hash) return undefined;
+  if (signed.version > (held.signed?.version ?? 0)) return { signed, copies: given };
+  if (content === undefined || held.signed?.hash !== signed.hash) return undefined;
   const { copies = [] } = held;
   const isKnown = copies.some(({ party, encrypted }) => party === content.party || bytesEqual(encrypted, content.encrypted));
-  return isKnown ? undefined : { signed: held.signed, copies: [...copies, ...given] };
+  return isKnown ? undefined : { copies: [...copies, ...given] };
+}
+
+/** CH17: the first proposal of a version stays, since a client with a restored store proposes that version again. So does the one before
+ *  it, which may be the newest firm state. */
+function withProposal({ proposed = [] }: Kept, { version, hash, encrypted }: ExpectRequest): Kept | undefined {
+  return version > (proposed.at(-1)?.version ?? 0) ? { proposed: [...proposed.slice(-1), { version, hash, encrypted }] } : undefined;
+}
+
+/** The client's copy and the provider's, or one if they are equal. A tower cannot tell which of two is true. */
+function copiesOf({ signed, copies = [], proposed = [] }: Kept, hash: string): Uint8Array[] {
+  const given = signed?.hash === hash ? copies : [];
+  const client = (given.find(({ party }) => party === "client") ?? proposed.find((each) => each.hash === hash))?.encrypted;
+  const provider = given.find(({ party }) => party === "provider")?.encrypted;
+  const isSame = client !== undefined && provider !== undefined && bytesEqual(client, provider);
+  return [client, isSame ? undefined : provider].filter((copy) => copy !== undefined);
 }
 
 /** CH16: the content goes with the state if the chain takes it. What a node says of that must not stop the answer. */
-async function submit(chain: ChannelChain, { signed: { type: _, ...input }, copies: [copy] = [] }: Held<"tower">) {
+async function submit(chain: ChannelChain, { type: _, ...input }: NonNullable<Kept["signed"]>, copies: Uint8Array[]) {
   const send = async (move: ChannelMove) => (await chain.send([move], { isUrgent: true }))[0];
-  if (copy !== undefined && (await chain.takesContent().catch(expectClientError)) === true) {
-    const result = await send({ name: "channelSubmitContent", input: { ...input, encrypted: copy.encrypted } });
+  if (copies.length > 0 && (await chain.takesContent().catch(expectClientError)) === true) {
+    const result = await send({ name: "channelSubmitContent", input: { ...input, encrypted: concatBytes(copies) } });
     if (result !== "unknownOperation") return result;
   }
   return send({ name: "channelSubmit", input });

@@ -23,6 +23,21 @@ export function decryptContent(secret: Uint8Array, hash: string, encrypted: Uint
 export const contentSigningBytes = (hash: string, encrypted: Uint8Array): Uint8Array =>
   concatBytes([TAGS.channelContent, fromHex(hash), encrypted]);
 
+/** CH17: the version is signed too, so that a replayed request cannot displace a newer proposal. */
+export function proposalSigningBytes({
+  version,
+  hash,
+  encrypted,
+}: {
+  readonly version: number;
+  readonly hash: string;
+  readonly encrypted: Uint8Array;
+}): Uint8Array {
+  const suffix = new Uint8Array(8);
+  new DataView(suffix.buffer).setBigUint64(0, BigInt(version));
+  return concatBytes([contentSigningBytes(hash, encrypted), suffix]);
+}
+
 /** The hash is the nonce, so two different contents never share a mask. */
 function masked(bytes: Uint8Array, { secret, hash }: { readonly secret: Uint8Array; readonly hash: string }): Uint8Array {
   const mask = concatBytes([0, 1].map((half) => sha256(concatBytes([TAGS.channelMask, secret, fromHex(hash), Uint8Array.of(half)]))));

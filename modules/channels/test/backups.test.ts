@@ -7,7 +7,7 @@ import { fromHex, toHex } from "../../../types/bytes.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { createTower } from "../client/tower.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
-import { ZEROS } from "../crypto/channel_state.ts";
+import { stateHashOf, ZEROS } from "../crypto/channel_state.ts";
 import { contentSigningBytes } from "../crypto/encrypted_content.ts";
 import { move, TERMS } from "../sim/ledger_chain.ts";
 import { Fixture } from "./fixture.ts";
@@ -188,6 +188,58 @@ t.test("CH15: neither a stranger nor the other party can take the place of a par
   );
   close(fixture, "provider");
   t.same(await payout(fixture, { towers: ["tower"] }), DUE);
+});
+
+/** What `party` signs for a tower in place of the true content. */
+function falseContentOf(fixture, party, hash) {
+  const [, text] = [...fixture.disks[party]].find(([key]) => party === "client" || key.startsWith("session/"));
+  const [seed, encrypted] = [fromHex(party === "client" ? JSON.parse(text).seed : text), new Uint8Array(64)];
+  return { party, encrypted: toHex(encrypted), signature: toHex(suite.signerOf(seed)(contentSigningBytes(hash, encrypted))) };
+}
+
+t.test("CH17: a provider that keeps its signature from the client cannot lock a restored client out", async (t) => {
+  for (const way of ["no content", "false content", "to the chain"]) {
+    for (const paid of [0n, 1n]) {
+      const fixture = await Fixture.opened({}, { towers: OWN });
+      if (paid > 0n) await fixture.up.client.pay([0n, paid]);
+      const backup = new Map(fixture.disks.client);
+      const withheld = {};
+      fixture.intercept = async (request, respond) => {
+        const response = await respond();
+        if (response?.type !== "signed") return response;
+        Object.assign(withheld, { request, response });
+      };
+      await t.rejects(fixture.up.client.pay([0n, 4n - paid]), { reason: "unconfirmed" });
+      const { request, response } = withheld;
+      const hash = stateHashOf(request);
+      const state = { channel: 1, version: request.version, hash, isFinal: false };
+      const signatures = { clientSignature: request.signature, providerSignature: response.signature };
+      const content = way === "false content" && { content: falseContentOf(fixture, "provider", hash) };
+      fixture.disks.client = backup;
+      for (const role of ["client", "provider"]) delete fixture.up[role];
+      await (await fixture.start("client")).beginClose();
+      if (way === "to the chain") fixture.submit("provider", withheld);
+      else await fixture.up.tower.handle({ type: "watch", ...state, ...signatures, ...content });
+      t.same(await payout(fixture, { towers: ["tower"], gone: way === "to the chain" ? [] : ["tower"] }), DUE, `${way}, after ${paid}`);
+    }
+  }
+});
+
+t.test("CH16: a client's false copy does not keep the provider's off the chain", async (t) => {
+  const fixture = await restored({ towers: { provider: ["tower"] } }, { role: "provider" });
+  const real = watchesOf(fixture).at(-1);
+  t.has(await fixture.up.tower.handle({ ...real, content: falseContentOf(fixture, "client", real.hash) }), { type: "watching" });
+  close(fixture, "client");
+  await fixture.run(["tower"], 2_000);
+  delete fixture.up.tower;
+  await fixture.run(["provider"], TERMS.periodMs + 4_000);
+  t.same([fixture.record, fixture.gainOf("provider")], [undefined, [0n, 4n]]);
+});
+
+t.test("CH17: a tower refuses a proposal that is replayed with a higher version", async (t) => {
+  const fixture = await restored({ towers: OWN });
+  const { request } = fixture.wire.find((each) => each.request.type === "expect");
+  t.has(await fixture.up.tower.handle({ ...request, version: 100 }), { reason: "badSignature" });
 });
 
 t.test("CH15: a tower holds neither amounts nor salt, and responds only for its newest hash", async (t) => {

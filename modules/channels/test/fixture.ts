@@ -94,7 +94,8 @@ export class Fixture {
       const respond = () => survive(this.up[role]?.handle(message));
       sent.response = await (role === "provider" ? this.intercept(message, respond) : respond());
       if (sent.response?.type === "signed" && this.held("provider").firm?.salt !== message.salt) this.unsynced.push(sent);
-      if (sent.response?.type === "watching" && !(this.held(role)?.signed.version >= message.version)) this.unsynced.push(sent);
+      const keptOf = (held) => (message.type === "expect" ? held?.proposed?.at(-1) : held?.signed);
+      if (sent.response?.type === "watching" && !(keptOf(this.held(role))?.version >= message.version)) this.unsynced.push(sent);
       return sent.response;
     };
     return { request, close: () => undefined };

@@ -28,11 +28,14 @@ export const providerRequest = t.union(
 export const watchedFields = { ...type("watch"), channel, version, hash: t.hash, isFinal: t.bool, ...signatureFields };
 /** CH15: a state's encrypted content, and the party that has sent it. */
 export const copyFields = { party: t.literal("client", "provider"), encrypted: t.hex(64) };
+/** CH17: the encrypted content of a state that the client is about to sign. */
+export const proposedFields = { version, hash: t.hash, encrypted: copyFields.encrypted };
 
 export const towerRequest = t.union(
   "type",
   // A party of release 0.5.0 sends no content.
   t.object({ ...watchedFields, content: t.optional(t.object({ ...copyFields, signature })) }),
+  t.object({ ...type("expect"), channel, ...proposedFields, signature }),
   t.object({ ...type("recall"), channel, hash: t.hash }),
 );
 
@@ -64,6 +67,7 @@ export const response = t.union(
 
 export type ProviderRequest = Infer<typeof providerRequest>;
 export type TowerRequest = Infer<typeof towerRequest>;
+export type ExpectRequest = Extract<TowerRequest, { readonly type: "expect" }>;
 export type WatchRequest = Extract<TowerRequest, { readonly type: "watch" }>;
 export type Party = Infer<typeof copyFields.party>;
 export type ChannelResponse = Infer<typeof response>;

@@ -98,7 +98,7 @@ async function cheat(
   channel.disconnect();
   const [old, newest] = [states[0], states.at(-1)] as [FirmState, FirmState];
   const towerStore = openChannelStore(join(run.directory, "tower.sqlite"));
-  const towerVersion = async () => (await recordsOf({ store: towerStore, chain }, "tower").read(number)).value?.signed.version;
+  const towerVersion = async () => (await recordsOf({ store: towerStore, chain }, "tower").read(number)).value?.signed?.version;
   await until(signal, async () => (await towerVersion()) === newest.version).finally(() => towerStore.close());
   await Promise.all([provider.kill(), tower.kill()]);
   run.say(`a provider and its tower are killed, and channel ${number} is closed at version ${old.version} of ${newest.version}`);
