@@ -64,7 +64,8 @@ const ENDINGS = {
   },
   async "the client closes with version 0, and only the tower is up"(fixture) {
     move(fixture.ledger, "client", { name: "channelClose", input: { channel: 1 } });
-    const watched = fixture.wire.findLast(({ response }) => response?.type === "watching")?.request.version ?? 0;
+    const watched =
+      fixture.wire.findLast(({ request, response }) => request.type === "watch" && response?.type === "watching")?.request.version ?? 0;
     await fixture.run(["tower"], TERMS.periodMs + 2_000);
     const winner = fixture.proposals.find(({ request }) => request.version >= Math.max(1, fixture.record.version));
     if (fixture.record.version < watched) return [];
@@ -104,7 +105,7 @@ await ENDINGS["all restart and close"](whole);
 
 t.test("CH3: without a kill, the steps are paid out, and all three have written each state", async (t) => {
   t.same(whole.gainOf("provider"), [-2n, 42n]);
-  t.same(whole.writes, { client: 9, provider: 7, tower: 5 });
+  t.same(whole.writes, { client: 9, provider: 7, tower: 9 });
 });
 
 for (const [at, [title, ending]] of Object.entries(ENDINGS).entries()) {
