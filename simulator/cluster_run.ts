@@ -359,6 +359,8 @@ export class ClusterRun {
   #failProgress(what: string, validators: readonly number[]): void {
     const heights = this.#heights.map((height, validator) => `${validator}: ${height} (${this.#cluster.nodes[validator]?.state})`);
     const owed = this.#workload.outstanding.map((each) => ` Still due: ${each}.`);
+    const keyless = validators.filter((validator) => this.#cluster.nodes[validator]?.state === "up" && !this.#hasKey(validator));
+    if (keyless.length > 0) owed.push(` Without a sealing key: ${keyless.join(", ")}.`);
     const detail = `${what} Final heights by validator: ${heights.join(", ")}.${owed.join("")}`;
     this.#options.report({ invariant: "progress", kind: "liveness", atUs: this.#cluster.scheduler.nowUs, validators, detail }, undefined);
   }

@@ -37,7 +37,7 @@ function checkFor(name: Invariant, { scenario, checkers, counter, cutShort, poll
   const count = observed.reduce((sum, each) => sum + each.count, subject === undefined ? 0 : counter.countOf(subject));
   if (cutShort !== undefined && own.some(({ finish }) => finish !== undefined)) return checkOf({ name, count, unit, incomplete: cutShort });
   const gap = observed.find(({ incomplete }) => incomplete !== undefined);
-  return checkOf({ name, count, unit, incomplete: gap?.incomplete, isRequired: gap?.isRequired ?? isRequired });
+  return checkOf({ name, count, unit, incomplete: gap?.incomplete, isRequired: gap?.isRequired ?? isRequired?.(scenario) });
 }
 
 const leavesOf = (checkers: readonly Checker[]): readonly Checker[] =>

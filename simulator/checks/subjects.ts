@@ -2,6 +2,7 @@
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEvent } from "../trace/events.ts";
+import { mustBuild, mustSeal } from "./asked.ts";
 import type { Invariant } from "./checker.ts";
 
 export type Subject =
@@ -25,7 +26,7 @@ interface Scope {
   /** The unit of the sum. Absent: the subject. */
   readonly unit?: string;
   /** A run in which it looked at nothing is inconclusive. */
-  readonly isRequired?: true;
+  readonly isRequired?: (scenario: Scenario) => boolean;
   /** Absent: it applies wherever a checker for it runs. */
   readonly applies?: (scenario: Scenario) => boolean;
 }
@@ -34,7 +35,7 @@ const hasBuilders = ({ builders }: Scenario): boolean => builders !== undefined;
 const hasClients = ({ workload }: Scenario): boolean => workload.clients > 0;
 
 export const SCOPES: Readonly<Record<Invariant, Scope>> = {
-  agreement: { subject: "final blocks", isRequired: true },
+  agreement: { subject: "final blocks", isRequired: () => true },
   ancestry: { subject: "final blocks" },
   oneCertificate: { subject: "certificates" },
   commitExcludesTimeout: { subject: "certificates" },
@@ -58,11 +59,11 @@ export const SCOPES: Readonly<Record<Invariant, Scope>> = {
   outcomes: { subject: "state roots" },
   determinism: { unit: "handler calls" },
   application: { unit: "blocks" },
-  secrecy: { subject: "sealed transactions" },
+  secrecy: { subject: "sealed transactions", isRequired: mustSeal },
   sealedLane: { subject: "sealed transactions" },
   noCensorship: { subject: "sealed transactions", unit: "sealed transactions or cancels" },
   sameOpenings: { subject: "sealed transactions" },
-  bids: { subject: "built blocks", applies: hasBuilders },
+  bids: { subject: "built blocks", applies: hasBuilders, isRequired: mustBuild },
   bonds: { subject: "built blocks", applies: hasBuilders },
   bounds: { subject: "durable writes" },
   noCrash: { subject: "starts" },

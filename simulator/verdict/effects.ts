@@ -111,7 +111,7 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
 /** Whether these have an effect is no matter of chance. */
 const OF_PROCESS: readonly FaultType[] = ["crash", "pause", "upgrade"];
 
-const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
+export const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
 
 export const unitOfFault = (action: FaultAction): string => LINK_UNITS[writtenNameOf(action)] ?? FAULT_UNITS[action.type];
 

@@ -17,9 +17,10 @@ interface Given extends Partial<Evidence> {
   readonly blocks?: number;
   readonly failure?: CommandFailure;
   readonly killOne?: object;
+  readonly more?: object;
 }
 
-function outcomeAfter(line: string, { blocks = 9, failure, killOne, ...evidence }: Given = {}) {
+function outcomeAfter(line: string, { blocks = 9, failure, killOne, more, ...evidence }: Given = {}) {
   const parsed = parseOptions(line.split(" "), "node");
   if (parsed.type !== "run") throw new Error("these arguments ask for help");
   const violations = failure === undefined ? [] : [...violationsOf(failure)];
@@ -30,6 +31,7 @@ function outcomeAfter(line: string, { blocks = 9, failure, killOne, ...evidence 
     evidence: { ...createEvidence(), starts: 4, isConcluded: failure === undefined, violations, ...evidence },
     failure,
     killOne,
+    ...more,
   } as RunResult);
 }
 
@@ -64,6 +66,12 @@ t.test("TV1, TV2: a run's outcome and exit code follow from what it has tested",
     [namesOf(verdict.checks, "violated"), namesOf(verdict.checks, "unchecked")],
     [["stateRoots"], ["progress", "everyTransactionAnswered"]],
   );
+});
+
+t.test("VD7: a load that is wholly refused, or a builder's file that never bids, is inconclusive", async (t) => {
+  const refusing = (refused: number) => ({ sealedCounters: { submitted: 5, refused, refusals: new Map([["unknownSuite", refused]]) } });
+  const codeOf = (more: object): number => outcomeAfter(`--builder ${import.meta.filename}`, { more }).exitCode;
+  t.same([refusing(5), refusing(4), { builders: { bids: 0 } }, { builders: { bids: 1 } }].map(codeOf), [125, 0, 125, 0]);
 });
 
 t.test("TV8: a script's commands and counts are its faults, and its workload's checks are its own", async (t) => {

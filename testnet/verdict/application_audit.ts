@@ -153,7 +153,8 @@ class Follower {
 
   #checkOperations(operations: TallySummary): readonly Check[] {
     const own = this.#parts.application?.api.name;
-    const checks = checkOperations(operations, own === undefined || !this.#options.hasLoad ? [] : [own]);
+    const applications = own === undefined ? [] : [own];
+    const checks = checkOperations(operations, this.#options.hasLoad ? applications : [], applications);
     if (checks.length > 0 || Object.keys(this.#loaded?.operations ?? {}).length === 0) return checks;
     return [
       checkOf({ name: "operationsSucceed", count: 0, unit: `operations of ${this.#loaded?.name}`, isRequired: this.#options.hasLoad }),

@@ -42,6 +42,7 @@ export interface EndedRun {
   readonly counters: LoadCounters | undefined;
   readonly sealedCounters: LoadCounters | undefined;
   readonly killOne: KillOneReport | undefined;
+  readonly builders?: { readonly bids: number } | undefined;
   /** When all traffic had started. */
   readonly measuredFrom?: { readonly atMs: number } | undefined;
 }
@@ -66,7 +67,7 @@ export const createEvidence = (): Evidence => ({
 
 export function outcomeOf(result: EndedRun): RunOutcome {
   const { options, failure, evidence } = result;
-  const asked = [...askedChecksOf(result), ...evidence.checks];
+  const asked = [...askedChecksOf(result), ...fruitlessOf(result), ...evidence.checks];
   // TV2: the user has chosen to end early, so what that cut short is no gap.
   const excused = asked.map((check) => (check.outcome === "unchecked" && evidence.isInterrupted ? { ...check, isRequired: false } : check));
   const checks = withViolations([...basicChecksOf(result), ...excused], evidence.violations);
@@ -105,6 +106,19 @@ function askedChecksOf({ options, evidence, measuredFrom }: EndedRun): readonly 
   }
   if (options.modulePlans.length > 0 && measuredFrom === undefined)
     checks.push(checkOf({ name: "workload", count: 0, unit: "reports", incomplete: "the run ended before it ran", isRequired: true }));
+  return checks;
+}
+
+/** VD7: the loads that were wholly refused, and builders that never bid. */
+function fruitlessOf({ options, evidence, counters, sealedCounters, builders }: EndedRun): readonly Check[] {
+  const checks: Check[] = [];
+  for (const [name, load] of Object.entries({ load: counters, sealedLoad: sealedCounters })) {
+    if (load === undefined || load.submitted === 0 || load.refused !== load.submitted) continue;
+    const incomplete = `all ${load.refused} transactions were refused: ${[...load.refusals.keys()].join(", ")}`;
+    checks.push(checkOf({ name, count: 0, unit: "final transactions", incomplete, isRequired: true }));
+  }
+  if (evidence.isConcluded && options.builderFile !== undefined && !options.noBids && builders?.bids === 0)
+    checks.push(checkOf({ name: "bids", count: 0, unit: "bids", incomplete: "the file of --builder never bid", isRequired: true }));
   return checks;
 }
 

@@ -15,6 +15,8 @@ export interface MarketSettings {
   readonly hasDust?: true;
   /** The markets trade in auctions this far apart (X71). */
   readonly auctionMs?: number;
+  /** The last market is meant to halt. */
+  readonly hasPlantedBug?: boolean;
 }
 
 const MARKETS_MAX = 16;
@@ -69,7 +71,15 @@ export function planMarkets(
   if (mistake !== undefined) throw new CommandFailure("usage", mistake);
   if (markets === 0) return undefined;
   const needs = {
-    settings: { markets, quotes, makers, takers, ...(dusters > 0 && ({ hasDust: true } as const)), ...(auctionMs > 0 && { auctionMs }) },
+    settings: {
+      markets,
+      quotes,
+      makers,
+      takers,
+      ...(dusters > 0 && ({ hasDust: true } as const)),
+      ...(auctionMs > 0 && { auctionMs }),
+      ...(hasPlantedBug && { hasPlantedBug }),
+    },
     ...(hasPlantedBug && { plantedBug: markets }),
     accounts: makers + takers + dusters,
     extraAssets: markets,

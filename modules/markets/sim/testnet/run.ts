@@ -12,6 +12,7 @@ import { findImbalance, proveSums } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
 import type { MarketsSummary } from "./tally.ts";
+import { checkTrading } from "./trading_check.ts";
 import { createMarketWorkload, openMarkets } from "./workload.ts";
 
 const REQUEST_DEADLINE_MS = 10_000;
@@ -29,6 +30,8 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
   say(`${markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
   const workload = createMarketWorkload({ ...options, isLight: context.isLight === true && quotes === 0 });
   workload.start();
+  const startMs = performance.now();
+  let tradedMs = 0;
   if (context.isMeasured) workload.count();
   // Users may trade with any account of the testnet, so the check covers all of them.
   const subaccounts = [files.issuer, ...files.accounts].flatMap(({ account: owner }) =>
@@ -37,7 +40,10 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
   const assets = [FEE_ASSET, ...Array.from({ length: markets }, (_, index) => baseAssetOf(index + 1))];
   return {
     openTransactions: () => workload.tally.counters.open,
-    stop: () => workload.stop(),
+    stop() {
+      tradedMs ||= performance.now() - startMs;
+      return workload.stop();
+    },
     async conclude() {
       const check = await checkBooks({ name: "markets.conserved", count: assets.length, unit: "assets" }, async () => {
         const [witness] = targets();
@@ -56,7 +62,7 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
       return {
         summary,
         text: `${orders} orders, ${fills} fills, volume ${volume}; ${describeMoney(check)}${incidents}`,
-        checks: [check],
+        checks: [check, ...(context.isMeasured ? checkTrading(settings, summary, tradedMs) : [])],
       };
     },
   };
