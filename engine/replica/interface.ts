@@ -266,6 +266,8 @@ export type ReplicaEffect =
 export interface Step {
   readonly durable: Durable | undefined;
   readonly effects: readonly ReplicaEffect[];
+  /** EL6: while the ledger's thread executes a block, how many more blocks a quorum has executed than we have. */
+  readonly blocksBehind?: number;
 }
 
 export interface ReplicaStatus {

@@ -8,7 +8,7 @@ import { Height, type Moment, type TransactionHash, View } from "../../types/ids
 import { refusalOf } from "./admission.ts";
 import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
-import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
+import { blocksBehindOf, diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { relayProposal } from "./blocks/proposal_relay.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
@@ -218,7 +218,9 @@ function isFinalityOverdue(context: Context): boolean {
 
 function finishStep(context: Context): Step {
   if (context.epochs !== undefined) mapEffectsToLinks(context);
-  return toStep(context.outbox);
+  const step = toStep(context.outbox);
+  const blocksBehind = blocksBehindOf(context);
+  return blocksBehind > 0 ? { ...step, blocksBehind } : step;
 }
 
 function perform(context: Context, effect: ConsensusEffect): void {

@@ -1,6 +1,6 @@
 /** The driver loop around the pure replica state machine (R9). It steps the inputs of one event loop turn in order, saves their durable
  *  data in one write, and performs their effects, in order, only once that write is on disk. So nothing is signed or sent that a restart
- *  could forget.
+ *  could forget. During catch-up, several turns share a write (EL6).
  *
  *  During a write, new inputs wait in the bounded queue. A step without durable data is performed at once if no earlier effect is
  *  waiting. Signing is an effect; the signed vote is fed back ahead of the queue and stepped in the same turn. A failed write, or a step
@@ -9,7 +9,7 @@
 import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
 import type { Moment } from "../../types/ids.ts";
-import { mergeDurable } from "./durable_batch.ts";
+import { DurableBatch } from "./durable_batch.ts";
 import type { InputQueue, QueuedInput } from "./input_queue.ts";
 import { saveFailure } from "./store_errors.ts";
 import { createTimers } from "./timers.ts";
@@ -22,8 +22,10 @@ export interface DriverOptions {
   readonly inputs: InputQueue;
   /** Performs one effect other than a timer. Returns newly signed messages, which are fed back as inputs at once. */
   readonly perform: (effect: DriverEffect) => ReplicaInput | undefined;
-  /** Called before inputs are taken from the queue, and may submit more. */
-  readonly onRound?: () => void;
+  /** Called before inputs are taken from the queue, and may submit more. `isSettled`: the effects of all steps are performed. */
+  readonly onRound?: (isSettled: boolean) => void;
+  /** EL6: true if the ledger can give no result before the write. */
+  readonly isLedgerBlocked?: () => boolean;
   /** Called after each turn with its duration. */
   readonly onTurn?: (ms: number) => void;
   /** Called once, when the driver has halted permanently because of `error`. */
@@ -36,7 +38,7 @@ export type DriverEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | 
 export interface Driver {
   /** Steps `start` first, then what has been submitted so far. */
   start(): void;
-  /** Stops stepping; resolves when the write in flight and its effects are done. */
+  /** Stops stepping; resolves when the write in flight and its effects are done. A write that still waits (EL6) is dropped with its effects. */
   stop(): Promise<void>;
   readonly statistics: DriverStatistics;
 }
@@ -53,15 +55,14 @@ export interface DriverStatistics {
 export const FEEDBACK_ROUNDS_MAX = 16;
 /** V11: after so long, only signed messages get another round. Other threads may always have new results, and the sockets must be read. */
 const TURN_MS = 10;
-
-interface Waiting {
-  readonly durables: Durable[];
-  readonly effects: ReplicaEffect[];
-}
+/** EL6: how often a write that waits checks its deadline and the ledger. */
+const DELAY_POLL_MS = 2;
 
 export function createDriver(options: DriverOptions): Driver {
   const { replica, store, now, inputs: queue, perform } = options;
   const timers = createTimers((ticket) => queue.push({ input: { type: "timer", timer: ticket.timer }, ticket }));
+  const batch = new DurableBatch();
+  let poll: ReturnType<typeof setTimeout> | undefined;
   let feedback: ReplicaInput[] = [];
   let state: "waiting" | "running" | "stopping" | "halted" = "waiting";
   let isTurnDue = false;
@@ -81,6 +82,7 @@ export function createDriver(options: DriverOptions): Driver {
 
   function startTurn(): void {
     counts.turns += 1;
+    clearTimeout(poll);
     const { nowMs } = now();
     turn = runTurn()
       .catch(halt)
@@ -88,6 +90,7 @@ export function createDriver(options: DriverOptions): Driver {
         turn = undefined;
         options.onTurn?.(now().nowMs - nowMs);
         if (state === "running" && queue.length > 0) scheduleTurn();
+        else if (state === "running" && !batch.isEmpty) poll = setTimeout(scheduleTurn, DELAY_POLL_MS);
       });
   }
 
@@ -95,15 +98,17 @@ export function createDriver(options: DriverOptions): Driver {
     const endMs = now().nowMs + TURN_MS;
     let isFedBack = true;
     for (let round = 0; round < FEEDBACK_ROUNDS_MAX && state === "running"; round++) {
-      options.onRound?.();
+      options.onRound?.(batch.isEmpty);
       if (!isFedBack && now().nowMs > endMs) return;
       const inputs = queue.takeAll();
-      if (inputs.length === 0) return;
-      const waiting: Waiting = { durables: [], effects: [] };
-      for (const queued of inputs) stepOne(queued, waiting);
-      const durable = mergeDurable(waiting.durables);
-      if (durable !== undefined) await saveOrFail(durable);
-      performAll(waiting.effects);
+      if (inputs.length === 0 && batch.isEmpty) return;
+      for (const queued of inputs) stepOne(queued);
+      if (!batch.isEmpty) {
+        if (batch.shouldWait(now().nowMs) && options.isLedgerBlocked?.() !== true) return;
+        const { durable, effects } = batch.take();
+        if (durable !== undefined) await saveOrFail(durable);
+        performAll(effects);
+      }
       isFedBack = feedback.length > 0;
       queue.pushFirst(feedback);
       feedback = [];
@@ -111,16 +116,14 @@ export function createDriver(options: DriverOptions): Driver {
   }
 
   /** An expiry is ignored if its timer has since been reset or cancelled, even by an earlier step of the same turn. */
-  function stepOne({ input, ticket }: QueuedInput, waiting: Waiting): void {
+  function stepOne({ input, ticket }: QueuedInput): void {
     if (ticket !== undefined && !timers.isCurrent(ticket)) return;
     const step = replica.step(input, now());
     counts.steps += 1;
     for (const effect of step.effects) {
       if (effect.type === "setTimer" || effect.type === "cancelTimer") timers.invalidate(effect.timer);
     }
-    if (step.durable !== undefined) waiting.durables.push(step.durable);
-    if (waiting.durables.length === 0) performAll(step.effects);
-    else waiting.effects.push(...step.effects);
+    performAll(batch.add(step));
   }
 
   async function saveOrFail(durable: Durable): Promise<void> {

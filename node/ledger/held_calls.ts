@@ -10,6 +10,7 @@ export class HeldCalls {
   readonly #takenHeight: () => number;
   /** The other thread bounds its open calls. */
   readonly #held: (() => void)[] = [];
+  #isLastBlocking = false;
   #awaitedHeight = 0;
   /** Spent on calls in this turn of the event loop. Undefined before the first. */
   #spentMs: number | undefined;
@@ -23,7 +24,13 @@ export class HeldCalls {
     this.#awaitedHeight = height;
   }
 
-  readonly schedule = (respond: () => void): void => {
+  /** No call can follow a blocking one before its response. */
+  get hasBlocking(): boolean {
+    return this.#isLastBlocking && this.#held.length > 0;
+  }
+
+  readonly schedule = (respond: () => void, isBlocking = false): void => {
+    this.#isLastBlocking = isBlocking;
     this.#held.push(respond);
     this.#serve();
   };

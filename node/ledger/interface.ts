@@ -86,8 +86,10 @@ export interface NodeLedger {
   readonly replay: (request: LedgerRequest) => Promise<LedgerReply>;
   /** Call it before the first step. */
   connect(submit: (input: ReplicaInput) => void): void;
-  /** The driver calls it between its rounds. */
-  poll(): void;
+  /** The driver calls it between its rounds. `isSettled`: no step waits for its write. */
+  poll(isSettled: boolean): void;
+  /** EL6: whether its thread waits for a response that is held back. */
+  isBlocked?(): boolean;
   /** Resolves with the first failure. The node must stop then. */
   readonly failed: Promise<unknown>;
   /** For tools and injected faults. Undefined if the ledger has its own thread. */

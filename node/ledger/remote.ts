@@ -69,8 +69,9 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     connect(given) {
       submit = given;
     },
-    poll() {
-      held.noteRound();
+    isBlocked: () => held.hasBlocking,
+    poll(isSettled) {
+      if (isSettled) held.noteRound();
       port.poll();
       storeReads.poll(1);
     },

@@ -58,7 +58,7 @@ export interface CallsOptions {
   /** Resolves with the reason if the other thread fails. */
   readonly ended?: Promise<unknown>;
   /** May put off the other thread's questions and blocking calls, in order. */
-  readonly schedule?: (respond: () => void) => void;
+  readonly schedule?: (respond: () => void, isBlocking: boolean) => void;
 }
 
 /** What an open question counts beside its input. */
@@ -195,7 +195,7 @@ export class Calls {
     if (message.type === "abort") return this.#aborts.get(message.id)?.abort();
     if (message.hasSignal) this.#aborts.set(message.id, new AbortController());
     const { schedule = (respond) => respond(), fail } = this.#options;
-    if (message.type !== "notice") return schedule(() => void this.#respond(message).catch(fail));
+    if (message.type !== "notice") return schedule(() => void this.#respond(message).catch(fail), message.type === "blocking");
     try {
       this.#run(message);
     } catch (error) {

@@ -6,7 +6,7 @@
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { FEEDBACK_ROUNDS_MAX } from "../../node/driver/driver.ts";
-import { mergeDurable } from "../../node/driver/durable_batch.ts";
+import { DELAY_MS_MAX, DurableBatch } from "../../node/driver/durable_batch.ts";
 import type { InputQueue, QueuedInput } from "../../node/driver/input_queue.ts";
 import { createLatestMessages } from "../../node/driver/latest_messages.ts";
 import type { Application } from "../../types/application.ts";
@@ -59,6 +59,7 @@ class Validator implements SimulatedValidator {
   #effects: Effects | undefined;
   #feedback: ReplicaInput[] = [];
   #isSaving = false;
+  readonly #batch = new DurableBatch();
   /** Cached, since only a step changes it. */
   #status: Replica["status"] | undefined;
   /** What became due while the process was frozen. */
@@ -231,6 +232,7 @@ class Validator implements SimulatedValidator {
     this.#latest = createLatestMessages();
     this.#feedback = [];
     this.#isSaving = false;
+    this.#batch.take();
     this.#onResume = [];
     this.#requests.clear();
   }
@@ -272,25 +274,28 @@ class Validator implements SimulatedValidator {
   }
 
   #pump(): void {
-    for (let round = 0; this.state === "up" && !this.#isSaving && this.#queue.length > 0; round++) {
+    for (let round = 0; this.state === "up" && !this.#isSaving; round++) {
+      if (this.#queue.length === 0 && (round > 0 || this.#batch.isEmpty)) return;
       if (round === FEEDBACK_ROUNDS_MAX) return this.#host.scheduler.after(0, () => this.#pump());
       this.#guard(() => this.#turn());
     }
   }
 
   #turn(): void {
-    const durables: Durable[] = [];
-    const effects: ReplicaEffect[] = [];
-    for (const queued of this.#queue.takeAll()) {
-      this.#step(queued, durables, effects);
+    const { scheduler } = this.#host;
+    const inputs = this.#queue.takeAll();
+    for (const queued of inputs) {
+      this.#step(queued);
       if (this.state !== "up") return;
     }
-    const durable = mergeDurable(durables);
+    if (this.#batch.shouldWait(scheduler.nowUs / 1_000))
+      return inputs.length === 0 ? undefined : scheduler.after(DELAY_MS_MAX * 1_000 + 1, () => this.#pump());
+    const { durable, effects } = this.#batch.take();
     if (durable === undefined) return this.#perform(effects);
     this.#save(durable, effects);
   }
 
-  #step({ input, ticket }: QueuedInput, durables: Durable[], effects: ReplicaEffect[]): void {
+  #step({ input, ticket }: QueuedInput): void {
     if (ticket !== undefined && !this.#timers.isCurrent(ticket)) return;
     const step = this.#running().step(this.#host.hooks.receive?.(this.index, input) ?? input, this.clock.now());
     this.#status = undefined;
@@ -299,9 +304,8 @@ class Validator implements SimulatedValidator {
     for (const effect of step.effects) {
       if (effect.type === "setTimer" || effect.type === "cancelTimer") this.#timers.invalidate(effect.timer);
     }
-    if (step.durable !== undefined) durables.push(step.durable);
-    if (durables.length === 0) this.#perform(step.effects);
-    else effects.push(...step.effects);
+    const ready = this.#batch.add(step);
+    if (this.#batch.isEmpty) this.#perform(ready);
   }
 
   #save(durable: Durable, effects: readonly ReplicaEffect[]): void {

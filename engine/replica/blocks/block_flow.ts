@@ -62,7 +62,11 @@ function* portionsOf(
     const { bodyBytes } = entry.header;
     ahead++;
     aheadBytes += bodyBytes;
-    if (ahead > AHEAD_BLOCKS_MAX || (ahead > 1 && aheadBytes > AHEAD_BYTES_MAX)) break;
+    if (ahead > AHEAD_BLOCKS_MAX || (ahead > 1 && aheadBytes > AHEAD_BYTES_MAX)) {
+      // EL6: each result frees one place, and peers limit the rate of requests. So a batch that can still grow waits.
+      if (!isLate && context.blocks.execution.running !== undefined && 2 * portion.length < ahead - 1) return;
+      break;
+    }
     const isWanted = !asked.has(entry.blockHash) && (isAbsent(context, entry) || (isLate && isUnopened(context, entry)));
     const isFull = portion.length >= PORTION_BLOCKS_MAX || portionBytes + bodyBytes > PORTION_BYTES_MAX;
     const maySpan = isLate && !asked.has(entry.blockHash) && !served.has(entry.blockHash);

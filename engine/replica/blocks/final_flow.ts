@@ -83,6 +83,12 @@ export function resumeExecution(context: Context): void {
   else executeCommitted(context, execution.running);
 }
 
+/** EL6: 0 unless a result is on its way. A final header names a height that a quorum has executed. */
+export function blocksBehindOf({ blocks: { execution, finalQueue } }: Context): number {
+  if (execution.running === undefined || execution.running.job.isAwaitingProofs) return 0;
+  return Math.max(0, (finalQueue.at(-1)?.header.executedHeight ?? 0) - execution.final.height);
+}
+
 /** Executes queued blocks as far as their bodies are held, and hands them to the store. */
 export function drainFinalQueue(context: Context): void {
   const { execution } = context.blocks;

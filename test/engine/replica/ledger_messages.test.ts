@@ -1,6 +1,7 @@
 /** Whole replicas whose ledgers reply later. A test holds a node's replies back, as if a block took long. */
 
 import t from "tap";
+import { seekBlocks } from "../../../engine/replica/blocks/block_flow.ts";
 import { LedgerJob } from "../../../engine/replica/ledger/job.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { createCluster, disagreements, finalityOf, keepBusy, TEST_CONFIG } from "../../support/cluster.ts";
@@ -106,6 +107,19 @@ t.test("EL3: a downloaded block that is with the ledger is not downloaded again"
   t.equal(effectsOf(late, "request").filter(({ request }) => request.type === "blocks" && request.fromHeight === 1).length, 1);
   release(late);
   t.ok(cluster.run({ forMs: 1_000, until: () => late.replica.status.executedHeight > 20 }));
+});
+
+t.test("EL6: beyond the look-ahead, blocks are requested in whole batches", async (t) => {
+  const finalQueue = Array.from({ length: 400 }, (_, index) => ({ blockHash: `${index}`, header: { height: index + 1, bodyBytes: 1 } }));
+  function requestedWith(free: number) {
+    const bodies = new Map(finalQueue.slice(0, 256 - free).map(({ blockHash }) => [blockHash, { state: "valid" }]));
+    const catchUp = { served: new Map(), ancestry: [] };
+    const blocks = { finalQueue, bodies, catchUp, execution: { running: finalQueue[0] }, syncPeers: { candidates: () => [] } };
+    const outbox = { effects: [] };
+    seekBlocks({ blocks, outbox, requests: new Map(), config: TEST_CONFIG });
+    return effectsOf(outbox, "request").map(({ request }) => request.hashes.length);
+  }
+  t.same([1, 63, 65].map(requestedWith), [[], [], [64]]);
 });
 
 t.test("EL3, MK45: a validation result that crosses the reply `awaiting` is not lost", async (t) => {

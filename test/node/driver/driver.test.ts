@@ -32,7 +32,12 @@ interface Bench {
 /** A driver around a scripted machine and a store whose writes finish when the test says so; `trace` is the order of everything. */
 function bench(
   script: (input: ReplicaInput) => Step,
-  options: { readonly isSaveInstant?: boolean; readonly onRound?: () => void; readonly nowMs?: () => number } = {},
+  options: {
+    readonly isSaveInstant?: boolean;
+    readonly onRound?: (isSettled: boolean) => void;
+    readonly isLedgerBlocked?: () => boolean;
+    readonly nowMs?: () => number;
+  } = {},
 ): Bench {
   const trace: string[] = [];
   const halts: unknown[] = [];
@@ -60,6 +65,7 @@ function bench(
     inputs,
     perform: (effect) => performTraced(effect, trace),
     onRound: options.onRound,
+    isLedgerBlocked: options.isLedgerBlocked,
     onHalt: (error) => halts.push(error),
   });
   return {
@@ -305,4 +311,29 @@ t.test("V11: results that never end leave the event loop a turn after 10 ms", as
   await turnOfLoop();
   t.strictSame([trace.length, driver.statistics.turns], [8, 2]);
   await driver.stop();
+});
+
+t.test("EL6, R9: createDriver, far behind, several turns share a write, and nothing is visible before it", async (t) => {
+  for (const end of ["caught up", "deadline", "blocked ledger"]) {
+    const state = { view: 0, blocksBehind: 9, nowMs: 0, isBlocked: false, isSettled: true };
+    const { driver, trace, submit, finishSave, savesWaiting } = bench(
+      () => ({ durable: recordOf(++state.view), effects: [penalty(`${state.view}`)], blocksBehind: state.blocksBehind }),
+      {
+        nowMs: () => state.nowMs,
+        isLedgerBlocked: () => state.isBlocked,
+        onRound: (isSettled) => void Object.assign(state, { isSettled }),
+      },
+    );
+    driver.start();
+    await turnOfLoop();
+    Object.assign(state, { nowMs: 49, blocksBehind: end === "caught up" ? 0 : 1 });
+    submit(numbered(2));
+    await turnOfLoop();
+    t.same([savesWaiting(), state.isSettled], [end === "caught up" ? 1 : 0, false], end);
+    Object.assign(state, end === "deadline" ? { nowMs: 50 } : { isBlocked: true });
+    for (let tries = 0; tries < 100 && savesWaiting() === 0; tries++) await new Promise((resolve) => setTimeout(resolve, 2));
+    await finishSave();
+    t.same(trace, ["step start", "step 2", "save 1+2", "synced", "effect 1", "effect 2"], end);
+    await driver.stop();
+  }
 });
