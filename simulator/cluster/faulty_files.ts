@@ -225,7 +225,8 @@ function writtenBack({ current, durable, dropped }: Inode): Uint8Array {
 /** Content after a power cut: each unsynced sector is the old one, the new one, or (beyond the old end) zeros. */
 function tear(inode: Inode, random: () => number): Uint8Array {
   const [current, durable] = [writtenBack(inode), inode.durable];
-  const length = durable.length + Math.round(random() * (current.length - durable.length));
+  // Half of the draws keep the new length, since the last frame would otherwise almost never be whole.
+  const length = durable.length + Math.round(Math.min(1, 2 * random()) * (current.length - durable.length));
   const torn = new Uint8Array(length);
   torn.set(durable.subarray(0, length));
   for (let offset = 0; offset < length; offset += SECTOR_BYTES) {

@@ -92,13 +92,13 @@ export function decodeFrame(bytes: Uint8Array): Frame | FrameFailure {
 
 /** Whether `bytes` contains a complete, valid frame anywhere, of those that `counts`. That distinguishes a torn tail from damage in the
  *  middle. */
-export function containsFrame(bytes: Uint8Array, counts: (frame: Frame) => boolean = () => true): boolean {
+export function containsFrame(bytes: Uint8Array, counts: (frame: Frame, end: number) => boolean = () => true): boolean {
   for (let offset = bytes.indexOf(MAGIC[0] as number); offset >= 0; offset = bytes.indexOf(MAGIC[0] as number, offset + 1)) {
     const head = frameHead(bytes.subarray(offset, offset + FRAME_HEADER_BYTES));
     if (head === undefined) continue;
     const end = offset + FRAME_HEADER_BYTES + head.payloadLength;
     const frame = end <= bytes.length ? decodeFrame(bytes.subarray(offset, end)) : "damaged";
-    if (frame !== "damaged" && (typeof frame === "string" || counts(frame))) return true;
+    if (frame !== "damaged" && (typeof frame === "string" || counts(frame, end))) return true;
   }
   return false;
 }

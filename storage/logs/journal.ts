@@ -296,7 +296,10 @@ function checkContinuity(finalHeight: Height, { frame, name }: { readonly frame:
 function validateTail(file: ReadableFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
   const name = nameOf(file.path);
   const tornBytes = file.size - scan.end;
-  const provesDamage = (frame: Frame): boolean => scan.sequence < scan.acknowledged || !isUnsyncedSave(frame);
+  // V4: only a later write proves that a frame's sync has ended.
+  const mayBeInSync = (end: number): boolean => end === tornBytes && hasLostSector(file, scan.end);
+  const provesDamage = (frame: Frame, end: number): boolean =>
+    scan.sequence < scan.acknowledged || !(isUnsyncedSave(frame) || mayBeInSync(end));
   if (tornBytes > 0 && containsFrame(file.read(scan.end, tornBytes), provesDamage)) {
     throw corruptError(`${name} is damaged at byte ${scan.end}, with valid records after it.`);
   }
@@ -309,6 +312,17 @@ function validateTail(file: ReadableFile, scan: JournalScan & { readonly acknowl
     );
   }
   throw rolledBackError(`${name} ends with save ${scan.sequence}, but save ${scan.acknowledged} was acknowledged.`);
+}
+
+const SECTOR_BYTES = 512;
+
+/** Appended bytes that never reached the device read as zeros, up to the end of their sector. */
+function hasLostSector(file: ReadableFile, from: number): boolean {
+  for (let end = from - (from % SECTOR_BYTES) + SECTOR_BYTES; end <= file.size; end += SECTOR_BYTES) {
+    const start = Math.max(from, end - SECTOR_BYTES);
+    if (file.read(start, end - start).every((byte) => byte === 0)) return true;
+  }
+  return false;
 }
 
 /** V4: a power cut may keep such a frame and lose the one before it. */

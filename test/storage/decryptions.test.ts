@@ -83,7 +83,7 @@ t.test("V4: a power cut after a save with decryption results, its blocks and our
   t.same(await validate({ disk: disk.crash("powerLost"), label: "after the save" }), { hasCut: true });
 });
 
-t.test("V4: a power cut loses the frame of our shares and keeps the one after it, both are cut off, but never a vote", async (t) => {
+t.test("V4: a power cut loses the frame of our shares and keeps the one after it, both are cut off, but no synced vote", async (t) => {
   const disk = new FaultyDisk();
   const store = await open(disk);
   const name = "/data/journal-00000001.log";
@@ -99,7 +99,30 @@ t.test("V4: a power cut loses the frame of our shares and keeps the one after it
   await store.save(SAVE);
   t.same(await validate({ disk: withHole(), label: "with a hole" }), { hasCut: true });
   await store.save({ ...EMPTY, records: [fixtures.votedRecord(5)] });
+  const flipped = disk
+    .image()
+    .get(name)
+    .map((byte, at) => (at === from ? byte ^ 1 : byte));
+  const damaged = new FaultyDisk(new Map(withHole().image()).set(name, flipped));
+  await t.rejects(open(damaged), { code: "corrupt" }, "a power cut flips no bit");
+  const counted = new FaultyDisk(new Map(withHole().image()).set("/data/counter", disk.image().get("/data/counter")));
+  await t.rejects(open(counted), { code: "corrupt" }, "the counter proves the vote's sync");
+  await store.save({ ...EMPTY, shares: [fixtures.sharesOf(6)] });
   await t.rejects(open(withHole()), { code: "corrupt", message: /with valid records after it/ });
+});
+
+t.test("V4: a power cut during the sync of a vote that follows unsynced frames, the store opens", async (t) => {
+  const disk = new FaultyDisk();
+  let isVoting = false;
+  const onDurableWrite = (_: number, what: string): void => {
+    if (isVoting && what.startsWith("after append journal")) throw new Crash();
+  };
+  const store = await open(disk, { onDurableWrite });
+  for (const save of BEFORE) await store.save(save);
+  await store.save({ ...EMPTY, shares: [{ ...fixtures.sharesOf(5), shares: fixtures.bytesOf("many", 641) }] });
+  isVoting = true;
+  await t.rejects(store.save({ ...EMPTY, records: [fixtures.votedRecord(5)] }));
+  for (let torn = 1; torn <= 32; torn++) await (await open(disk.crash({ torn }))).close();
 });
 
 interface Crashed {
