@@ -46,7 +46,8 @@ function markedError(directory: string): StoreError {
   const message =
     `The data directory ${directory} belongs to a node with a remote signer, and does not know what its key has signed. Nothing was changed. ` +
     "It is the operator's move: name the signer in the configuration, or bring its record back with `sealstone signer export`. " +
-    "If `sealstone signer import` was interrupted, run it again.";
+    "If `sealstone signer import` was interrupted, run it again. " +
+    "If this is a backup from before an export, use a later one, or an empty directory.";
   return new StoreError({ code: "foreign", message });
 }
 

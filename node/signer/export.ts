@@ -63,6 +63,7 @@ export async function exportValidator(given: ExportOptions): Promise<Outcome> {
     if (kept !== undefined && moved !== undefined && keyFile !== nodeKeyFile && bytesEqual(kept, moved)) removeKeyFile(given, keyFile);
     const text =
       `Moved the validator's record to ${config.dataDirectory}, and its keys to ${nodeKeyFile}. They keep the signer's passphrase.\n` +
+      "Take a new backup of the node's data: it refuses those from its time with the signer.\n" +
       `Next: start the node, and delete ${folder} with every copy of it.`;
     return { result: { folder, phase: "retired", keyFile: nodeKeyFile, store: record.state.position.store }, text };
   });

@@ -170,6 +170,7 @@ function outcomeOf({ folder, configFile, counterFile }: ImportOptions, { state }
     `Moved the validator's keys and record to ${folder}, and configured ${configFile} for that signer.`,
     ...(stop === undefined ? [] : [`The record is stopped. Its store id is ${store}. ${HOW_TO_RESUME}`]),
     `Next: move the folder to the signer's host, and keep no copy here. Start \`sealstone signer run\` there${firstStart}, then the node.`,
+    "Take a new backup of the node's data: it refuses those from before the import.",
     "A backup of this host may still hold the keys. Only new keys end that risk.",
   ];
   return { result: { folder, signer, store, isStopped: stop !== undefined }, text: lines.join("\n") };
