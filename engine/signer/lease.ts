@@ -102,7 +102,9 @@ export function beginHandover(
   const { holder } = lease;
   if (holder?.node.index !== node) return "notHolder";
   if (!lease.nodes.some((other) => other !== holder.node && reportOf(lease, other, nowMs) !== undefined)) return "noStandby";
-  const standby = bestNode(lease, { nowMs, except: holder.node });
+  // If the holder reaches no quorum either, a handover loses nothing.
+  const needsQuorum = holder.node.latest?.report.hasQuorum !== false;
+  const standby = bestNode(lease, { nowMs, except: holder.node, needsQuorum });
   const ownHeight = holder.node.latest?.report.finalHeight ?? 0;
   if (standby === undefined || !isInStep(standby.report, ownHeight)) return "standbyBehind";
   lease.handover = { connection, to: standby.node.index, untilMs: nowMs + HANDOVER_MS };
@@ -129,7 +131,10 @@ function workingNodes(lease: Lease, nowMs: number): Candidate[] {
 }
 
 /** The sort is stable, so the first in the configuration wins a tie. */
-function bestNode(lease: Lease, { nowMs, except }: { readonly nowMs: number; readonly except?: LinkedNode }): Candidate | undefined {
-  const others = workingNodes(lease, nowMs).filter(({ node }) => node !== except);
+function bestNode(
+  lease: Lease,
+  { nowMs, except, needsQuorum = false }: { readonly nowMs: number; readonly except?: LinkedNode; readonly needsQuorum?: boolean },
+): Candidate | undefined {
+  const others = workingNodes(lease, nowMs).filter(({ node, report }) => node !== except && (report.hasQuorum || !needsQuorum));
   return others.sort((left, right) => right.report.finalHeight - left.report.finalHeight)[0];
 }

@@ -13,6 +13,8 @@ export interface RemoteSigner {
   /** The id of the signer's record. Undefined until the signer has been reached. */
   readonly store: StoreId | undefined;
   readonly connection: SignerClient["state"];
+  /** RS14: whether the node reaches a quorum, as it has last reported to the signer. */
+  readonly hasQuorum: boolean;
   /** For the network and for modules. Never rejects; undefined if the signer refuses, or the node is not active. */
   sign(request: Extract<SignRequest, { readonly kind: "handshake" | "addresses" | "blob" }>): Promise<Uint8Array | undefined>;
   /** Begins to dial the signer. Call it once, before the first step. */

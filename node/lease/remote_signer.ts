@@ -33,6 +33,7 @@ class LeaseHolder implements RemoteSigner {
   #linksClosed: Promise<void> = Promise.resolve();
   #store: StoreId | undefined;
   #isActive = false;
+  #hasQuorum = false;
 
   constructor(options: Options) {
     this.#options = options;
@@ -40,6 +41,10 @@ class LeaseHolder implements RemoteSigner {
 
   get isActive(): boolean {
     return this.#isActive;
+  }
+
+  get hasQuorum(): boolean {
+    return this.#hasQuorum;
   }
 
   get connection(): SignerClient["state"] {
@@ -62,7 +67,11 @@ class LeaseHolder implements RemoteSigner {
     const client = connect({
       ...access,
       log,
-      report: node.report,
+      report: () => {
+        const report = node.report();
+        this.#hasQuorum = report.hasQuorum;
+        return report;
+      },
       boundary: node.boundary,
       onGranted: (grant) => {
         this.#setGrant(grant);

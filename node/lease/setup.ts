@@ -10,7 +10,7 @@ import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { Machine } from "../machine/machine.ts";
 import { reportLinks } from "../network/linked_validators.ts";
 import type { RenewableNetwork } from "../network/renewable_network.ts";
-import { currentValidators, vouchedHeightOf, weightsOfLinks } from "../network/validator_links.ts";
+import { currentValidators, indexOfLink, vouchedHeightOf, weightsOfLinks } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { Shutdown } from "../shutdown.ts";
 import type { NodeStateSync } from "../state_sync/state_sync.ts";
@@ -89,7 +89,9 @@ function obstacleOf(watch: VoteWatch, { machine, inputs }: NodeParts, { network,
 function nodeReportOf(machine: Machine, { network, stateSync }: NetworkParts, obstacle: VoteObstacle | undefined): NodeReport {
   const { validators, peers } = currentValidators(machine, network.peers);
   // A candidate has connections but no links, and must not lose the lease for that.
-  const linked = new Set(peers.flatMap(({ validator }) => validators[validator ?? -1]?.ed25519PublicKey ?? []));
+  // In a closed network, a standby has only its warm connections.
+  const reached = [...peers.map(({ validator }) => validator), ...network.warm.map((link) => indexOfLink(machine.epochs, link))];
+  const linked = new Set(reached.flatMap((validator) => validators[validator ?? -1]?.ed25519PublicKey ?? []));
   const hasQuorum = hasLinkedQuorum(validators, { ownKey: machine.identity.publicKeys.ed25519PublicKey, linked });
   const hasObstacle = obstacle !== undefined || stateSync.progress.phase === "loading";
   return reportOf({ status: machine.replica.status, vouchedHeight: vouchedHeightOf(validators, peers), hasQuorum, hasObstacle });

@@ -131,7 +131,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   sharedChecks: { isTrusting: "value", checked: "value", attested: "value", attestationCount: "value" },
   signatureTables: { total: "blocking", tableCount: "value" },
   checkCounts: { worker: "value", inline: "value" },
-  remoteSigner: { connection: "value" },
+  remoteSigner: { connection: "value", hasQuorum: "value" },
   stateSync: { progress: "value" },
   network: { closed: "value" },
   replica: "value",

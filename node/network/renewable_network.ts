@@ -3,8 +3,11 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { Network } from "../../p2p/interface.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
 
 export interface RenewableNetwork extends Network {
+  /** SB1: the link numbers of the validators that keep a warm connection with this standby. */
+  readonly warm: readonly ValidatorIndex[];
   /** Resolves when the network listens and dials again. `onClosed` is called earlier, when the old connections are gone.
    *  Calls share a renewal that has not begun yet, since a lease may come and go faster than a network opens. */
   renew(onClosed?: () => void): Promise<void>;
@@ -17,7 +20,7 @@ const OPEN_PAUSE_MS = 200;
 /** `open` gets the addresses of the network that it replaces. `beside` outlives a renewal, and is renumbered and stopped with the network. */
 export async function openRenewable(
   open: (before: readonly string[]) => Promise<Network>,
-  beside?: Pick<Network, "renumber" | "stop">,
+  beside?: Pick<Network, "renumber" | "stop"> & { readonly connected: readonly ValidatorIndex[] },
 ): Promise<RenewableNetwork> {
   let current = await open([]);
   let renewal: Promise<void> = Promise.resolve();
@@ -51,6 +54,9 @@ export async function openRenewable(
     },
     get peers() {
       return current.peers;
+    },
+    get warm() {
+      return beside?.connected ?? [];
     },
     get unreachable() {
       return current.unreachable;

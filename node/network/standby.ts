@@ -7,6 +7,10 @@ import { openWarmHost, type WarmHost } from "../../p2p/standby/warm_host.ts";
 export class StandbyConnections {
   #host: WarmHost | undefined;
 
+  get connected(): WarmHost["connected"] {
+    return this.#host?.connected ?? [];
+  }
+
   /** `self` and `nodeSeed` are those of the node as the validator. A node that is in no validator set needs no connections. */
   async open(options: NetworkOptions): Promise<void> {
     await this.stop();

@@ -15,7 +15,7 @@ import { readNodeKeyFile } from "../signer/node_keys.ts";
 const REFUSALS: Readonly<Record<Exclude<HandoverOutcome, "done">, readonly [FailureCode, string]>> = {
   notHolder: ["usage", "this node does not hold the lease, so nothing was changed; run the command with the active node's configuration"],
   noStandby: ["environment", "no standby is connected to the signer, so nothing was changed; start it, and wait until its /ready says so"],
-  standbyBehind: ["environment", "the standby has not caught up, so nothing was changed; wait until its /ready says so"],
+  standbyBehind: ["environment", "the standby has not caught up or reaches no quorum, so nothing was changed; its /ready says which"],
   timedOut: ["liveness", "the standby did not get the lease in time; `sealstone query status` on either node shows which is active"],
 };
 

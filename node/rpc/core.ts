@@ -157,7 +157,7 @@ export interface NodeCore {
   readonly threads?: BusyTimes | undefined;
   readonly replica: ReplicaStatus;
   /** Undefined with local keys. */
-  readonly remoteSigner?: Pick<RemoteSigner, "connection"> | undefined;
+  readonly remoteSigner?: Pick<RemoteSigner, "connection" | "hasQuorum"> | undefined;
   readonly oldestHeight: Height;
   /** E36: URLs of archive nodes, for clients that ask for a pruned height. */
   readonly archives?: readonly string[] | undefined;

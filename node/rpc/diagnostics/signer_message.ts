@@ -19,7 +19,7 @@ export function signerStatusOf(view: SignerView): Infer<typeof signerStatus> | u
   return { role, node: you, holder: connection.type === "holder" ? you : holder === you ? null : (holder ?? null), why };
 }
 
-/** Why this node can neither sign nor take over. Undefined for the active node, for a standby, and with local keys. */
+/** Why this node can neither sign nor take over. Undefined for the active node, for a standby that can, and with local keys. */
 export function signerMessage({ replica, remoteSigner }: SignerView): string | undefined {
   const connection = remoteSigner?.connection;
   if (connection === undefined) return undefined;
@@ -29,6 +29,8 @@ export function signerMessage({ replica, remoteSigner }: SignerView): string | u
   }
   const { stop } = connection.status;
   if (stop !== undefined) return stopMessage({ stop, resumesAbove: undefined, isResuming: false, lease: "none" });
+  if (connection.type === "standby" && remoteSigner?.hasQuorum === false)
+    return "this standby reaches no quorum of the validators, so it could not take over; check its peers and their firewalls";
   return replica.lease === "waiting"
     ? "this node holds its signer's lease, and signs once it has caught up with the signer's record"
     : undefined;

@@ -102,3 +102,11 @@ t.test("RS14: a handover needs the holder's key and a standby in step, and ends 
   signer.nowMs = 5_000;
   t.match(signer.step({ type: "tick" }).at(-1), { outcome: "timedOut" });
 });
+
+t.test("RS14: a holder that reaches a quorum hands over only to a standby that does", async (t) => {
+  const signer = holding();
+  signer.report(1, { hasQuorum: false });
+  t.match(signer.send({ type: "handover" }, 0, 9), [{ outcome: "standbyBehind" }]);
+  signer.report(0, { hasQuorum: false });
+  t.match(signer.send({ type: "handover" }, 0, 9), [{ type: "releaseAsked" }]);
+});

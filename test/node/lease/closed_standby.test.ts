@@ -88,6 +88,7 @@ t.test(
         [undefined],
         "no validator admits the standby",
       );
+      await until("its warm connections make a quorum (RS14)", async () => (await statusOf(1)).signer.why === null);
 
       supervisor.pause(0);
       await advances(1, "active");

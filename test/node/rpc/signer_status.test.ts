@@ -6,10 +6,10 @@ import { appOf, call, fakeCore } from "./fake_core.ts";
 
 const STATUS = { you: "b", holder: "a", stop: undefined };
 
-async function ask(connection: object, lease: string) {
+async function ask(connection: object, lease: string, hasQuorum = true) {
   const core = fakeCore();
   const genesis = { ...core.genesis, validators: core.genesis.validators.slice(0, 1) };
-  const app = appOf({ genesis, remoteSigner: { connection }, replica: { ...core.replica, lease, waitingFor: "proposal" } });
+  const app = appOf({ genesis, remoteSigner: { connection, hasQuorum }, replica: { ...core.replica, lease, waitingFor: "proposal" } });
   const metrics = (await (await app.request("/metrics")).text()).match(/(?<=^sealstone_signer_\w+ )\d/gm);
   const [status, ready] = [await (await app.request("/v1/status")).json(), await app.request("/ready")];
   return { status, metrics, ready: ready.status, reason: (await ready.json()).reason };
@@ -40,6 +40,12 @@ t.test("RS9: a standby in step and the active node are ready, and a holder that 
   );
   const waiting = await ask({ type: "holder", status: STATUS }, "waiting");
   t.same([waiting.status.signer.role, waiting.ready], ["waiting", 503]);
+});
+
+t.test("RS14: a standby that reaches no quorum is not ready", async (t) => {
+  const { ready, reason, status } = await ask({ type: "standby", status: STATUS }, "none", false);
+  t.equal(ready, 503);
+  for (const text of [reason, status.signer.why]) t.match(text, /reaches no quorum/);
 });
 
 t.test("RS6: a stopped signer makes the standby unready too, with the signer's commands as the way out", async (t) => {
