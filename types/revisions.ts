@@ -236,6 +236,16 @@ export const CHANGES = {
     without:
       "The first block after a long halt of the chain releases profit, runs announcements and ends pauses before anybody can object.",
   },
+  announcementsWaitForPrices: {
+    revision: 3,
+    modules: ["margin"],
+    without: "An announcement that is due in an outage settles a contract at the old price, or changes its terms before traders can leave.",
+  },
+  urgentFreezes: {
+    revision: 3,
+    modules: ["oracles", "margin"],
+    without: "The guardian's freeze of profit, hold of a feed and lower cap of a contract have no priority, so a flood can delay them.",
+  },
   netBankruptcy: {
     revision: 3,
     modules: ["margin"],

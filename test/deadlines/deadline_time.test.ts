@@ -8,6 +8,7 @@ import { rowsOf } from "../../simulator/modules/reading.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue } from "../../types/venue/venue.ts";
+import { priorityClaimsOf } from "../support/priority_claims.ts";
 import { pass } from "./circumstances.ts";
 
 const HOUR_MS = 3_600_000;
@@ -65,10 +66,33 @@ t.test("X160, X500: profit that came due in a halt can be withdrawn a minute aft
   chain.trade("bob", "alice", 1_000);
   const withdraw = () => chain.send("alice", op("withdraw", { asset: USD, grains: 1_049 * DOLLAR }));
   chain.run([], 9 * HOUR_MS);
+  const releaseMs = chain.timeMs - (chain.timeMs % 1_000) + 60_000;
   pass(chain, 59);
+  const grains = chain.health("alice").equity - 1_000 * DOLLAR;
+  t.same(chain.query("withdrawals", { owner: idOf("alice"), subaccount: 0 }).releases, [{ grains, atMs: releaseMs }]);
   t.not(withdraw(), "ok");
   pass(chain, 1);
   t.equal(withdraw(), "ok");
+});
+
+t.test("X161, X500: a freeze whose end fell into a halt is shown until the end of the minute", async (t) => {
+  const chain = new MarginFixture();
+  chain.must(["guardian", op("freezeProfits", { seconds: 600 })]);
+  chain.run([], HOUR_MS - (chain.timeMs % 1_000));
+  t.equal(chain.query("profitTerms", {}).frozenUntilMs, chain.timeMs + 60_000);
+});
+
+t.test("X64: from revision 3 on, the guardian's freeze, hold and lower cap have priority if they protect anything", async (t) => {
+  const hold = (feed, seconds) => slotsOf(oracles, "holdFeed", { feed, seconds });
+  const freeze = (seconds) => op("freezeProfits", { seconds });
+  const cap = (market, capUnits) => op("lowerCap", { market, capUnits });
+  const useful = [freeze(60), hold(1, 60), cap(BTC, 1), cap(2 ** 31, 60)];
+  const useless = [freeze(0), freeze(2 ** 30), hold(1, 0), hold(9, 60), hold(1, 2 ** 30), cap(9, 1), cap(BTC, 2 ** 31)];
+  for (const revision of [2, LATEST_REVISION]) {
+    const { ledger } = new MarginFixture({ revision });
+    const count = (name, all) => all.filter((slots) => priorityClaimsOf(ledger, idOf(name), slots) !== undefined).length;
+    t.same([count("guardian", useful), count("guardian", useless), count("alice", useful)], [revision === 2 ? 0 : useful.length, 0, 0]);
+  }
 });
 
 t.test("X42, X160: after a long halt nobody can gain what the delayed checkpoints would release at once", async (t) => {

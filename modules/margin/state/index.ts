@@ -5,6 +5,7 @@ import { margin } from "../api.ts";
 import { MigratingTables } from "../earlier/migration.ts";
 import { Version1Tables } from "../earlier/version_1.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
+import { mustWait } from "./announcements.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
@@ -41,6 +42,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
   return implement(margin, (context: MarginContext) => {
     const store = storeOf(context, limits);
     const migration = store.sideTables instanceof MigratingTables ? store.sideTables : undefined;
+    context.venue.addWaitCondition((announced) => mustWait(context, announced));
     return {
       funds: fundsOf(context),
       operations: createOperations(store),

@@ -1,13 +1,13 @@
 /** The handlers of the operations: who may send each, and which of them have priority (FE7). */
 
-import { decoded, type Handlers, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import { decoded, type Handlers, type Priority, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { margin } from "../api.ts";
 import { runTranslated } from "../earlier/operations.ts";
-import type { Call } from "../earlier/wire.ts";
-import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
+import { type Call, meaningOf } from "../earlier/wire.ts";
+import { PROFIT_WAIT_SECONDS, WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
 import type { MarginError, Outcome } from "./context.ts";
@@ -115,7 +115,10 @@ export function createPriorityReader(store: Store): NonNullable<MarginHandlers["
     store.sync();
     return margin.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<K>;
   };
+  const ofGuardian = (name: "freezeProfits" | "lowerCap") => (words: Uint32Array, at: number) =>
+    store.context.venue.isGuardian() ? guardianPriorityOf(store, meaningOf({ name, input: inputOf(name, words, at) } as Call)) : undefined;
   return {
+    ...(store.context.changes.urgentFreezes && { freezeProfits: ofGuardian("freezeProfits"), lowerCap: ofGuardian("lowerCap") }),
     takeOver(words, at) {
       const input = inputOf("takeOver", words, at);
       const takeover = takeoverOf(store, takerOf(store, input), input);
@@ -130,6 +133,13 @@ export function createPriorityReader(store: Store): NonNullable<MarginHandlers["
       return typeof triggers === "string" ? undefined : { key: `trigger ${triggers[0]?.sequence}`, rank: triggers.length - 1 };
     },
   };
+}
+
+/** X64: a flood must not keep the guardian from lowering risk. Ending a freeze has no deadline. */
+function guardianPriorityOf(store: Store, { name, input }: Call): Priority | undefined {
+  if (name === "freezeProfits" && input.seconds > 0 && input.seconds <= PROFIT_WAIT_SECONDS.max) return { key: "freeze" };
+  if (name === "lowerCap" && input.capUnits < (store.contract(input.market)?.listing.capUnits ?? 0)) return { key: `cap ${input.market}` };
+  return undefined;
 }
 
 /** Runs the step unless what it works on is an error. A step that returns nothing has succeeded. */

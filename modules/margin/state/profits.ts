@@ -54,8 +54,7 @@ export const checkLoss = (store: Store, account: Account): void => checkLossAt(s
  *  the marks move. */
 export function runCheckpoints(store: Store, seconds: { readonly last: number; readonly second: number }): void {
   if (!store.context.changes.profitWaits) return;
-  const dueAt = (second: number): number => Math.floor(store.context.markets.deadlineTimeMs(1_000 * second) / 1_000);
-  const [last, second] = [dueAt(seconds.last), dueAt(seconds.second)];
+  const [last, second] = [deadlineSecondOf(store, seconds.last), deadlineSecondOf(store, seconds.second)];
   const { accounts } = store;
   const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
   const checkSeconds = waitSeconds / LOSS_CHECKS_PER_WAIT;
@@ -76,15 +75,19 @@ export function releasesOf(store: Store, account: Account): { grains: number; at
   const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
   const group = Math.floor(account.slot / CHECKPOINT_SLOTS);
   const checkpointFrom = (second: number): number => 1_000 * (second + ((group + waitSeconds - (second % waitSeconds)) % waitSeconds));
-  const nextMs = checkpointFrom(store.clock().second + 1);
+  // X500: of the checkpoints that a halt has delayed, the last two run when deadline time resumes.
+  const resumesAtMs = store.context.markets.resumesAtMs();
+  const nextMs = checkpointFrom(Math.max(deadlineSecondOf(store, store.clock().second), resumesAtMs / 1_000 - 2 * waitSeconds) + 1);
   const profit = Math.max(0, ownEquityOf(account, equityOf(account)) - account.paidIn);
   const first = nextMs < frozenUntilMs ? 0 : Math.min(profit, account.pendingProfit);
   const restMs = Math.max(nextMs + 1_000 * waitSeconds, checkpointFrom(Math.ceil(frozenUntilMs / 1_000)));
   return [
-    { grains: first, atMs: nextMs },
-    { grains: profit - first, atMs: restMs },
+    { grains: first, atMs: Math.max(nextMs, resumesAtMs) },
+    { grains: profit - first, atMs: Math.max(restMs, resumesAtMs) },
   ].filter(({ grains }) => grains > 0);
 }
+
+const deadlineSecondOf = ({ context }: Store, second: number): number => Math.floor(context.markets.deadlineTimeMs(1_000 * second) / 1_000);
 
 function checkpoint(store: Store, account: Account, isFrozen: boolean): void {
   // X161: a wrong index of collateral must not raise what a loan can take out.

@@ -97,10 +97,10 @@ export function createQueries(store: Store): Queries {
 }
 
 function profitTermsView(store: Store): Output<"profitTerms"> {
-  const { changes, block } = store.context;
+  const { changes, markets } = store.context;
   if (!changes.profitWaits) return { waitSeconds: 0, frozenUntilMs: 0 };
   const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
-  return { waitSeconds, frozenUntilMs: frozenUntilMs > block.timeMs ? frozenUntilMs : 0 };
+  return { waitSeconds, frozenUntilMs: frozenUntilMs > markets.deadlineTimeMs() ? Math.max(frozenUntilMs, markets.resumesAtMs()) : 0 };
 }
 
 function segregationView(store: Store): Output<"segregation"> {

@@ -23,6 +23,7 @@ export {
   SHARE_UNITS_MIN,
 } from "../limits.ts";
 export { findWithdrawalError, hasUnknownMark, openAccount, ownSlotOf, takeOut, withdraw, withdrawalReserveOf } from "./accounts.ts";
+export { isInterrupted } from "./announcements.ts";
 export { closableOf } from "./begin_block.ts";
 export { addCash, addPaidIn, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";

@@ -21,6 +21,8 @@ export function startGrace(state: MarketsState, timeMs: number): void {
   }
 }
 
+export const graceUntilMsOf = ({ meta }: MarketsState): number => readInteger(meta.words, MARKETS_META.graceUntilMs);
+
 /** X500: the time with which a deadline is compared at this block time. It never falls. */
 export function deadlineTimeAt({ meta: { words } }: MarketsState, timeMs: number): number {
   return timeMs < readInteger(words, MARKETS_META.graceUntilMs) ? Math.min(timeMs, readInteger(words, MARKETS_META.haltedMs)) : timeMs;

@@ -17,7 +17,7 @@ import { interruptExposure } from "./exposure.ts";
 import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGoverning } from "./governing.ts";
-import { deadlineTimeAt } from "./grace.ts";
+import { deadlineTimeAt, graceUntilMsOf } from "./grace.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
@@ -41,6 +41,7 @@ export class ModuleService implements MarketsService {
   readonly shards: ShardsService;
   readonly marginTerms: MarketsService["marginTerms"];
   readonly deadlineTimeMs = (timeMs = this.#parts.declared.block.timeMs): number => deadlineTimeAt(this.#state, timeMs);
+  readonly resumesAtMs = (): number => graceUntilMsOf(this.#state);
   readonly #id: number;
   readonly #parts: ServiceParts;
   readonly #state: MarketsState;

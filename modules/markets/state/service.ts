@@ -381,6 +381,8 @@ export interface MarketsService {
   countOutflow(subaccount: number, asset: number, grains: number, options?: { readonly isForced: boolean }): void;
   /** X500: the deadline time at a block time, by default the present one. It stands still for a minute after a halt of the chain. */
   readonly deadlineTimeMs: (timeMs?: number) => number;
+  /** X500: the block time at which deadline time resumes, or has resumed, after the last halt. 0 without one. */
+  readonly resumesAtMs: () => number;
   /** X120: the deadline time until which a subaccount is paused. */
   pausedTillMsOf(subaccount: number): number;
   /** Only for the module that offers the `fillListener`. */

@@ -5,7 +5,7 @@ import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
 import { PARAMETER_SECONDS_MAX } from "../wire/series.ts";
 import type { Input, OptionsContext, Outcome, Parts } from "./context.ts";
-import { list, settleExpiry } from "./listing.ts";
+import { list, mustWait, settleExpiry } from "./listing.ts";
 import { createQueries } from "./queries.ts";
 import { priorityOfReport, report } from "./reports.ts";
 import { createRules } from "./rules.ts";
@@ -22,6 +22,7 @@ export function optionsWithLimits(limits: OptionsLimits): ModuleState {
   return implement(options, (context: OptionsContext) => {
     const { store } = context.margin;
     const parts: Parts = { context, store, limits };
+    context.venue.addWaitCondition((announced) => mustWait(parts, announced));
     const handle = <K extends keyof typeof options.operations>(name: K, handler: (parts: Parts, input: Input<K>) => Outcome) =>
       decoded(context, name, (input) => {
         store.sync();

@@ -1,7 +1,8 @@
 /** X93: the venue lists series, and settles an expiry early. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
+import type { Announced } from "../../../types/venue/announcement.ts";
+import { type Contract, isInterrupted, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
 import { DAY_MS } from "../limits.ts";
 import {
   CEILING_MARKS,
@@ -76,6 +77,13 @@ export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): 
   for (const { market } of series) parts.store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
   settleEarly(parts, { key, record, series });
   return "ok";
+}
+
+/** X501: an announced settlement waits for its perpetual, whose index the forward follows. */
+export function mustWait({ context: { api }, store }: Parts, { module, operation, payload }: Announced): boolean {
+  const layout = api.operations.settleExpiry;
+  const expiry = module === api.id && operation === layout.number ? layout.decode(payload, 0) : undefined;
+  return expiry !== undefined && isInterrupted(store.context, expiry.perpetual);
 }
 
 /** X443: the ceiling of the expiry that is being listed, which is 0 under portfolio margin. `named` is the one that the operation gives. */

@@ -59,7 +59,7 @@ export const model = implement(oracles, (context: Context) => {
       for (const feed of feeds()) advance(context, feed, second);
     },
     // FE6: execution depends only on which operations can have priority.
-    urgent: { report: () => undefined },
+    urgent: { report: () => undefined, ...(context.changes.urgentFreezes && { holdFeed: () => undefined }) },
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       setFeed: decoded(context, "setFeed", (change) => setFeed(context, change, { isApproved: venue.isApproved() })),

@@ -1,6 +1,6 @@
 /** The tables of the oracles: sets feeds (X88), stores reports (X48), and computes the indices of a second (X49). */
 
-import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { ModuleContext, Priority, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { VenueService } from "../../venue/state/service.ts";
@@ -10,6 +10,7 @@ import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { type Index, isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
+type Hold = ValuesOf<typeof oracles.operations.holdFeed>;
 type Context = ModuleContext<typeof oracles>;
 type ContextWithVenue = Context & { readonly venue: VenueService };
 export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
@@ -96,9 +97,9 @@ export function computeIndex(context: ContextWithVenue, feed: number): void {
 }
 
 /** X282: until the hold ends, no far jump is confirmed and the reference stays. */
-export function holdFeed({ tables, block, changes, emit }: Context, { feed, seconds }: ValuesOf<typeof oracles.operations.holdFeed>) {
+export function holdFeed({ tables, block, changes, emit }: Context, { feed, seconds }: Hold) {
   if (!changes.farJumpsWait) return "revisionTooLow";
-  if (!tables.indices.has({ feed }) || seconds > limits.HOLD_SECONDS_MAX) return "badHold";
+  if (!isHoldValid(tables, { feed, seconds })) return "badHold";
   const untilMs = block.timeMs + 1_000 * seconds;
   for (const key of numbersOf(tables, feed).map((each) => ({ feed: each })))
     tables.farJumps.put(key, {
@@ -108,6 +109,13 @@ export function holdFeed({ tables, block, changes, emit }: Context, { feed, seco
   emit.feedHeld({ feed, untilMs });
   return "ok";
 }
+
+/** X64: a flood must not keep the guardian from holding a feed. Ending a hold has no deadline. */
+export const priorityOfHold = ({ tables, venue }: ContextWithVenue, hold: Hold): Priority | undefined =>
+  venue.isGuardian() && hold.seconds > 0 && isHoldValid(tables, hold) ? { key: `hold ${hold.feed}` } : undefined;
+
+const isHoldValid = ({ indices }: Context["tables"], { feed, seconds }: Hold): boolean =>
+  indices.has({ feed }) && seconds <= limits.HOLD_SECONDS_MAX;
 
 /** X281: returns the proposed index, unless that has to wait. */
 function delayFarJump(

@@ -1,13 +1,13 @@
 /** The handlers of the oracles. X48 reports. X49 the indices change only before the first block of a second. X88 only the venue or a
  *  plan sets a feed. */
 
-import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedPriority, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
 import { decodePrices, FEEDS_MAX, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import { setDecimals } from "./decimals.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
-import { computeIndex, findChangeError, holdFeed, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
+import { computeIndex, findChangeError, holdFeed, newPricesOf, priorityOfHold, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
 import { isInUse, isRemoved, removeFeed } from "./removal.ts";
 import type { FeedUser, OracleService } from "./service.ts";
@@ -59,6 +59,7 @@ export const state = implement(oracles, (context: Context) => {
       holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     urgent: {
+      ...(context.changes.urgentFreezes && { holdFeed: decodedPriority(context, "holdFeed", (hold) => priorityOfHold(context, hold)) }),
       // The last block may be long ago, so a time after it is no reason to refuse.
       report: (words, at) => {
         const input = oracles.operations.report.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);

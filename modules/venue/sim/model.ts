@@ -1,4 +1,4 @@
-/** A second implementation of X64 and X86, written from SPEC.md. It reads all announcements for each step, and keeps sets of keys. */
+/** A second implementation of X64, X86 and X501, written from SPEC.md. It reads all announcements for each step, and keeps sets of keys. */
 
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -76,6 +76,7 @@ const handlers = implement(venue, (context: Context) => {
   const helpers = helpersOf(context);
   const { all, signers, end, find, isGuardian, isApproved, isHalted, replace, run } = helpers;
   const { sender, block, parameters, tables, markets } = context;
+  const conditions: ((announced: Announced) => boolean)[] = [];
   return {
     work: { operation: 2 ** 20, beginBlock: 2 ** 24 },
     service: {
@@ -84,6 +85,7 @@ const handlers = implement(venue, (context: Context) => {
       isGuardian,
       deadlineTimeMs: () => markets.deadlineTimeMs(),
       successorOf: (account: AccountId) => (tables.formerFeeAccounts.get({ account }) === undefined ? account : markets.parameters.venue),
+      addWaitCondition: (condition: (typeof conditions)[number]) => conditions.push(condition),
       overtake(wouldUndo: (announced: Announced) => boolean): void {
         for (const entry of all().filter(wouldUndo)) end(entry, "overtaken");
       },
@@ -102,13 +104,16 @@ const handlers = implement(venue, (context: Context) => {
       replace(parameters);
     },
     beginBlock() {
-      let count = 0;
+      let [count, waiting] = [0, 0];
       for (const entry of all()) {
         if (entry.dueMs > markets.deadlineTimeMs() || find(entry.announcement) === undefined) continue;
         const market = marketOf(entry);
         const halt = tables.halts.get({ market });
+        const isRecent = [entry.dueMs, markets.resumesAtMs()].some((ms) => block.timeMs - ms < Math.min(parameters.delayMs, 3_600_000));
+        const mayWait = context.changes.announcementsWaitForPrices && isRecent && count < 16;
         if (!entry.isApproved) end(entry, "expired");
         else if (isHalted(market) && (halt === undefined || entry.announcement < halt.since)) end(entry, "overtaken");
+        else if (mayWait && (waiting > 0 || conditions.some((holds) => holds(entry)))) waiting++;
         else if (++count <= 16) run(entry);
       }
     },

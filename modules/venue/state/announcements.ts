@@ -6,12 +6,17 @@ import { type Announced, isVenueSlot } from "../../../types/venue/announcement.t
 import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX, KEY_ANNOUNCEMENTS_MAX, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { venue } from "../api.ts";
+import type { WaitCondition } from "./service.ts";
 
 type Context = ModuleContext<typeof venue> & { readonly markets: MarketsService };
 type Announcement = ValuesOf<typeof venue.tables.announcements.value>;
 type DropReason = ValuesOf<typeof venue.events.dropped>["why"];
 
+/** X501: a far jump, a grace period and its auctions take eight minutes. The rest is for reporters that return late. */
+const WAIT_MS_MAX = 3_600_000;
+
 export class Announcements {
+  readonly waitConditions: WaitCondition[] = [];
   readonly #context: Context;
   readonly #table: Context["tables"]["announcements"];
 
@@ -85,6 +90,7 @@ export class Announcements {
     const timeMs = this.#context.markets.deadlineTimeMs();
     const dueWord = this.#context.api.tables.announcements.value.offsets.dueMs / 4;
     let left = BLOCK_ENACTMENTS_MAX;
+    let isBlocked = false;
     for (const announcement of this.#numbersWhere(
       (slot) => table.word(slot, dueWord) + 2 ** 32 * table.word(slot, dueWord + 1) <= timeMs,
     )) {
@@ -93,8 +99,17 @@ export class Announcements {
       if (found === undefined) continue;
       if (!found.isApproved) this.drop(announcement, "expired");
       else if (this.#undoesHalt(announcement, found)) this.drop(announcement, "overtaken");
+      // X501: those behind a waiting announcement may rely on it, so they wait too.
+      else if (left > 0 && this.#mayWait(found) && (isBlocked || this.waitConditions.some((mustWait) => mustWait(found)))) isBlocked = true;
       else if (left-- > 0) this.enact(announcement, found);
     }
+  }
+
+  /** X501: the wait is bounded, since a price may never return. A halt of the chain does not use it up. */
+  #mayWait({ dueMs }: Announcement): boolean {
+    const { changes, block, markets, parameters } = this.#context;
+    const waitMs = Math.min(WAIT_MS_MAX, parameters.delayMs);
+    return changes.announcementsWaitForPrices && block.timeMs < Math.max(dueMs, markets.resumesAtMs()) + waitMs;
   }
 
   /** The markets halt by themselves too (X47), so this is found out when the announcement is due. */

@@ -26,6 +26,7 @@ const handlers = implement(venue, (context: Context) => {
     isGuardian: () => signers.isGuardian(sender.id),
     deadlineTimeMs: () => markets.deadlineTimeMs(),
     successorOf: (account) => (tables.formerFeeAccounts.has({ account }) ? markets.parameters.venue : account),
+    addWaitCondition: (mustWait) => void announcements.waitConditions.push(mustWait),
     overtake(wouldUndo) {
       for (const found of announcements.all()) if (wouldUndo(found)) announcements.drop(found.announcement, "overtaken");
     },
