@@ -78,8 +78,7 @@ export class ModuleService implements MarketsService {
     const slot = assets.find(Uint32Array.of(asset));
     if (slot === 0) return undefined;
     const unit = assets.getInteger(slot, MARKET_ASSET.unit);
-    const held = assets.getInteger(slot, MARKET_ASSET.held);
-    return { asset, grainDigits: assets.get(slot, MARKET_ASSET.grainDigits), unit, held };
+    return { asset, grainDigits: assets.get(slot, MARKET_ASSET.grainDigits), unit, held: assets.getInteger(slot, MARKET_ASSET.held) };
   }
 
   market(market: number): Market | undefined {
