@@ -5,6 +5,7 @@
  *  fails when the operations are not synced before the journal frame, when the frame does not name them, and when a restart keeps
  *  operations above the final head. */
 
+import { Buffer } from "node:buffer";
 import t from "tap";
 import type { Durable, OperationEntry } from "../../engine/replica/interface.ts";
 import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
@@ -120,9 +121,15 @@ t.test("V4: a power cut during the sync of a vote that follows unsynced frames, 
   const store = await open(disk, { onDurableWrite });
   for (const save of BEFORE) await store.save(save);
   await store.save({ ...EMPTY, shares: [{ ...fixtures.sharesOf(5), shares: fixtures.bytesOf("many", 641) }] });
+  const journalOf = (each: FaultyDisk) => each.image().get("/data/journal-00000001.log");
+  const voteAt = journalOf(disk).length;
   isVoting = true;
   await t.rejects(store.save({ ...EMPTY, records: [fixtures.votedRecord(5)] }));
-  for (let torn = 1; torn <= 32; torn++) await (await open(disk.crash({ torn }))).close();
+  const written = Buffer.from(journalOf(disk));
+  const hasVoteAfterHole = (bytes: Uint8Array) => !written.equals(bytes) && written.subarray(voteAt).equals(bytes.subarray(voteAt));
+  const cuts = Array.from({ length: 256 }, (_, torn) => disk.crash({ torn })).filter((cut) => hasVoteAfterHole(journalOf(cut)));
+  t.ok(cuts.length > 0, `${cuts.length} cuts keep the vote and lose an earlier sector`);
+  for (const cut of cuts) await (await open(cut)).close();
 });
 
 interface Crashed {
