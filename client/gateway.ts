@@ -143,6 +143,7 @@ export function createGateway(options: GatewayOptions): Gateway {
       successesEnough: sent.body === undefined ? nodes.length : wanted,
       successesMin: sent.body === undefined ? 1 : oneHonest,
       successesMinIfLimited: sent.body === undefined ? 1 : wanted,
+      isSubmission: sent.body !== undefined && url.pathname !== "/v1/gas",
       signal: sent.signal,
     });
     return Array.isArray(found) ? answerOf(502, noProvenAnswer(found)) : passOn(found);

@@ -52,6 +52,8 @@ export interface Search {
   readonly successesMin: number;
   /** The minimum that applies while a node rate-limits the gateway, which any caller can provoke. */
   readonly successesMinIfLimited: number;
+  /** The request has an effect, also at a node whose response is lost. */
+  readonly isSubmission?: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -89,7 +91,7 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     for (const { source, attempt } of tried) if (attempt.type === "refused") source.pausedUntilMs = nowMs() + PAUSE_MS;
   }
 
-  return async ({ ask, successesEnough, successesMin, successesMinIfLimited, signal }) => {
+  return async ({ ask, successesEnough, successesMin, successesMinIfLimited, isSubmission, signal }) => {
     const tried: Tried[] = [];
     const successes: Claimed[] = [];
     let needed = successesMin;
@@ -119,7 +121,8 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     }
     const attempts = tried.map(({ attempt }) => attempt);
     const failures = tried.map(({ source, attempt }) => ({ node: source.node, reason: reasonOf(attempt) }));
-    return choose(attempts, needed) ?? failures.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node));
+    const isInDoubt = isSubmission === true && attempts.some(({ type }) => type === "unproven" || type === "failed");
+    return choose(attempts, needed, { isInDoubt }) ?? failures.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node));
   };
 }
 
@@ -134,13 +137,19 @@ function isAboutRequest({ httpStatus, json }: NodeResponse): boolean {
 }
 
 /** A success claims no more than `successesMin` nodes confirm. A refusal makes the caller give up, so it needs half of the nodes, and
- *  more than report being busy. */
-function choose(attempts: readonly Attempt[], successesMin: number): NodeResponse | undefined {
+ *  more than report being busy. If a node may have accepted the submission, its status is 502, which no client takes as final. It keeps
+ *  its code, from which a client learns of an expiry (CL17). */
+function choose(
+  attempts: readonly Attempt[],
+  successesMin: number,
+  { isInDoubt }: { readonly isInDoubt: boolean },
+): NodeResponse | undefined {
   const success = mostCommon(attempts, "unproven", successesMin)[0];
   if (success !== undefined) return success;
   const busy = attempts.flatMap((attempt) => (attempt.type === "busy" ? [attempt.response] : []));
   const refusals = attempts.filter(({ type }) => type === "refused").length;
-  if (refusals > busy.length && 2 * refusals >= attempts.length) return mostCommon(attempts, "refused")[0];
+  const [refusal] = refusals > busy.length && 2 * refusals >= attempts.length ? mostCommon(attempts, "refused") : [];
+  if (refusal !== undefined) return isInDoubt ? { ...refusal, httpStatus: 502 } : refusal;
   // The node that is ready first decides how long the caller waits.
   return busy.toSorted((left, right) => (left.retryAfterMs ?? 0) - (right.retryAfterMs ?? 0))[0];
 }

@@ -143,7 +143,7 @@ t.test("CL11: a refusal is passed on only where enough nodes give one", async (t
   const [liar, honest] = [always(404, "notFound"), always(422, "expired")];
   for (const [nodes, expected] of [
     [[liar, honest, honest], { http: 422, error: { code: "expired" } }],
-    [[honest, DOWN], { http: 422 }],
+    [[honest, DOWN], { http: 502, error: { code: "expired" } }],
     [[liar, BUSY], { http: 503 }],
     [[liar, DOWN, DOWN], { http: 502, error: { canRetry: true, nodes: [{ reason: "HTTP 404" }] } }],
   ] as const)
@@ -245,7 +245,7 @@ t.test("CL11: whatever a caller provokes of the honest nodes, one node alone doe
   const accepting = saying({ status: "accepted" });
   t.match(await gatewayOf([accepting, DOWN, DOWN, DOWN]).ask("transactions", POST), reasons("unconfirmed", "down", "down", "down"));
   const expired = always(422, "expired");
-  t.match(await gatewayOf([accepting, expired, expired, expired]).ask("transactions", POST), { http: 422 });
+  t.match(await gatewayOf([accepting, expired, expired, expired]).ask("transactions", POST), { http: 502, error: { code: "expired" } });
   t.match(await gatewayOf([accepting, DOWN]).ask("transactions", POST), { status: "accepted" }, "one of two nodes may be down");
 });
 
@@ -280,4 +280,16 @@ t.test("CL11, SP8: two nodes that are too busy for a part of a batch keep no oth
 t.test("CL11: the nodes take turns at waiting for a transaction", async (t) => {
   const { ask } = gatewayOf(Array.from({ length: 3 }, () => saying({ status: "unknown" })));
   for (const order of ["012", "120", "201"]) t.equal((await ask(`${TRANSACTION}?waitMs=500`)).nodesAsked, order);
+});
+
+t.test("CL11, CL17: in no mix of four nodes is a refusal final while one of them may have the transaction", async (t) => {
+  const kinds = [saying({ status: "accepted" }), limiting(504, "1"), limiting(404, "1"), always(422, "unknownAccount")];
+  const wrong: string[] = [];
+  for (let number = 0; number < 4 ** 4; number++) {
+    const mix = number.toString(4).padStart(4, "0");
+    const { http } = await gatewayOf([...mix].map((kind) => kinds[kind])).ask("transactions", POST);
+    if ((http >= 400 && http < 500) === /[01]/.test(mix)) wrong.push(mix);
+  }
+  t.same(wrong, []);
+  t.match(await gatewayOf([kinds[3], DOWN]).ask("gas", POST), { http: 422 });
 });
