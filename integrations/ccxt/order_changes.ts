@@ -13,6 +13,7 @@ import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
+import { isLostByReversal, lotsAgainst, REVERSAL_ADVICE } from "../orders/reversals.ts";
 import { groupsOf, isEntry } from "../orders/secrecy.ts";
 import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
 import { findMovedTrigger, requireOpen } from "./cancels.ts";
@@ -115,9 +116,21 @@ export async function createOrders(connection: Connection, orders: readonly List
   const waitForEarlier = () => (!requests.some(isEntry) ? endedWithTurn(entries) : entries.isEmpty ? undefined : entries.ended());
   const earlier = requests.some(({ trigger }) => trigger !== undefined) ? waitForEarlier() : undefined;
   const preparing = Promise.all(listed.map((each, at) => prepareListed(connection, each, requests[at] as OrderRequest)));
-  const placing = preparing.then((all) => placeAll(connection, all, earlier));
+  const placing = preparing.then(async (all) => {
+    await refuseReversal(connection, all);
+    return placeAll(connection, all, earlier);
+  });
   const found = await (requests.some(isEntry) ? entries.add(placing) : placing);
   return Promise.all(found.map((each) => orderOf(connection, each)));
+}
+
+/** OM18. The read does not show the market (CL47). */
+async function refuseReversal({ margin }: Connection, all: readonly Prepared[]): Promise<void> {
+  const batch = all.map((each) => ({ ...each, subaccount: each.account.number }));
+  const exits = batch.filter((each) => lotsAgainst(each, batch) > 0);
+  const healths = await Promise.all(exits.map(({ account: { owner }, subaccount }) => margin.healthForOrder({ owner, subaccount })));
+  if (exits.some((each, at) => isLostByReversal(each, batch, healths[at]?.positions)))
+    throw new Refusal("InvalidOrder", `cannot place these orders together. ${REVERSAL_ADVICE}`);
 }
 
 /** OM16, OM17: the takers share ciphertexts, and a trigger travels with those of its market or waits for all. `earlier` resolves when the

@@ -1,8 +1,10 @@
 /** The actions that place, change and cancel orders. Each gives one status for each entry, after the block's matching (HG8). */
 
 import { ClientError } from "../../client/modules/errors.ts";
+import { hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
 import { HISTORY_GAP, isLive, type Order, type Refusal, termsOf } from "../orders/order.ts";
 import type { Submitted } from "../orders/orders.ts";
+import { isLostByReversal, REVERSAL_ADVICE } from "../orders/reversals.ts";
 import { cancelOperationOf, type Rules, type Terms } from "../orders/terms.ts";
 import type { ActionOf, WireOrder } from "./actions.ts";
 import { AGES_MS, type Context, orLate, subaccountOf } from "./context.ts";
@@ -25,7 +27,7 @@ export interface Run extends Context {
 
 /** What the checks of an action's orders have read. `margin` is undefined if none of them needs it. */
 interface Checks {
-  readonly rules: Pick<Rules, "restingTriggers">;
+  readonly rules: Pick<Rules, "restingTriggers" | "marginVersion">;
   readonly margin: MarginState | undefined;
 }
 
@@ -39,7 +41,10 @@ export async function place(run: Run, { orders: wires, grouping }: ActionOf<"ord
   const { listing, manager } = run;
   const entries = wires.map((wire) => ({ wire, market: listing.tradedAs(wire.a) }));
   const checks = await checksInTime(run, wires);
-  if (grouping === "normalTpsl" && wires.length > 1) return placeBracket(run, wires, checks);
+  const isBracket = grouping === "normalTpsl" && wires.length > 1;
+  if (losesTrigger(run, wires, { ...checks, isBracket }))
+    return entries.map(({ market }) => ({ error: withAsset(market, REVERSAL_ADVICE) }));
+  if (isBracket) return placeBracket(run, wires, checks);
   /** By market, the results of the action's orders so far that may open a position at once. */
   const opening = new Map<number, Promise<unknown>>();
   return Promise.all(
@@ -56,6 +61,20 @@ export async function place(run: Run, { orders: wires, grouping }: ActionOf<"ord
       return status;
     }),
   );
+}
+
+/** OM18. An order that is repeated must get its own error (HG7). */
+function losesTrigger(run: Run, wires: readonly WireOrder[], { rules, margin, isBracket }: Checks & { isBracket: boolean }): boolean {
+  if (margin === undefined) return false;
+  const batch = wires.flatMap((wire) => {
+    const market = run.listing.tradedAs(wire.a);
+    const terms = termsOfWire(market, wire, { subaccount: subaccountOf(run, market), rules });
+    return typeof terms === "string" ? [] : terms;
+  });
+  // X264: the chain keeps the exits that it links, which are one of each kind.
+  if (isBracket && hasTriggerOptions(rules.marginVersion ?? 1) && batch[1]?.trigger?.kind !== batch[2]?.trigger?.kind) return false;
+  if (!batch.some((each) => isLostByReversal(each, batch, margin.health?.positions))) return false;
+  return !wires.flatMap(({ c }) => (c ? (findOrder(run, c) ?? []) : [])).some(holdsCloid);
 }
 
 async function placeBracket(run: Run, wires: readonly WireOrder[], checks: Checks): Promise<readonly Status[]> {

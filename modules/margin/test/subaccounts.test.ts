@@ -229,3 +229,14 @@ t.test("X460, X461: CCXT trades an isolated contract, and lists all that it has"
   t.equal((await bot.cancelAllOrders()).length, 2);
   t.same(await bot.fetchOpenOrders(), []);
 });
+
+t.test("OM18: CCXT refuses a batch that would reverse a position and lose its stop", { skip: skipWithout("ccxt") }, async (t) => {
+  const { fund, configOf } = await openIsolated(t);
+  await fund();
+  const bot = new (await import("../../../scripts/entries/ccxt.ts")).sealstone(configOf(2));
+  const orderOf = (side, amount, price, params) => ({ symbol: "ETH/USD:USD", type: "limit", side, amount, price, params });
+  const adding = [orderOf("buy", 1, 100), orderOf("sell", 1, 95, { stopLossPrice: 96 })];
+  for (let count = 0; count < 2; count++) t.match(await bot.createOrders(adding), [{ status: "closed" }, { status: "open" }]);
+  await t.rejects(bot.createOrders([orderOf("sell", 3, 100), orderOf("buy", 1, 105, { stopLossPrice: 104 })]), /Reversing a position/);
+  t.equal((await bot.fetchOpenOrders()).length, 2);
+});

@@ -122,3 +122,17 @@ t.test("HG13: the chain decides the cancel of another program's order, which a s
   t.same(await cancel(), ["success"]);
   t.match(await cancel(), [{ error: /^Order was never placed/ }]);
 });
+
+t.test("OM18: an action that reverses a position keeps its stop, or is refused", async (t) => {
+  using gateway = await openGateway(t);
+  const { bot, trader, trade, position } = gateway;
+  await trade("buy", "1", "100");
+  await bot.order(limit(-1, 100, "Ioc"));
+  await trade("sell", "2", "100");
+  const orders = [limit(2, 100, "Ioc"), limit(-1, 95, "", { r: true, t: { trigger: { isMarket: true, triggerPx: "96", tpsl: "sl" } } })];
+  for (const grouping of ["na", "positionTpsl"])
+    t.match(await bot.act({ type: "order", orders, grouping }), [{ error: /^Reversing/ }, { error: /^Reversing/ }]);
+  t.equal(await position(), -1);
+  await bot.act({ type: "order", orders, grouping: "normalTpsl" });
+  t.match(await trader.margin.health(), { positions: [{ side: "long" }], triggers: [{ side: "sell", size: /^1/ }] });
+});
