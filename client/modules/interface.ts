@@ -43,7 +43,8 @@ export interface ResumeOptions extends WaitOptions {
 export interface JoinOptions {
   /** Calls that are made in one turn of the event loop with the same object always share a ciphertext, such as an order and its stop. */
   readonly group?: object | undefined;
-  /** Is called just before the first `onSigned` of any call in the transaction. If it throws, the others are signed without this call. */
+  /** Is called just before the first `onSigned` of any call in the transaction. If it throws or rejects, the others are signed without this
+   *  call, also those of its `group`. */
   readonly check?: (() => void) | undefined;
 }
 

@@ -254,7 +254,8 @@ async function sign(
   }
   if (transaction === undefined) return unanswered({ type: "aborted" });
   if ("type" in transaction) return withAdvice(transaction);
-  join?.check?.();
+  const checking: unknown = join?.check?.();
+  if (checking) await checking;
   await onSigned?.(transaction);
   // OL16: this version holds a call that has left, so no node gets it.
   return withdrawn?.size === withdrawnBefore ? { ok: true, transaction } : sign(draft, options);

@@ -13,7 +13,7 @@ export interface Member extends SealedCall {
   readonly encoded: EncodedOperations;
   readonly options: TransactionOptions;
   /** Ends the call before the others. */
-  readonly early: Pick<PromiseWithResolvers<OperationResult>, "resolve" | "reject">;
+  readonly early: PromiseWithResolvers<OperationResult>;
   /** Gets the unproven result of the whole transaction. */
   onReported(result: OperationResult): void;
   /** It will be in no transaction that is signed from now on. */
@@ -99,12 +99,14 @@ function createSignedHandler(members: readonly Member[], withdrawn: Set<number>)
   function store(member: Member, whole: PreparedTransaction): Promise<boolean> {
     const { options, part, group } = member;
     return leaveOnError(group === undefined ? [member] : held.filter((each) => each.group === group), () =>
-      options.onSigned?.({ ...whole, part }),
+      untilAborted(member, options.onSigned?.({ ...whole, part })),
     );
   }
 
   return async (whole) => {
-    if (!isHandedOut) for (const member of held) void leaveOnError([member], () => member.options.join?.check?.());
+    const checking = isHandedOut ? [] : held.flatMap(check);
+    // Nothing may come between a synchronous check and `onSigned`.
+    if (checking.length > 0) await Promise.all(checking);
     if (withdraw()) return;
     isHandedOut = true;
     for (const member of held) member.whole = whole;
@@ -112,6 +114,19 @@ function createSignedHandler(members: readonly Member[], withdrawn: Set<number>)
     if (failed.includes(true)) withdraw();
   };
 }
+
+/** Returns what to wait for, which is nothing if the call's `check` is synchronous. */
+function check(member: Member): Promise<boolean>[] {
+  let result: unknown;
+  const checking = leaveOnError([member], () => {
+    result = member.options.join?.check?.();
+    return untilAborted(member, result);
+  });
+  return result === undefined ? [] : [checking];
+}
+
+/** A callback that hangs must not hold the other calls once its own has ended. */
+const untilAborted = ({ early }: Member, result: unknown): Promise<unknown> => Promise.race([result, Promise.allSettled([early.promise])]);
 
 /** Returns whether `callback` has failed. One that throws at once takes the calls out at once. */
 async function leaveOnError(members: readonly Member[], callback: () => unknown): Promise<boolean> {
