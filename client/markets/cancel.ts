@@ -3,6 +3,7 @@
 import { ClientError } from "../modules/errors.ts";
 import type { ProvableReceipt, ReadOptions, Receipt, WaitOptions } from "../modules/interface.ts";
 import type { MarketsContext } from "./context.ts";
+import { withRetry } from "./retry.ts";
 
 /** For the reads before a cancel. */
 export const URGENT: ReadOptions = { urgent: true };
@@ -29,22 +30,19 @@ export async function cancelById(context: MarketsContext, { find, send, advice }
 }
 
 /** `retried` replaces the options of the first call, whose signal may have aborted. */
-type Recover = (receipt: Receipt, retried: WaitOptions | undefined, error: ClientError) => Promise<ProvableReceipt>;
+type Recover<Result> = (receipt: Receipt, retried: WaitOptions | undefined, error: ClientError) => Promise<Result>;
 
 /** Calls `recover` if the transaction fails in a block, also if only a `retry()` learns that. */
-export async function onFailure<Result extends Receipt>(
+export async function onFailure<Result extends Receipt, Recovered extends Receipt>(
   sent: Promise<Result>,
-  recover: Recover,
+  recover: Recover<Recovered>,
   retried?: WaitOptions,
-): Promise<Result | ProvableReceipt> {
+): Promise<Result | Recovered> {
   try {
     return await sent;
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    const { type, reason, advice, receipt, transaction, mayHappenUntil } = error;
-    if (receipt !== undefined) return recover(receipt, retried, error);
-    if (transaction === undefined) throw error;
-    const retry = (options?: WaitOptions) => onFailure(error.retry(options), recover, { ...options, signal: options?.signal });
-    throw new ClientError(error.message, { type, reason, advice, transaction, mayHappenUntil, retry });
+    if (error.receipt !== undefined) return recover(error.receipt, retried, error);
+    throw withRetry(error, (options) => onFailure(error.retry(options), recover, { ...options, signal: options?.signal }));
   }
 }

@@ -31,6 +31,7 @@ import {
 import { depositOf, type Funding, notSent, planFunding, requireFunds, unitsOf } from "./funding.ts";
 import { followOutcome, outcomeOf, type UnindexedOrder } from "./outcome.ts";
 import { PendingOrders } from "./pending_orders.ts";
+import { awaitTransfers } from "./retry.ts";
 import type { OrderView } from "./views.ts";
 
 export interface OrderTerms extends OfSubaccount {
@@ -125,7 +126,7 @@ export async function placeDecimalOrder(
       // CL47: reading one balance would show the side of an encrypted order.
       const isChecked = hold.deposited > 0 && (available !== undefined || options.sealed === false);
       const isCold = isChecked && (await requireFunds(context, asset, { needed: unitsOf(asset, hold.deposited), available, promised }));
-      if (earlier.length > 0) await sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true });
+      if (earlier.length > 0) await awaitTransfers(sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true }));
       const receipt = await sendAndProveRace(context, operations, {
         ...options,
         ...(options.sealed === false ? {} : { spareSlots, debits: isCold ? [asset.asset] : undefined }),
@@ -296,7 +297,7 @@ export async function move(context: MarketsContext, direction: "deposit" | "with
   }
   const { transfers, missing } = gatheringOf(own, { held, to: HUB, asset: asset.asset, grains });
   if (missing > 0) throw notSent("freeTooLow", `The subaccount has only ${formatGrains(asset, grains - missing)} ${asset.symbol} free.`);
-  if (transfers.length > 0) await context.send(transfers, beforehand({ sealed: false, ...how }));
+  if (transfers.length > 0) await awaitTransfers(context.send(transfers, beforehand({ sealed: false, ...how })));
   const opening = await ownOpening(context.client, { asset: asset.asset, signal: how.signal });
   return context.send([...opening, withdraw({ subaccount: own.number, asset: asset.asset, grains })], how);
 }

@@ -40,9 +40,9 @@ type Named = OrderName & Pick<KnownOrder, "market">;
 async function guessNamed(connection: Connection, { id, symbol, params }: Parameters<typeof findNamed>[1]): Promise<Named | undefined> {
   const [name] = idsNamedBy(id, params);
   const market = await connection.filter(symbol);
-  const [account] = await connection.accounts(market, params);
+  const account = await connection.account(market ?? "spot", params);
   const number = (market ?? connection.listing.markets[0])?.market ?? 1;
-  return name && account && { ...name, account, market: number };
+  return name && { ...name, account, market: number };
 }
 
 /** The block that has cancelled it. Undefined if the chain has refused the cancel, or can have no such order. */
@@ -76,8 +76,20 @@ const pendingRefusal = ({ terms }: Found): Refusal =>
 export async function cancelAllOrders(connection: Connection, symbol?: string, params: Params = {}): Promise<Structure[]> {
   requireKnown("cancelAllOrders", params, ["trigger", "stop", "subaccount"]);
   const market = await connection.filter(symbol);
-  const accounts = await connection.accounts(market, params);
-  const all = (await Promise.all(accounts.map((account) => cancelAllOf(connection, account, { market, params })))).flat();
+  const served = new Set<number>();
+  async function cancelIn(account: SubaccountId): Promise<Found[]> {
+    if (served.has(account.number)) return [];
+    served.add(account.number);
+    return await cancelAllOf(connection, account, { market, params });
+  }
+  const cancelInEach = async (accounts: readonly SubaccountId[] = []) => (await Promise.all(accounts.map(cancelIn))).flat();
+  const usual = market === undefined ? (["spot", "swap"] as const) : [market];
+  const early = await Promise.all([
+    ...usual.map((each) => connection.account(each, params).then(cancelIn)),
+    market === undefined ? connection.accounts(market, params).catch(unlessUnknown).then(cancelInEach) : [],
+  ]);
+  // X461: only a list that includes those cancels is complete.
+  const all = [...early.flat(), ...(market === undefined ? await cancelInEach(await connection.accounts(market, params, {})) : [])];
   const pending = all.filter(({ state }) => state === "pending").map(({ terms }) => idTextOf(terms));
   if (pending.length > 0)
     throw new Refusal("CancelPending", `has cancelled the open orders, but ${pending.join(", ")} may still arrive. Cancel again.`);

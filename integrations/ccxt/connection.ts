@@ -8,7 +8,8 @@ import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";
-import { subaccountFor } from "../../modules/margin/client/subaccounts.ts";
+import { accountsBesideFirst } from "../../modules/margin/client/owned.ts";
+import { ISOLATED_SUBACCOUNTS_FROM, subaccountFor } from "../../modules/margin/client/subaccounts.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { SentOrders } from "../orders/sent_orders.ts";
@@ -168,18 +169,19 @@ export class Connection {
   }
 
   /** The subaccount of the market, or without one those of both types. */
-  async accounts(market: MarketInfo | undefined, params: Params): Promise<readonly SubaccountId[]> {
+  async accounts(market: MarketInfo | undefined, params: Params, how = URGENT): Promise<readonly SubaccountId[]> {
     if (market !== undefined) return [await this.account(market, params)];
-    const [spot, swaps] = await Promise.all([this.account("spot", params), this.swapAccounts(params)]);
+    const [spot, swaps] = await Promise.all([this.account("spot", params), this.swapAccounts(params, how)]);
     return [spot, ...swaps.filter(({ number }) => number !== spot.number)];
   }
 
   /** X461: the subaccount for perpetuals, and unless the bot has chosen that, those that it has for isolated contracts. */
-  async swapAccounts(params: Params): Promise<readonly [SubaccountId, ...SubaccountId[]]> {
+  async swapAccounts(params: Params, how = URGENT): Promise<readonly [SubaccountId, ...SubaccountId[]]> {
     const first = await this.account("swap", params);
     const { owner } = first;
     if ((params.subaccount ?? this.exchange.options.swapSubaccount) !== undefined || owner !== this.client.account) return [first];
-    const isolated = await this.margin.isolatedAccountsOf(owner, this.listing.markets, URGENT);
+    const owned = await accountsBesideFirst(this.margin, owner, how);
+    const isolated = owned.filter(({ subaccount }) => subaccount >= ISOLATED_SUBACCOUNTS_FROM);
     return [first, ...isolated.map(({ subaccount: number }) => ({ owner, number }))];
   }
 }

@@ -1,9 +1,12 @@
 /** X461: the methods that name no market, and so concern subaccount 1 and those that products have to themselves. */
 
-import { findMarket } from "../../../client/catalog.ts";
-import { URGENT } from "../../../client/markets/cancel.ts";
+import { type Catalog, findMarket } from "../../../client/catalog.ts";
+import { onFailure, URGENT } from "../../../client/markets/cancel.ts";
+import { withRetry } from "../../../client/markets/retry.ts";
 import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
 import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { ReadOptions, Receipt, WaitOptions } from "../../../client/modules/interface.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { MarginContext, OfAnyAccount, OfMarginAccount, OwnedAccount } from "./context.ts";
 import * as reads from "./reads.ts";
 import { purposeOfSubaccount, subaccountFor, subaccountsBesideFirst } from "./subaccounts.ts";
@@ -18,6 +21,8 @@ export interface MarginAccountView extends HealthView {
 
 /** `subaccount` is present unless the entry is of the subaccount that was asked for. */
 export type Located<Entry> = Entry & { readonly subaccount?: number };
+
+type Sent = Receipt | { readonly receipt: Receipt };
 
 type Request = OfMarginAccount & { readonly market?: string | number | undefined; readonly id?: number | undefined };
 
@@ -52,52 +57,99 @@ export async function notices(context: MarginContext, given: OfAnyAccount = {}):
   return all.flat().sort((left, right) => right.height - left.height || right.index - left.index);
 }
 
-/** Sends a cancel or a timer for each subaccount. That of subaccount 1 waits for no read (CL44), and its result is returned if it is open. */
-export async function inEvery<Given extends Request, Result>(
+/** Sends a cancel or a timer for each subaccount. That of subaccount 1 waits for no read (CL44), and its result is returned if it is open.
+ *  It succeeds only after it has listed the owner's accounts in a state that includes that transaction, and has served each. */
+export async function inEvery<Given extends Request, Result extends Sent>(
   context: MarginContext,
   request: Given,
   send: (request: Given) => Promise<Result>,
 ): Promise<Result> {
   if (request?.subaccount !== undefined || request?.market !== undefined) return send(request);
-  const sendOthers = async () => Promise.all((await ownOthersOf(context)).map(({ subaccount }) => send({ ...request, subaccount })));
-  const [first, others] = await Promise.allSettled([send(request), sendOthers()]);
-  if (others.status === "rejected") throw first.status === "rejected" ? first.reason : others.reason;
-  if (first.status === "fulfilled") return first.value;
-  const isClosed = first.reason instanceof ClientError && first.reason.reason === "subaccountNotFound";
-  if (isClosed && others.value[0] !== undefined) return others.value[0];
-  throw first.reason;
+
+  async function finish(sent: Map<number, Promise<Sent>>, retried?: WaitOptions): Promise<Sent> {
+    function sendTo(owned: readonly OwnedAccount[]): void {
+      for (const { subaccount } of owned) if (!sent.has(subaccount)) sent.set(subaccount, send({ ...request, ...retried, subaccount }));
+    }
+    async function retry(options?: WaitOptions): Promise<Receipt> {
+      const resume = (error: unknown) => (error instanceof ClientError ? error.retry(options) : Promise.reject(error));
+      const resumed = new Map([...sent].map(([subaccount, each]) => [subaccount, each.catch(resume)]));
+      const result = await finish(resumed, { ...options, signal: options?.signal });
+      return "receipt" in result ? result.receipt : result;
+    }
+    // The first list only saves time, so it may fail.
+    const sendEarly = async (): Promise<unknown> => {
+      sendTo(await knownOthersOf(context));
+      return Promise.allSettled(sent.values());
+    };
+    await Promise.allSettled([...sent.values(), sendEarly()]);
+    await resultsOf(sent, retry);
+    sendTo(await accountsBesideFirst(context, context.account));
+    const [result] = await resultsOf(sent, retry);
+    return result ?? (sent.get(MARGIN_SUBACCOUNT) as Promise<Sent>);
+  }
+  return (await finish(new Map<number, Promise<Sent>>([[MARGIN_SUBACCOUNT, send(request)]]))) as Result;
+}
+
+/** The results of the subaccounts that are open. Of several errors it throws one whose transaction may still be executed. */
+async function resultsOf(sent: ReadonlyMap<number, Promise<Sent>>, retry: ClientError["retry"]): Promise<readonly Sent[]> {
+  const settled = await Promise.allSettled(sent.values());
+  const errors = settled
+    .flatMap((each): unknown[] => (each.status === "rejected" ? [each.reason] : []))
+    .filter((each) => !(each instanceof ClientError && each.reason === "subaccountNotFound"));
+  if (errors.length === 0) return settled.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const error = errors.find((each) => each instanceof ClientError && each.mayHappenUntil !== "never") ?? errors[0];
+  throw error instanceof ClientError ? withRetry(error, retry) : error;
+}
+
+/** The owner's accounts that products have to themselves, also for a market that was listed a moment ago. Throws if a read fails. */
+export async function accountsBesideFirst(context: MarginContext, owner: AccountId, how?: ReadOptions): Promise<readonly OwnedAccount[]> {
+  if ((await context.version({ ...how, sufficient: 3 })) < 3) return [];
+  const listed = await context
+    .accountsOf(owner, { from: subaccountFor("options", []) }, how)
+    .catch((error: unknown) => (error instanceof ClientError && error.reason === "moduleInactive" ? [] : Promise.reject(error)));
+  const owned = listed.filter(({ subaccount }) => subaccount !== subaccountFor("collateral", []));
+  if (owned.length === 0) return [];
+  // The owner may have chosen such a number for something else.
+  const ofProducts = ({ markets }: Catalog) => owned.filter(({ subaccount }) => subaccountsBesideFirst(markets).includes(subaccount));
+  const known = await context.lookUp(ofProducts, how);
+  return known.length === owned.length ? known : ofProducts(await context.readCatalog(how));
 }
 
 /** Cancels an order or a trigger by its id. A node may list it only after the first cancel has failed (CL44). */
-export async function cancelWhereOpen<Given extends Request, Result>(
+export async function cancelWhereOpen<Given extends Request, Result extends Receipt>(
   context: MarginContext,
   kind: "order" | "trigger",
   request: Given,
   send: (request: Given) => Promise<Result>,
 ): Promise<Result> {
   const found = await whereOpen(context, kind, request);
-  try {
-    return await send(found);
-  } catch (error) {
-    if (!(error instanceof ClientError) || error.reason !== "orderNotFound" || found.subaccount !== undefined) throw error;
-    const later = await whereOpen(context, kind, request);
+  return onFailure(send(found), async (_, retried, error) => {
+    if (error.reason !== "orderNotFound" || found.subaccount !== undefined || found.market !== undefined) throw error;
+    const later = await findAmong(context, { kind, request, others: await accountsBesideFirst(context, context.account) });
     if (later.subaccount === undefined) throw error;
-    return send(later);
-  }
+    return send({ ...later, ...retried });
+  });
 }
 
 /** The request with the subaccount that has its order or trigger. If no node lists that, it stays as it is (CL44). */
 export async function whereOpen<Given extends Request>(context: MarginContext, kind: "order" | "trigger", request: Given): Promise<Given> {
   if (request?.subaccount !== undefined || request?.market !== undefined) return request;
-  const others = await ownOthersOf(context);
+  return findAmong(context, { kind, request, others: await knownOthersOf(context) }, URGENT);
+}
+
+async function findAmong<Given extends Request>(
+  context: MarginContext,
+  { kind, request, others }: { readonly kind: "order" | "trigger"; readonly request: Given; readonly others: readonly OwnedAccount[] },
+  how?: ReadOptions,
+): Promise<Given> {
   if (others.length === 0) return request;
   const { account: owner } = context;
   async function has({ subaccount, health }: Pick<OwnedAccount, "subaccount"> & Partial<OwnedAccount>): Promise<boolean> {
     if (kind === "trigger" && isWaiting(context, { subaccount, id: request.id as number })) return true;
     const open =
       kind === "order"
-        ? (await context.subaccount({ owner, number: subaccount }, URGENT))?.orders
-        : (health ?? (await context.health({ owner, subaccount }, URGENT)))?.triggers;
+        ? (await context.subaccount({ owner, number: subaccount }, how))?.orders
+        : (health ?? (await context.health({ owner, subaccount }, how)))?.triggers;
     return open?.some(({ id }) => id === request.id) === true;
   }
   const all = [{ subaccount: MARGIN_SUBACCOUNT }, ...others];
@@ -107,8 +159,8 @@ export async function whereOpen<Given extends Request>(context: MarginContext, k
   return { ...request, subaccount: numbers[0] };
 }
 
-/** An agent owns no margin account, so it finds none. */
-async function ownOthersOf(context: MarginContext): Promise<readonly OwnedAccount[]> {
+/** A first guess, which reads no accounts unless a known market has its own. An agent owns no margin account, so it finds none. */
+async function knownOthersOf(context: MarginContext): Promise<readonly OwnedAccount[]> {
   // Without a catalog the cancel itself says best what is wrong.
   const catalog = await context.currentCatalog(URGENT).catch((error) => (error instanceof ClientError ? undefined : Promise.reject(error)));
   return context.accountsAmong(context.account, subaccountsBesideFirst(catalog?.markets ?? []), URGENT);
