@@ -62,7 +62,7 @@ const SPECIFICATIONS = readdirSync(PROJECT_ROOT, { withFileTypes: true })
   .filter((file) => basename(file) === "SPEC.md");
 
 /** Rules open a heading or a list item with their id. */
-const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ |- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");
+const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ | *- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");
 
 t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, rules and sentences are there", async (t) => {
   const names = new Set(MUTANTS.map(({ name }) => name));
