@@ -35,6 +35,8 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly flaw?: boolean | undefined;
   /** Perpetuals with automatic traders, liquidations and a backstop. */
   readonly perps?: number | undefined;
+  /** Default: "portfolio". */
+  readonly marginKind?: "portfolio" | "segregated" | undefined;
   /** Lenders, and as many debtors whose collateral follows a price feed. */
   readonly lenders?: number | undefined;
   /** Offers a second, which their counterparties accept. */
