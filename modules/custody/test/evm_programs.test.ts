@@ -193,7 +193,12 @@ t.test("CU11: a watcher lets true requests pass, and pauses as soon as a forgery
   for (const [name, change] of Object.entries(forgeries)) {
     const venue = await openVenue(anvil);
     const { tasks, readings } = venue.watcherOf();
-    const isPaused = () => tasks.watch(signal).then(async () => (await venue.reader.summary()).isPaused);
+    async function isPaused() {
+      await tasks.watch(signal);
+      // The watcher waits only for its nonce. Another block makes sure that "latest" includes its transaction.
+      await ask(venue.evm, "evm_mine");
+      return (await venue.reader.summary()).isPaused;
+    }
     const record = venue.withdraw(VENUE, TO, USD);
     await venue.request(record);
     await venue.advance(TERMS.payDelayMs - 1_000);
