@@ -13,14 +13,14 @@ import { planMarkets } from "../sim/testnet/options.ts";
 
 t.setTimeout(240_000);
 
-t.test("createIncidents: only makers and takers can be shut out, an auction counts once, and an expired series is no halt", async (t) => {
+t.test("VD7: createIncidents: only makers and takers can be shut out, an auction counts once, and only a failed check halts", async (t) => {
   const incidents = createIncidents({ traders: ["taker"], markets: 2, hasAuctions: true });
   incidents.noteSent("own" as TransactionHash);
   const events = [
     ...["taker", "attacker"].flatMap((owner) => ["room", "unfilled"].map((why) => ({ type: "gone", owner, why }))),
     ...["own", "other"].map((hash) => ({ type: "receipt", hash, operationCodes: [0, MARKET_CODES.noRoom] })),
     ...[7, 7, 8].flatMap((height) => [1, 2].map((market) => ({ type: "fill", market, height }))),
-    ...["open", "cancelsOnly", "cancelsOnly"].map((state, at) => ({ type: "market", market: 1 + at, state })),
+    ...[undefined, true, true].map((isHalted, at) => ({ type: "market", market: 1 + at, state: "cancelsOnly", isHalted })),
   ];
   for (const event of events) incidents.noteEvent(event as ChainEvent);
   t.strictSame(incidents.summary(), { shutOut: 2, auctions: 4, halted: 1 });

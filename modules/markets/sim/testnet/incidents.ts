@@ -44,8 +44,8 @@ export function createIncidents({
         lastTradeHeights.set(event.market, event.height);
         auctions += 1;
       }
-      // The testnet's venue never sets this state, but a series gets it when it expires.
-      if (event.type === "market" && event.market <= markets && event.state === "cancelsOnly") halted.add(event.market);
+      // A user may make a market cancel-only, which is no halt (X47).
+      if (event.type === "market" && event.market <= markets && event.isHalted === true) halted.add(event.market);
     },
     summary: () => ({ shutOut, auctions, halted: halted.size }),
   };
