@@ -54,6 +54,8 @@ t.test("X64: the venue's keys are taken: no rate or reporter changes for 48 hour
   fixture.run([], dueMs - 1 - fixture.timeMs);
   t.same(guarded(), before);
   fixture.run();
+  t.same(guarded(), before, "X501: after a gap in the prices, the rate waits for up to an hour");
+  fixture.run([], 3_600_000);
   t.same(guarded(), { rate: 200_000, reporters: THIEVES.toSorted(), guardian: THIEVES[0] }, "if nobody acts, they change then");
 });
 
@@ -87,7 +89,8 @@ t.test("X64: terms that were announced before the guardian lowered a cap do not 
   const termsOf = ({ events }) => events.flatMap(({ name, market, capUnits }) => (name === "termsSet" ? [[market, capUnits]] : []));
   fixture.must(["venue", announce({ capUnits: 5 }), announce({}), announce({ market: ETH })]);
   fixture.must(["guardian", slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 })], ["venue", announce({ capUnits: 7 })]);
-  t.same(termsOf(fixture.run([], DELAY_MS)), [
+  // X501: with such a gap in the prices, terms wait for an hour.
+  t.same(termsOf(fixture.run([], DELAY_MS + 3_600_000)), [
     [BTC, 5],
     [ETH, 1_000_000],
     [BTC, 7],

@@ -50,7 +50,7 @@ function draft({ venue, books }: Player) {
   const facts: ChoiceFacts = { asset: FEE_ASSET, dailyLimit: contract.dailyLimit, isTrue: (head) => books.isTrue(head) };
   const ledger = usableLedgerOf(venue, facts);
   const { height } = ledger;
-  const { count } = stateOf(ledger);
+  const count = stateOf(ledger)?.count ?? 0;
   const { leaves } = computeClaims(ledger, {
     ...facts,
     entries: contract.log.slice(count),
