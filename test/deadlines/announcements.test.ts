@@ -1,16 +1,24 @@
 /** X501 by outcomes: an announcement that is due without a live price must end like one that is due well after the price is back. */
 
 import t from "tap";
+import { createLedger } from "../../ledger/ledger.ts";
 import { margin } from "../../modules/margin/api.ts";
+import { MARGIN_LIMITS } from "../../modules/margin/limits.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order, REPORTERS, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
+import { MarginTestOracle } from "../../modules/margin/sim/test_oracle.ts";
 import { encodePayments } from "../../modules/margin/wire/repayments.ts";
 import { options } from "../../modules/options/api.ts";
+import { OPTIONS_LIMITS } from "../../modules/options/limits.ts";
+import { OptionsTestOracle } from "../../modules/options/sim/test_oracle.ts";
 import { FAR_MS, OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { oracles } from "../../modules/oracles/api.ts";
 import { encodeReporters } from "../../modules/oracles/wire/feeds.ts";
 import { eventsOf } from "../../simulator/modules/reading.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue } from "../../types/venue/venue.ts";
+import { STATES } from "../support/modules.ts";
+
+t.setTimeout(120_000);
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 const DELAY_MS = 9 * HOUR_MS;
@@ -26,9 +34,29 @@ const SET_TICK = announcementOf(margin, "setTick", { market: BTC, tick: 2, price
 const SET_FEED = announcementOf(oracles, "setFeed", { symbol: "BTC/USD", decimals: 2, jumpPpm: 100_000, reporters });
 const OTHER_TERMS = announcementOf(margin, "setTerms", { market: ETH, ...terms });
 
+/** Throws at the first block in which margin or options differ from their models. */
+class ComparedFixture extends OptionsFixture {
+  override create() {
+    const ledger = super.create();
+    const openTwin = (...models) => {
+      const modules = STATES.map((state) => models.find(({ api }) => api.id === state.api.id) ?? state);
+      return createLedger({ genesis: this.genesis, chainId: ledger.chainId, modules });
+    };
+    const testOracle = new MarginTestOracle(openTwin, MARGIN_LIMITS, new OptionsTestOracle(OPTIONS_LIMITS));
+    const execute = ledger.execute.bind(ledger);
+    ledger.execute = (block) => {
+      const result = execute(block);
+      const difference = testOracle.follow(ledger, block, result);
+      if (difference !== undefined) throw new Error(difference);
+      return result;
+    };
+    return ledger;
+  }
+}
+
 /** Bob has sold Alice 1,000 lots of the perpetual, or of a put if its expiry is to be settled. Then the chain halts for `haltMs`. */
-function announce(announcements, { haltMs = DELAY_MS + 2 * HOUR_MS, delayMs = DELAY_MS, ...given } = {}) {
-  const chain = new OptionsFixture({ margin: "segregated", signers: { delayMs }, ...given }).open("alice", 2_000).open("bob", 2_000);
+function announce(announcements, { haltMs = DELAY_MS + 2 * HOUR_MS, delayMs = DELAY_MS, Fixture = OptionsFixture, ...given } = {}) {
+  const chain = new Fixture({ margin: "segregated", signers: { delayMs }, ...given }).open("alice", 2_000).open("bob", 2_000);
   chain.must(["venue", op("giveToFund", { market: BTC, grains: 1_000 * DOLLAR })]);
   if (announcements.includes(SETTLE_EXPIRY)) chain.tradeIn(chain.list({ hasFuture: false, kinds: "puts" })[0], ["alice", "bob"], 1_000);
   else chain.trade("alice", "bob", 1_000);
@@ -89,6 +117,14 @@ t.test("X501: with a dead feed every announcement runs within an hour, and in it
   ])
     t.same(enact(announce(announcements, given), 0, 20_000), { codes: announcements.map(() => 0), minutes }, what);
   t.equal(enact(announce([OTHER_TERMS]), 0).minutes, 3, "another contract");
+});
+
+t.test("X501: the models wait as long as the modules, with a price and without one", async (t) => {
+  const given = { Fixture: ComparedFixture, delayMs: 4 * MINUTE_MS, haltMs: 5 * MINUTE_MS };
+  for (const [what, announced] of Object.entries({ SETTLE, SETTLE_EXPIRY, REPAY, SET_TERMS, SET_TICK, SET_FEED })) {
+    t.same(enact(announce([announced], given), 10_000).codes, [0], what);
+    t.ok(enact(announce([announced], given), 0, 20_000), `${what} without a price`);
+  }
 });
 
 t.test("X501: before revision 3, the first block after a halt settles at the old mark", async (t) => {

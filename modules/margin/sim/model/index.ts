@@ -10,6 +10,7 @@ import { NO_TRIGGER_OPTIONS } from "../../wire/trigger_options.ts";
 import * as own from "./account_operations.ts";
 import * as agent from "./agent_operations.ts";
 import { bandPpmOf } from "./amounts.ts";
+import { mustWait } from "./announcements.ts";
 import type { Branch } from "./branches.ts";
 import { setTick, settleContract } from "./delisting.ts";
 import { liquidationRules } from "./liquidation.ts";
@@ -70,6 +71,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     const emit = Object.fromEntries(emitters) as Context["emit"];
     const model: Model = { store, context: { ...context, emit }, limits, reach: (branch: Branch) => reach(branch) };
     store.log = context.undo;
+    context.venue.addWaitCondition((announced) => mustWait(model, announced));
     const handlerOf = <N extends Name>(name: N) =>
       decoded(context, name, (sent) => {
         const [meant, input] = translated(model, [name, sent]);

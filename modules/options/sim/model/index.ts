@@ -14,6 +14,7 @@ import {
   sum,
   weightOf,
 } from "../../../margin/sim/model/amounts.ts";
+import { isInterrupted } from "../../../margin/sim/model/announcements.ts";
 import type { Account, Contract, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { options } from "../../api.ts";
 import type { OptionsLimits } from "../../limits.ts";
@@ -52,6 +53,12 @@ export class OptionsModel {
       // UP6: every plan creates the module anew, and the series keep their rules.
       const model: Model = Object.assign(this.model ?? { own: new OwnStore(), limits, reach }, { context, margin: context.margin });
       this.model = model;
+      // X501: an announced settlement waits for its perpetual.
+      context.venue.addWaitCondition(({ module, operation, payload }) => {
+        const layout = options.operations.settleExpiry;
+        const isSettlement = module === options.id && operation === layout.number;
+        return isSettlement && isInterrupted(context.margin, layout.decode(payload, 0)?.perpetual ?? 0);
+      });
       const handlerOf = <N extends Name>(name: N) =>
         decoded(context, name, (input) => {
           const result = OPERATIONS[name](model, input as Input<N>);
