@@ -70,7 +70,7 @@ export function profitsClientOf(context: MarginContext): ProfitsClient {
       if (!Number.isInteger(seconds) || seconds < 0 || seconds > max)
         throw inputError(`A freeze lasts at most 7 days: give whole \`seconds\` from 0 to ${max}.`);
       await requireRevision();
-      return context.send([await context.operation({ name: "freezeProfits", input: { seconds } })], how);
+      return context.send([await context.operation({ name: "freezeProfits", input: { seconds } })], { urgent: seconds > 0, ...how });
     },
   };
 }

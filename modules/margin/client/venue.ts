@@ -115,7 +115,7 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       const capUnits = capOf(market.quote, cap);
       if (capUnits >= stored.capUnits)
         throw inputError(`The cap must be below the present one, ${formatGrains(market.quote, stored.capUnits * market.quote.unit)}.`);
-      return context.send([operations.lowerCap({ market: market.market, capUnits })], how);
+      return context.send([operations.lowerCap({ market: market.market, capUnits })], { urgent: true, ...how });
     },
     async giveToFund(request) {
       checkKeys(request, ["market", "amount", ...SEND_KEYS], 'giveToFund({ market: "BTC-PERP", amount: "200000" })');

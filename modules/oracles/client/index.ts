@@ -124,7 +124,7 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         const { symbol, seconds } = hold;
         if (!Number.isInteger(seconds) || seconds < 0 || seconds > HOLD_SECONDS_MAX)
           throw inputError(`A hold lasts at most 3 days: give whole \`seconds\` from 0 to ${HOLD_SECONDS_MAX}.`);
-        return client.send([raw.operations.holdFeed({ feed: (await feed(symbol)).feed, seconds })], options);
+        return client.send([raw.operations.holdFeed({ feed: (await feed(symbol)).feed, seconds })], { urgent: seconds > 0, ...options });
       },
       async setFeed(change, options = {}) {
         checkKeys(change, ["symbol", "decimals", "reporters", "jumpLimit"], 'setFeed({ symbol: "BTC/USD", decimals: 2, reporters })');
