@@ -120,8 +120,8 @@ export function createGateway(options: GatewayOptions): Gateway {
     if (isSecondOpinion) url.searchParams.delete("waitMs");
     const waitMs = Math.max(0, Math.min(WAIT_MS_MAX, Number(url.searchParams.get("waitMs")) || 0));
     const withinMs = isOptional ? SECOND_OPINION_DEADLINES * deadlineMs : deadlineMs + waitMs;
-    const answer = await send(fetchLike, { url: `${node}${url.pathname}${url.search}`, body, signal, deadlineMs: withinMs });
-    if (!answer.ok) return { type: "failed", reason: "message" in answer.failure ? answer.failure.message : answer.failure.type };
+    const answer = await sendToNode(fetchLike, { url: `${node}${url.pathname}${url.search}`, body, signal, deadlineMs: withinMs });
+    if (!answer.ok) return answer.attempt;
     const reported = attemptOf(answer.value);
     if (reported.type !== "unproven" || body !== undefined) return reported;
     const { json } = reported.response;
@@ -261,4 +261,22 @@ function answerOf(status: number, json: JsonObject, progress?: Progress): Respon
   const response = new Response(JSON.stringify(json), { status, headers: { ...HEADERS, "content-type": "application/json" } });
   if (progress !== undefined) writeProgress(response.headers, progress);
   return response;
+}
+
+/** CL11: a node that has refused the connection cannot have the request. Node and Deno name that in the error's cause. */
+async function sendToNode(fetchLike: Fetch, given: HttpRequest) {
+  let isUnsent = false;
+  const noting: Fetch = async (url, init) => {
+    try {
+      return await fetchLike(url, init);
+    } catch (error) {
+      const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : "";
+      isUnsent = /^connect ECONNREFUSED |: tcp connect error: Connection refused \(os error \d+\)$/.test(cause);
+      throw error;
+    }
+  };
+  const answer = await send(noting, given);
+  if (answer.ok) return answer;
+  const reason = "message" in answer.failure ? answer.failure.message : answer.failure.type;
+  return { ok: false, attempt: { type: "failed", reason, isUnsent } } as const;
 }

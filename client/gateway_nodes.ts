@@ -18,7 +18,7 @@ export interface NodeResponse {
 export type Attempt =
   | { readonly type: "proven" | "partial" | "busy"; readonly response: NodeResponse }
   | Claimed
-  | { readonly type: "failed"; readonly reason: string; readonly retryAfterMs?: number | undefined };
+  | { readonly type: "failed"; readonly reason: string; readonly retryAfterMs?: number | undefined; readonly isUnsent?: boolean };
 
 interface Claimed {
   readonly type: "unproven" | "refused";
@@ -121,10 +121,12 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     }
     const attempts = tried.map(({ attempt }) => attempt);
     const failures = tried.map(({ source, attempt }) => ({ node: source.node, reason: reasonOf(attempt) }));
-    const isInDoubt = isSubmission === true && attempts.some(({ type }) => type === "unproven" || type === "failed");
+    const isInDoubt = isSubmission === true && attempts.some(mayHaveRequest);
     return choose(attempts, needed, { isInDoubt }) ?? failures.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node));
   };
 }
+
+const mayHaveRequest = (attempt: Attempt): boolean => attempt.type === "unproven" || (attempt.type === "failed" && !attempt.isUnsent);
 
 /** CL43: such a node is asked last, and its response is the last choice. */
 const isLate = ({ progress }: NodeResponse): boolean => progress?.isLate === true;

@@ -62,7 +62,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["applications", "build/applications", "beta"],
   ["the dashboard", "build/dashboard", "beta"],
   ["the customers' site", "venue/site", "beta"],
-  ["the gateway", "build/gateway", "beta"],
+  ["the gateway", "build/gateway", "experimental"],
   ["CCXT", "build/ccxt", "beta"],
   ["FIX", "build/fix", "beta"],
   ["Hyperliquid's API", "build/hyperliquid", "beta"],

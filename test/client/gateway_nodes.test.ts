@@ -1,6 +1,8 @@
 /** One bad node among those of a gateway: it cannot take back what another has proven, and its word keeps no other from being asked. Real certificates,
  *  a clock of the test's own, no network. */
 
+import { once } from "node:events";
+import { createServer } from "node:net";
 import t from "tap";
 import { createGateway } from "../../client/gateway.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
@@ -292,4 +294,18 @@ t.test("CL11, CL17: in no mix of four nodes is a refusal final while one of them
   }
   t.same(wrong, []);
   t.match(await gatewayOf([kinds[3], DOWN]).ask("gas", POST), { http: 422 });
+});
+
+t.test("CL11: a node that resets the connection leaves a refusal in doubt, and one that refuses the connection does not", async (t) => {
+  const server = createServer((socket) => socket.once("data", () => socket.destroy())).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const gateway = createGateway({
+    nodes: [`http://127.0.0.1:${server.address().port}`, "http://refusing.invalid"],
+    chainId,
+    fetch: (url, init) => (url.includes(".invalid") ? showChain(always(422, "feeTooLow")) : fetch)(url, init),
+  });
+  const submit = async () => (await gateway.fetch(new Request("http://gateway.invalid/v1/transactions", POST))).status;
+  t.equal(await submit(), 502);
+  await once(server.close(), "close");
+  t.equal(await submit(), 422);
 });
