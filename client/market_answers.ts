@@ -44,7 +44,7 @@ const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?
 const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks", "mark?", "shard?"]);
 const fillsPage = select(fillsRoute.response, ["toHeight", { fills: FILL }, "next?"]);
 const latestFills = select(latestFillsRoute.response, [{ fills: FILL }]);
-const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state", "isReduced?"]);
+const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state", "isReduced?", "isHalted?"]);
 
 export type MarketList = Infer<typeof marketList>;
 /** The least value of a new order, price · size · tickValue, is `orderValueMin`. `bid` and `ask` are the best prices. */
