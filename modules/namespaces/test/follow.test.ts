@@ -85,7 +85,9 @@ t.test("a validator with namespaces", async (t) => {
     let at = 0;
     const operations = sizes.map((size) => writer.operation(Array.from({ length: size }, () => ({ name: "long", data: sent[at++] }))));
     for (const first of [0, 64]) await client.send(operations.slice(first, first + 64), { sealed: false, prove: false });
-    await Promise.all(operations.slice(128).map((operation) => client.send([operation], { sealed: false })));
+    // Signing all at once can block this process beyond the deadline of its own requests.
+    for (let first = 128; first < operations.length; first += 4)
+      await Promise.all(operations.slice(first, first + 4).map((operation) => client.send([operation], { sealed: false })));
     const asked = [];
     const noting = (url, init) => {
       if (url.includes("/entries")) asked.push(url.replace(/.*from=(\d+).*data=(\w+)/, "$1 $2"));
