@@ -44,8 +44,8 @@ export type SignerChange =
   | { readonly type: "record"; readonly record: SafetyRecord };
 
 export type SignerInput =
-  /** `node` is its position in `nodes`. A later connection has a higher number. */
-  | { readonly type: "message"; readonly connection: number; readonly node: number; readonly message: ToSigner }
+  /** `node` is its position in `nodes`. A later connection has a higher number. RS21: an older node has said no `hello`. */
+  | { readonly type: "message"; readonly connection: number; readonly node: number; readonly isOlder?: boolean; readonly message: ToSigner }
   | { readonly type: "closed"; readonly connection: number }
   /** Every 50 ms. */
   | { readonly type: "tick" };

@@ -18,6 +18,8 @@ const HANDOVER_MS = 5_000;
 export interface LinkedNode {
   readonly index: number;
   readonly connection: number;
+  /** RS21: it is of release 0.5.0 or earlier. Its `hasQuorum` counts only while it holds the lease, since it omits warm connections. */
+  readonly isOlder: boolean;
   /** Undefined until it reports, and again after it has lost the lease. */
   latest: { readonly report: NodeReport; readonly atMs: number } | undefined;
 }
@@ -135,6 +137,8 @@ function bestNode(
   lease: Lease,
   { nowMs, except, needsQuorum = false }: { readonly nowMs: number; readonly except?: LinkedNode; readonly needsQuorum?: boolean },
 ): Candidate | undefined {
-  const others = workingNodes(lease, nowMs).filter(({ node, report }) => node !== except && (report.hasQuorum || !needsQuorum));
+  const others = workingNodes(lease, nowMs).filter(
+    ({ node, report }) => node !== except && (report.hasQuorum || node.isOlder || !needsQuorum),
+  );
   return others.sort((left, right) => right.report.finalHeight - left.report.finalHeight)[0];
 }

@@ -77,8 +77,8 @@ interface Connection {
   readonly ordered: ToSigner[];
   readonly others: ToSigner[];
   heardMs: number;
-  /** RS21: the node has said `hello`. */
-  knowsBlocks: boolean;
+  /** RS21: a node of release 0.5.0 or earlier never does. */
+  hasSaidHello: boolean;
 }
 
 class Driver {
@@ -98,7 +98,7 @@ class Driver {
   admit(channel: Channel, node: number): ConnectionHandlers {
     const own = [...this.#connections.values()].filter((each) => each.node === node && !each.channel.isClosed);
     if (own.length >= CONNECTIONS_PER_NODE_MAX) own[0]?.channel.close("too many connections");
-    const fresh = { ordered: [], others: [], heardMs: performance.now(), knowsBlocks: false };
+    const fresh = { ordered: [], others: [], heardMs: performance.now(), hasSaidHello: false };
     const connection: Connection = { number: ++this.#lastNumber, node, channel, ...fresh };
     this.#connections.set(connection.number, connection);
     this.#options.log("info", "connected", { node: this.#nameOf(connection) });
@@ -146,7 +146,7 @@ class Driver {
     const message = readToSigner(received);
     connection.heardMs = performance.now();
     if (message === undefined) channel.close("a message is malformed");
-    else if (message.type === "hello") connection.knowsBlocks = true;
+    else if (message.type === "hello") connection.hasSaidHello = true;
     else if (message.type === "malformed")
       sendToNode(channel, { type: "signed", id: message.id, result: { ok: false, refusal: "malformed" } });
     else (message.type === "sign" && !isBallotRequest(message.request) ? others : ordered).push(message);
@@ -184,7 +184,7 @@ class Driver {
     }
     const { message } = effect;
     const node = this.#nameOf(connection);
-    const isForOlderNode = message.type === "granted" && !connection.knowsBlocks;
+    const isForOlderNode = message.type === "granted" && !connection.hasSaidHello;
     sendToNode(connection.channel, isForOlderNode ? { ...message, grant: { ...message.grant, blocks: undefined } } : message);
     if (isForOlderNode) this.warn(OLDER_NODE, { node });
     if (message.type === "granted") this.#options.log("info", "granted the lease", { node, lease: message.grant.lease });
@@ -206,4 +206,6 @@ class Driver {
   }
 }
 
-const inputOf = ({ number, node }: Connection, message: ToSigner): SignerInput => ({ type: "message", connection: number, node, message });
+function inputOf({ number, node, hasSaidHello }: Connection, message: ToSigner): SignerInput {
+  return { type: "message", connection: number, node, isOlder: !hasSaidHello, message };
+}

@@ -4,7 +4,8 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { A, B, vote } from "../engine/signer/fixture.ts";
+import { askHandover } from "../../node/signer/client.ts";
+import { A, B, REPORT, vote } from "../engine/signer/fixture.ts";
 import * as today from "../node/signer/support.ts";
 import { checkOut, skipWithout } from "./releases.ts";
 
@@ -44,6 +45,17 @@ t.test(`RS21: nodes, signers and folders of release ${RELEASE} work with today's
       await standby.becomes("holder");
       t.match(standby.seen.grants[0].records, [{ view: 7 }, { view: 8, votedHash: B }], "a standby of the other release takes over");
       t.ok((await standby.client.sign(vote("timeout", 8))).ok);
+    });
+  }
+
+  for (const [age, outcome] of Object.entries({ old: "done", new: "standbyBehind" })) {
+    await t.test(`RS14: a handover to a standby that reports no quorum: ${age}`, async (t) => {
+      const { folder, accessOf } = await today.folderOf(t);
+      const { address } = await today.start(t, folder);
+      const holder = today.connect(t, accessOf(address), { onReleaseAsked: () => holder.client.release() });
+      await holder.becomes("holder");
+      await sides[age].connect(t, accessOf(address, 1), { report: () => ({ ...REPORT, hasQuorum: false }) }).becomes("standby");
+      t.equal(await askHandover(accessOf(address)), outcome);
     });
   }
 });
