@@ -97,6 +97,21 @@ const RELEASED_REVISIONS = [
     "placesForLargeStops",
     "roomToClose",
   ],
+  [
+    "oneHeaderAfterSealed",
+    "presentKeys",
+    "quietBandStays",
+    "segregatedMargin",
+    "boundedPools",
+    "countedPortfolios",
+    "poolsEndAtFinalMark",
+    "holdsWaitForPrices",
+    "deadlinesOutlastHalts",
+    "announcementsWaitForPrices",
+    "urgentFreezes",
+    "netBankruptcy",
+    "repairsSpareModules",
+  ],
 ];
 
 /** By revision, then by the modules' versions that came with it: `costsHashOf`. No costs count at revision 0. */
@@ -146,10 +161,18 @@ const RELEASED_COSTS = [
     "rekey 1": "5bc3f0012b9b461d",
     "revision 2": "18f70fcd85296a0e",
   },
+  {
+    "margin 3": "5ab1eebefafcbb5c",
+    "options 3": "7866b25f5c7b4f07",
+    "blobs 3": "fd3f142a8b78450f",
+    "channels 2": "6120634a2b6e1791",
+    "custody 3": "a23ebb03f8bd6cfb",
+    "revision 3": "18f70fcd85296a0e",
+  },
 ];
 
 /** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
-const OPEN_REVISION = 3;
+const OPEN_REVISION = 4;
 
 /** By module and version. */
 const RELEASED_DECLARATIONS = {
@@ -193,6 +216,12 @@ const RELEASED_DECLARATIONS = {
   "custody 2": "ebb9f517fee66802b249a9285e47e41d8e083fd7cf4b937bd25dd7110b385437",
   "rekey 1": "1dc19172b97e737f9853bc9f3fdc3d7e3faa62c07f2e58cf2298fdb7b74208ce",
   "revision 2": "f8b69b4aebf279fccc810d58fb54f9c6fc6b887ab8b7fba7feba53809339a4a9",
+  "margin 3": "454cdbedbde908cf2420adf46777071c1c3b5d638c4c31ae51c4800c7a77f25d",
+  "options 3": "f20567d7b54e1dc5ef4af599232fb79cb31d5a8a08f6f427e4d5403a94d9acde",
+  "blobs 3": "52b7f13b573d32fd1db7f4598c499ad897d1e915f6fcc52a1bfdcba4283d9b92",
+  "channels 2": "6bc52a0ba775209e12c779dafbc7ce12b1c1fe6a187667cfbe2c6d002e1bddd0",
+  "custody 3": "fc00dc226337a2a1ce84e8305e0dfa524e47e09f94e2bbea9874cba30330e389",
+  "revision 3": "07a41b46ac33dfd387ced680af266b523d7857188f5054210f6ad62e73cb39f0",
 };
 
 t.test("RV6: a released revision has the changes that it was released with", async (t) => {
