@@ -30,17 +30,15 @@ import type { Clients } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
-import { createPacedClock } from "./paced_clock.ts";
-import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
 import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
-import { createRecovery, type Recovery } from "./recovery.ts";
+import { createRecovery } from "./recovery.ts";
 import { wordsOfAction } from "./report/faults.ts";
 import { settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
 import { untilAborted } from "./waiting.ts";
-import { createGoOnCheck, impairedBy } from "./whole_quorum.ts";
+import { seenNow, watch } from "./watcher.ts";
 
 export interface ProcessRunOptions {
   /** Other terminals find the testnet under this name. */
@@ -79,7 +77,6 @@ export interface ProcessRunResult {
 
 /** CF4: validators that have just started are slow, however short the fault phase is. */
 const OVERTIME_MS_MIN = 20_000;
-const LOOK_INTERVAL_MS = 100;
 /** The minimum time that validators get to report their last blocks, even if the clients used up the settling time. */
 const SHOWN_MS = 10_000;
 
@@ -273,8 +270,6 @@ const statusOf = (testnet: LiveTestnet): Promise<LiveStatus> => testnet.perform(
 
 const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
 
-const seenNow = (finding: Finding): Finding => ({ ...finding, timeMs: Date.now() });
-
 const findMisread = ({ violation: detail }: Clients): readonly Finding[] =>
   detail === undefined ? [] : [{ invariant: "outcomes", kind: "safety", validators: [], detail }];
 
@@ -290,69 +285,3 @@ function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding
 }
 
 const EDGE_WORDS = { begin: "begins", over: "is over", stays: "goes on after the heal", missed: "never began" } as const;
-
-interface Watcher {
-  /** The violations that were seen while faults were active. */
-  end(): Promise<readonly Finding[]>;
-}
-
-interface WatchContext extends ChaosRunContext {
-  readonly recovery: Recovery;
-  /** CF15: validators that have forgotten what they signed, and so sign no more. */
-  readonly storesLost: ReadonlySet<number>;
-  readonly onBroken: () => void;
-}
-
-function watch(testnet: LiveTestnet, context: WatchContext): Watcher {
-  const { plan, audit, present, recovery, output, signal } = context;
-  const cut = createPartitionCheck(plan.graceMs);
-  const goOn = createGoOnCheck(plan, present.isKnownAmong);
-  const paced = createPacedClock(LOOK_INTERVAL_MS);
-  let isOver = false;
-  let isStalled = false;
-  const found: Finding[] = [];
-
-  async function look(): Promise<void> {
-    const status = (await testnet.perform({ type: "status" })) as LiveStatus;
-    const { finalHeight, canDecide, why, validators } = status;
-    recovery.observe(finalHeight, performance.now());
-    const nowMs = paced(performance.now());
-    cut.observe(status, nowMs);
-    goOn.observe(
-      {
-        states: validators.map(({ state }) => state),
-        weights: present.weights,
-        faults: testnet.faults.map(({ action }) => action),
-        impaired: [...context.storesLost, ...testnet.inForce.flatMap(({ action }) => impairedBy(action))],
-        finalHeight,
-        heights: validators.map((row) => row.finalHeight),
-      },
-      nowMs,
-    );
-    const isNew = ({ invariant }: Finding): boolean => !found.some((known) => known.invariant === invariant);
-    found.push(...[...cut.findings, ...goOn.findings].filter(isNew).map(seenNow));
-    audit.catchUp();
-    if (testnet.isBroken()) context.onBroken();
-    if (!canDecide && !isStalled) {
-      output.say(`nothing can become final: ${why}`);
-      output.event({ type: "stalled", why });
-    }
-    isStalled = !canDecide;
-  }
-
-  async function lookOn(): Promise<void> {
-    while (!isOver && !signal.aborted) {
-      await look();
-      await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
-    }
-  }
-
-  const looking = lookOn();
-  return {
-    async end() {
-      isOver = true;
-      await looking;
-      return found;
-    },
-  };
-}

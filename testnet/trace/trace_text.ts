@@ -16,9 +16,15 @@ export function eventToText({ type, ...rest }: TraceEvent): string {
 
 /** Reads the output of `eventToText`. Throws SyntaxError for invalid JSON. */
 export function eventFromText(text: string): TraceEvent {
-  return JSON.parse(text, (_, value: unknown) => {
-    if (typeof value !== "object" || value === null) return value;
-    if ("$bytes" in value) return plainBytes(Buffer.from(value.$bytes as string, "base64"));
-    return "$number" in value ? BigInt(value.$number as string) : value;
-  }) as TraceEvent;
+  return revived(JSON.parse(text)) as TraceEvent;
+}
+
+/** Changes `value` in place. A reviver would make `JSON.parse` several times slower. */
+function revived(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if ("$bytes" in value) return plainBytes(Buffer.from(value.$bytes as string, "base64"));
+  if ("$number" in value) return BigInt(value.$number as string);
+  const fields = value as Record<string, unknown>;
+  for (const key of Object.keys(fields)) fields[key] = revived(fields[key]);
+  return value;
 }
