@@ -2,7 +2,6 @@
 
 import { Buffer } from "node:buffer";
 import type { TraceEvent } from "../../simulator/trace/events.ts";
-import { plainBytes } from "../../types/bytes.ts";
 
 /** Without its line feed. The type comes first, since a reader selects lines by their beginning. */
 export function eventToText({ type, ...rest }: TraceEvent): string {
@@ -22,7 +21,8 @@ export function eventFromText(text: string): TraceEvent {
 /** Changes `value` in place. A reviver would make `JSON.parse` several times slower. */
 function revived(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if ("$bytes" in value) return plainBytes(Buffer.from(value.$bytes as string, "base64"));
+  // A copy, since a checker that keeps a small Buffer would keep its whole pool of 64 KiB.
+  if ("$bytes" in value) return new Uint8Array(Buffer.from(value.$bytes as string, "base64"));
   if ("$number" in value) return BigInt(value.$number as string);
   const fields = value as Record<string, unknown>;
   for (const key of Object.keys(fields)) fields[key] = revived(fields[key]);

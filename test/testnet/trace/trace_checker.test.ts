@@ -39,6 +39,10 @@ t.test("eventToText: what eventFromText reads is the same trace event, with its 
   }
 });
 
+t.test("eventFromText: bytes share no memory, so keeping some frees the others", async (t) => {
+  t.equal(eventFromText(eventToText({ type: "submitted", bytes: new Uint8Array(96) })).bytes.buffer.byteLength, 96);
+});
+
 t.test("createTraceChecker: nothing is wrong with a quiet run", async (t) => {
   const scenario = scenarioOf("late_joiner");
   const { violations, offences } = validate(scenario, factsOf(scenario));
