@@ -1,5 +1,5 @@
 # One fault of each type that the simulator has, and one strategy. Each planted bug of patches/faults.patch leaves one without effect.
-# The partition leaves every validator a quorum, and the wiped store is empty, or a checker would notice the missing fault first.
+# Partition and cut leave each validator a quorum, and the wiped store is empty, or a checker would notice the missing fault first.
 # yaml-language-server: $schema=../scenario/scenario.schema.json
 version: 1
 name: every_fault
@@ -21,7 +21,7 @@ faults:
   - { type: slowDisk, validator: 2, by: 5ms, at: 100ms, for: 200ms }
   - { type: delay, from: 0, to: all, by: 5ms, at: 100ms, for: 200ms }
   - { type: bandwidth, from: 1, to: all, bytesPerSecond: 1MB, at: 100ms, for: 200ms }
-  - { type: cut, from: all, to: 6, at: 300ms, for: 200ms }
+  - { type: cut, from: 0, to: 6, at: 300ms, for: 200ms }
   - { type: stall, from: all, to: 7, at: 300ms, for: 200ms }
   - { type: freeze, from: all, to: 4, at: 300ms, for: 200ms }
   - { type: reset, from: 0, to: 1, at: 550ms }

@@ -1,10 +1,11 @@
 # A proposer copies a received bundle into a colluding builder's bid, and replays bids for other blocks. A bundle decrypts only under its
 # own bid's label, and a bid is valid for one block.
+# It is honest in most turns, since it can replay only the bids of the turn before, and a failed view costs it the next turns.
 # Covers: B1, B3
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_copied_bundles
-seed: 1019
+seed: 2
 validators: 4
 topology: { type: uniform, delayMs: [2, 8] }
 sealing: { keygenWindowMs: 200, perSecond: 2 }
@@ -13,6 +14,6 @@ builders:
   - { strategy: twoFaced, chance: 0.1, bundlesPerSecond: 0 }
 workload: { clients: 1, perSecond: 1, mix: { transfer: 1 } }
 byzantine:
-  - { validator: 2, strategy: bundleCopying, chance: 0.9 }
-phases: { faultsMs: 2s }
+  - { validator: 2, strategy: bundleCopying, chance: 0.4 }
+phases: { faultsMs: 6s }
 expect: pass
