@@ -91,6 +91,7 @@ t.test("release 192e7369: its RPC", async (t) => {
 for (const { release, height } of [
   { release: "2da39836", height: 73 },
   { release: "7a88b491", height: 83 },
+  { release: "affef8ae", height: 104 },
 ]) {
   t.test(`release ${release}: its RPC`, async (t) => {
     const directory = temporaryDirectory(t);
