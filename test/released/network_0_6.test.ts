@@ -1,3 +1,5 @@
+/** RV6: a network of release 0.6.0 executes its blocks again, to that release's roots, and its index continues. */
+
 import t from "tap";
 import { unpack } from "./archive.ts";
 import { accountsOf, payAndIndex, startThree } from "./indexed_network.ts";

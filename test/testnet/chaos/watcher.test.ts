@@ -1,3 +1,5 @@
+/** The checks beside a scenario's faults, on a testnet that is slow to answer. */
+
 import t from "tap";
 import { watch } from "../../../testnet/chaos/watcher.ts";
 
