@@ -50,11 +50,11 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
     },
   });
   const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
-  const audit = await createAudit({ ...about, directories, tally: options.tally });
+  const audit = await createAudit({ ...about, directories, tally: options.tally, beforeRetiring: () => clients.readTrace() });
   const leaders = createLeaderTracker(scenario);
   const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
   const reader = createTraceReader(directories.slice(0, validators), { types, removesFiles: false });
-  const clients = await createClients({
+  const clients: Clients = await createClients({
     ...about,
     reader,
     serving: () => testnet.serving,

@@ -82,6 +82,8 @@ export async function createAudit(options: {
   readonly truths: SealedTruths;
   /** Needed where the validator set changes. */
   readonly members?: Pick<MemberNodes, "keys"> | undefined;
+  /** CF16: called before the audit retires a file of the trace. */
+  readonly beforeRetiring?: () => void;
 }): Promise<Audit> {
   const { genesis, scenario, modules, truths, tally } = options;
   const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
@@ -98,7 +100,7 @@ export async function createAudit(options: {
     answersAreLate: true,
   });
   const checker = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
-  const reader = createTraceReader(options.directories, { removesFiles: true });
+  const reader = createTraceReader(options.directories, { removesFiles: true, beforeRetiring: options.beforeRetiring });
   const begunAtUs = new Map<number, number>();
   const built = new Set<number>();
   let events = 0;

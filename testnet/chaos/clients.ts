@@ -35,6 +35,8 @@ import { createSubmitter } from "./submitter.ts";
 export interface Clients {
   /** Starts the clients' clock. */
   start(): void;
+  /** Reads the validators' trace now, instead of at the next tick. Call it only after `start`. */
+  readTrace(): void;
   /** Call when all faults have ended. Clients that still wait then retry. */
   noteHeal(): void;
   /** While on, a few transfers are always open, so that views pass quickly. */
@@ -160,6 +162,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
         submitDue(elapsedUs);
       }, TICK_MS);
     },
+    readTrace: readEvents,
     noteHeal() {
       isHealed = true;
       workload.noteHeal(nowUs() - startUs);

@@ -135,6 +135,10 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       speed: clients.readSpeed(),
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };
+  } catch (error) {
+    // The checks beside the faults run until this signal ends them.
+    down.abort(error);
+    throw error;
   } finally {
     attached?.clients.stop();
     history?.stop();
@@ -210,8 +214,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       output.say(`${(atMs() / 1_000).toFixed(1)} s: agreement is broken`);
       broken.abort();
     };
-    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context });
     clients.start();
+    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context });
     const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
     const stage = stageOf(testnet, output, signal);
     const reported = tell === undefined ? [] : await describeScenario(tell, stage);

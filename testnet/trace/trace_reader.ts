@@ -23,8 +23,10 @@ const FILES_WAITING_MAX = 4;
 export interface TraceReaderOptions {
   /** Defaults to all types. */
   readonly types?: readonly TraceEventType[];
-  /** Retires each file once it is read and a newer one exists. Only one reader does that, and all others must read before it. */
+  /** Retires each file once it is read and a newer one exists. Only one reader may do that. */
   readonly removesFiles: boolean;
+  /** Called before a file is retired, so that other readers of these directories can read it to its end. */
+  readonly beforeRetiring?: (() => void) | undefined;
 }
 
 /** One directory for each validator, by index. */
@@ -70,7 +72,7 @@ interface Source {
 
 type SourceOptions = TraceReaderOptions & { readonly directory: string; readonly validator: number };
 
-function createSource({ directory, validator, types, removesFiles }: SourceOptions): Source {
+function createSource({ directory, validator, types, removesFiles, beforeRetiring }: SourceOptions): Source {
   const beginnings = types?.map((type) => `{"type":"${type}"`);
   let file: TraceFile | undefined;
   let offset = 0;
@@ -93,7 +95,10 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
       }
       if (next === undefined) return false;
       // A newer file existed before this read, so this one is complete.
-      if (file !== undefined && removesFiles) retireTraceFile(directory, file);
+      if (file !== undefined && removesFiles) {
+        beforeRetiring?.();
+        retireTraceFile(directory, file);
+      }
       file = next;
       offset = 0;
     }

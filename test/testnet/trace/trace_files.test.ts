@@ -43,6 +43,19 @@ t.test(
   },
 );
 
+t.test("CF16: a second reader misses nothing of the files that the first retires", async (t) => {
+  const [directory = ""] = directoriesFor(t);
+  const writer = createTraceWriter(directory, { fileBytesMax: 200, filesMax: 100 });
+  const second = createTraceReader([directory], { removesFiles: false });
+  const seen = [];
+  const beforeRetiring = () => seen.push(...second.read(EVER));
+  const events = Array.from({ length: 20 }, (_, index) => eventAt(index + 1, 0));
+  for (const event of events) writer.write(eventToText(event));
+  t.same([...createTraceReader([directory], { removesFiles: true, beforeRetiring }).read(EVER)], events);
+  t.equal(listTraceFiles(directory).length, 1);
+  t.same([...seen, ...second.read(EVER)], events);
+});
+
 t.test("DB8: the last 24 MiB of what is read stay, and the directory shows that earlier files are gone", async (t) => {
   const [directory = ""] = directoriesFor(t);
   const writer = createTraceWriter(directory, { fileBytesMax: 1, filesMax: 10 });
