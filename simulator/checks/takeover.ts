@@ -1,14 +1,21 @@
 /** `expectTakeover`: within `TAKEOVER_MS_MAX` of a fault of the active node, the other node sends a vote. With sealing it also sends shares, and
- *  executes a sealed block that no node had executed at the fault. RS14: a handover does the same, and loses at most one view. */
+ *  executes a sealed block that no node had executed at the fault. RS14: a handover does the same, and loses at most one view.
+ *  RS13, RS14: a node that a partition cuts off from all other validators owes none of this. Instead, its validator must vote again in
+ *  time after the fault, and go on voting, whichever node has the lease. */
 
 import type { Scenario } from "../scenario/manifest.ts";
-import { nodesOfValidator, type SignerFaultType, TAKEOVER_MS_MAX } from "../scenario/signer_plan.ts";
+import { nodesOfValidator, type SignerFault, type SignerFaultType, TAKEOVER_MS_MAX, validatorOfNode } from "../scenario/signer_plan.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { isVote } from "../trace/vote_kinds.ts";
 import type { Checker, Violation } from "./checker.ts";
 import { milliseconds, reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("progress", "liveness");
+
+/** RS13: how long the signer waits before it tries a standby without a quorum, and how long that one may then keep the lease. */
+const TRIAL_MS = 10_000;
+/** The faults during which the active node still reaches its signer and its peers. */
+const LOCAL_FAULTS: readonly SignerFaultType[] = ["handover", "hungDisk", "wrongClock", "stuckWorkers"];
 
 interface Takeover {
   readonly began: TraceEventOf<"signer">;
@@ -21,29 +28,71 @@ interface Takeover {
   readonly lostViews: Set<number>;
 }
 
+/** The last fault of a validator whose standby is cut off. */
+interface Recovery extends Pick<Takeover, "began" | "fault" | "withinMs" | "node"> {
+  /** The validator's last vote, or the end of the fault if that is later. */
+  silentSinceUs: number;
+}
+
 export function createTakeoverChecker(scenario: Scenario): Checker {
+  /** The groups of each partition in force, by the fault's index. */
+  const partitions = new Map<number, readonly (readonly number[])[]>();
+  const recoveries = new Map<number | undefined, Recovery>();
   let open: Takeover[] = [];
   let executedHeight = 0;
+
+  function isCutOff(node: number): boolean {
+    const own = validatorOfNode(scenario, node);
+    const isPeer = (other: number): boolean => (validatorOfNode(scenario, other) ?? own) !== own;
+    return [...partitions.values()].some((groups) => !groups.some((group) => group.includes(node) && group.some(isPeer)));
+  }
+
+  function onFault({ index, fault: { action }, edge }: TraceEventOf<"fault">): void {
+    if (action.type === "partition" && edge === "begin") partitions.set(index, action.groups);
+    else partitions.delete(index);
+    for (const [validator, { node }] of recoveries) if (!isCutOff(node)) recoveries.delete(validator);
+  }
+
+  function validateRecoveries(event: TraceEvent): Violation | undefined {
+    const late = [...recoveries.values()].find(({ silentSinceUs, withinMs }) => event.atUs > silentSinceUs + withinMs * 1_000);
+    if (late !== undefined) {
+      recoveries.delete(late.began.validator);
+      return silenceOf(late, event.atUs);
+    }
+    if (event.type !== "sent" || event.message.type !== "vote" || !isVote(event.message.vote.ballot.kind)) return undefined;
+    const recovery = recoveries.get(validatorOfNode(scenario, event.from));
+    if (recovery !== undefined) recovery.silentSinceUs = Math.max(recovery.silentSinceUs, event.atUs);
+    return undefined;
+  }
 
   function begin(began: TraceEventOf<"signer">, fault: SignerFaultType): void {
     const withinMs = TAKEOVER_MS_MAX[fault];
     if (withinMs === undefined) return;
     const node = nodesOfValidator(scenario, began.validator).find((other) => other !== began.node) as number;
+    if (isCutOff(node)) {
+      const forMs = durationMsOf(scenario, began, fault);
+      const mayMove = !LOCAL_FAULTS.includes(fault) || forMs >= TRIAL_MS;
+      const silentSinceUs = Math.max(began.atUs + forMs * 1_000, recoveries.get(began.validator)?.silentSinceUs ?? 0);
+      recoveries.set(began.validator, { began, fault, node, withinMs: withinMs + (mayMove ? TRIAL_MS : 0), silentSinceUs });
+      return;
+    }
     const owed: Takeover["owed"] = new Set(scenario.sealing === undefined ? ["vote"] : ["vote", "send shares", "execute a sealed block"]);
     open.push({ began, fault, withinMs, node, executedHeight, owed, lostViews: new Set() });
   }
 
   return {
     invariant: "progress",
-    interests: ["signer", "sent vote", "sent shares", "finalized", "enteredView", "sizes"],
+    interests: ["signer", "fault", "sent vote", "sent shares", "finalized", "enteredView", "sizes"],
     observesBuilders: true,
     observe(event) {
       const due = open.filter(({ began, withinMs }) => event.atUs > began.atUs + withinMs * 1_000);
       open = open.filter((each) => !due.includes(each));
       for (const takeover of open) note(takeover, event);
+      const silence = validateRecoveries(event);
+      if (event.type === "fault") onFault(event);
       if (event.type === "finalized") executedHeight = Math.max(executedHeight, event.blocks.at(-1)?.header.height ?? 0);
       if (event.type === "signer" && event.what.type === "fault") begin(event, event.what.fault);
-      return due.flatMap((takeover) => violationOf(takeover, event.atUs) ?? [])[0];
+      return due.flatMap((takeover) => violationOf(takeover, event.atUs) ?? [])[0] ?? silence;
     },
     finish: (atUs) => open.flatMap((takeover) => violationOf(takeover, atUs) ?? [])[0],
   };
@@ -67,4 +116,16 @@ function violationOf({ began, fault, withinMs, node, owed, lostViews }: Takeover
     return reportViolation(atUs, [validator], `${after}, node ${node} did not ${[...owed].join(" or ")} within ${withinMs / 1_000} s.`);
   const isCostly = fault === "handover" && lostViews.size > 1;
   return isCostly ? reportViolation(atUs, [validator], `${after}, ${lostViews.size} views were lost.`) : undefined;
+}
+
+function durationMsOf({ signers }: Scenario, { validator, atUs }: TraceEventOf<"signer">, type: SignerFaultType): number {
+  if (type === "handover") return 0;
+  const isStruck = (fault: SignerFault): boolean => fault.validator === validator && fault.type === type && fault.atMs * 1_000 === atUs;
+  return signers?.faults.find(isStruck)?.forMs ?? Number.POSITIVE_INFINITY;
+}
+
+function silenceOf({ began, fault, withinMs, node, silentSinceUs }: Recovery, atUs: number): Violation {
+  const after = `After the ${fault} of node ${began.node} at ${milliseconds(began.atUs)}, with node ${node} cut off`;
+  const silence = `validator ${began.validator} did not vote for ${withinMs / 1_000} s from ${milliseconds(silentSinceUs)}`;
+  return reportViolation(atUs, [began.validator], `${after}, ${silence}, although node ${began.node} could.`);
 }
