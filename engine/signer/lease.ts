@@ -9,6 +9,7 @@ const LEASE_GRACE_MS = 5_000;
 /** RS13: each replacement doubles that time, up to 80 s, until a holder has been without a fault for `STEADY_MS`. */
 const GRACE_DOUBLINGS_MAX = 4;
 const STEADY_MS = 60_000;
+/** RS13: how long a holder may lack a quorum. Trying a standby without one can cost this time, so a fault must last as long first. */
 const NO_QUORUM_MS = 10_000;
 /** RS13, RS14: a standby within so many blocks is in step. The two reports are up to 250 ms apart. */
 const IN_STEP_BLOCKS = 64;
@@ -30,8 +31,12 @@ export interface Holder {
   readonly sinceMs: number;
   /** When it last could not vote, or else got the lease. */
   faultMs: number;
+  /** When its present fault began. */
+  faultSinceMs: number | undefined;
   behindSinceMs: number | undefined;
   noQuorumSinceMs: number | undefined;
+  /** It reported a quorum when it got the lease, or has since. */
+  hasHadQuorum: boolean;
 }
 
 export interface Lease {
@@ -50,6 +55,7 @@ export function noteReport({ holder }: Lease, node: LinkedNode, latest: NonNulla
   if (holder?.node === node) {
     if (latest.report.finalHeight !== node.latest?.report.finalHeight) holder.behindSinceMs = undefined;
     holder.noQuorumSinceMs = latest.report.hasQuorum ? undefined : (holder.noQuorumSinceMs ?? latest.atMs);
+    holder.hasHadQuorum ||= latest.report.hasQuorum;
   }
   node.latest = latest;
 }
@@ -61,28 +67,32 @@ export function endLease(lease: Lease): void {
   lease.holder = undefined;
 }
 
-/** RS12, RS13: true if the holder is silent, or cannot vote while a standby can work. The caller must then end the lease. */
+/** RS12, RS13: true if the holder is silent, or cannot vote while a standby may take over. The caller must then end the lease. */
 export function isLeaseOver(lease: Lease, holder: Holder, nowMs: number): boolean {
   const own = reportOf(lease, holder.node, nowMs);
   if (own === undefined) return true;
-  const standby = bestNode(lease, { nowMs, except: holder.node });
-  const isBehind = standby !== undefined && standby.report.finalHeight > own.finalHeight;
+  const isBehind = standbysOf(lease, nowMs).some((standby) => standby.report.finalHeight > own.finalHeight);
   holder.behindSinceMs = isBehind ? (holder.behindSinceMs ?? nowMs) : undefined;
   const isCutOff = nowMs - (holder.behindSinceMs ?? nowMs) >= lease.leaseMs || nowMs - (holder.noQuorumSinceMs ?? nowMs) >= NO_QUORUM_MS;
-  if (isCutOff || !own.canWork) holder.faultMs = nowMs;
+  const hasFault = isCutOff || !own.canWork;
+  holder.faultSinceMs = hasFault ? (holder.faultSinceMs ?? nowMs) : undefined;
+  if (hasFault) holder.faultMs = nowMs;
   if (nowMs - holder.faultMs >= STEADY_MS) lease.replacements = 0;
-  const graceMs = LEASE_GRACE_MS * 2 ** Math.min(lease.replacements, GRACE_DOUBLINGS_MAX);
+  const successor = hasFault ? nextHolder(lease, nowMs) : undefined;
+  if (successor === undefined) return false;
+  // The back-off is for faults that both nodes may share, and this one is the holder's own.
+  const isWorseLinked = !holder.hasHadQuorum && successor.report.hasQuorum;
+  const graceMs = LEASE_GRACE_MS * 2 ** Math.min(lease.replacements, isWorseLinked ? 1 : GRACE_DOUBLINGS_MAX);
   // A later holder may only be catching up with what it has missed during the takeover.
   const isUnfitFromStart = !own.canWork && holder.lease === 1;
-  if (standby === undefined || (nowMs - holder.sinceMs < graceMs && !isUnfitFromStart)) return false;
-  const isReplaced = (isCutOff || !own.canWork) && isInStep(standby.report, own.finalHeight);
+  const isReplaced = nowMs - holder.sinceMs >= graceMs || isUnfitFromStart;
   if (isReplaced) lease.replacements += 1;
   return isReplaced;
 }
 
 /** RS12: makes the best node the holder. One that is in a later epoch than `epoch` has to show the proofs first. */
 export function grantLease(lease: Lease, { epoch, nowMs }: { readonly epoch: Epoch; readonly nowMs: number }): Holder | undefined {
-  const chosen = workingNodes(lease, nowMs).find(({ node }) => node.index === lease.handover?.to) ?? bestNode(lease, { nowMs });
+  const chosen = nextHolder(lease, nowMs);
   if (chosen === undefined || chosen.report.epoch > epoch) return undefined;
   lease.lastNumber += 1;
   lease.holder = {
@@ -90,8 +100,10 @@ export function grantLease(lease: Lease, { epoch, nowMs }: { readonly epoch: Epo
     lease: lease.lastNumber,
     sinceMs: nowMs,
     faultMs: nowMs,
+    faultSinceMs: undefined,
     behindSinceMs: undefined,
     noQuorumSinceMs: undefined,
+    hasHadQuorum: chosen.report.hasQuorum,
   };
   return lease.holder;
 }
@@ -104,16 +116,11 @@ export function beginHandover(
   const { holder } = lease;
   if (holder?.node.index !== node) return "notHolder";
   if (!lease.nodes.some((other) => other !== holder.node && reportOf(lease, other, nowMs) !== undefined)) return "noStandby";
-  // If the holder reaches no quorum either, a handover loses nothing.
-  const needsQuorum = holder.node.latest?.report.hasQuorum !== false;
-  const standby = bestNode(lease, { nowMs, except: holder.node, needsQuorum });
-  const ownHeight = holder.node.latest?.report.finalHeight ?? 0;
-  if (standby === undefined || !isInStep(standby.report, ownHeight)) return "standbyBehind";
+  const standby = nextHolder(lease, nowMs);
+  if (standby === undefined) return "standbyBehind";
   lease.handover = { connection, to: standby.node.index, untilMs: nowMs + HANDOVER_MS };
   return holder;
 }
-
-const isInStep = (standby: NodeReport, holderHeight: number): boolean => standby.finalHeight + IN_STEP_BLOCKS >= holderHeight;
 
 interface Candidate {
   readonly node: LinkedNode;
@@ -125,20 +132,34 @@ function reportOf({ leaseMs }: Lease, node: LinkedNode | undefined, nowMs: numbe
   return node?.latest !== undefined && nowMs - node.latest.atMs < leaseMs ? node.latest.report : undefined;
 }
 
-function workingNodes(lease: Lease, nowMs: number): Candidate[] {
-  return lease.nodes.flatMap((node) => {
-    const report = reportOf(lease, node, nowMs);
-    return node !== undefined && report !== undefined && (report.canWork || lease.nodes.length === 1) ? [{ node, report }] : [];
-  });
+/** RS12, RS13, RS14: the node that may get the lease now. Any that can work may get a free lease, but a holder gives way only to one
+ *  that is in step, and not linked worse than itself. */
+function nextHolder(lease: Lease, nowMs: number): Candidate | undefined {
+  const { holder } = lease;
+  const [best] = standbysOf(lease, nowMs);
+  const own = holder?.node.latest?.report;
+  if (best === undefined || own === undefined) return best;
+  const isInStep = best.report.finalHeight + IN_STEP_BLOCKS >= own.finalHeight;
+  // A standby without warm connections may reach its quorum only as the holder.
+  const isFaultLasting = nowMs - (holder?.faultSinceMs ?? nowMs) >= NO_QUORUM_MS;
+  const needsQuorum = own.hasQuorum && !isFaultLasting;
+  return isInStep && (mayHaveQuorum(best) || !needsQuorum) ? best : undefined;
 }
 
-/** The sort is stable, so the first in the configuration wins a tie. */
-function bestNode(
-  lease: Lease,
-  { nowMs, except, needsQuorum = false }: { readonly nowMs: number; readonly except?: LinkedNode; readonly needsQuorum?: boolean },
-): Candidate | undefined {
-  const others = workingNodes(lease, nowMs).filter(
-    ({ node, report }) => node !== except && (report.hasQuorum || node.isOlder || !needsQuorum),
+const mayHaveQuorum = ({ node, report }: Candidate): boolean => report.hasQuorum || node.isOlder;
+
+/** The nodes without the lease that can work, the best first. The sort is stable, so the first in the configuration wins a tie. */
+function standbysOf(lease: Lease, nowMs: number): Candidate[] {
+  const standbys = lease.nodes.flatMap((node) => {
+    const report = reportOf(lease, node, nowMs);
+    if (node === undefined || report === undefined || node === lease.holder?.node) return [];
+    return report.canWork || lease.nodes.length === 1 ? [{ node, report }] : [];
+  });
+  const isAskedFor = ({ node }: Candidate): boolean => node.index === lease.handover?.to;
+  return standbys.sort(
+    (left, right) =>
+      Number(mayHaveQuorum(right)) - Number(mayHaveQuorum(left)) ||
+      Number(isAskedFor(right)) - Number(isAskedFor(left)) ||
+      right.report.finalHeight - left.report.finalHeight,
   );
-  return others.sort((left, right) => right.report.finalHeight - left.report.finalHeight)[0];
 }

@@ -1,7 +1,7 @@
 /** Who holds the signer's lease, with a clock that the test moves. */
 
 import t from "tap";
-import { boundaryOf, certified, createHarness, freshState, GENESIS, holding, setOf, vote } from "./fixture.ts";
+import { boundaryOf, certified, createHarness, freshState, GENESIS, holding, REPORT, setOf, vote } from "./fixture.ts";
 
 type Harness = ReturnType<typeof holding>;
 
@@ -29,6 +29,11 @@ t.test("RS12, RS13: when the standby takes over", async (t) => {
     ["it has no quorum, and the standby lacks 64 blocks", () => [{ finalHeight: 74, hasQuorum: false }, {}], 10_250],
     ["it has no quorum, and the standby lacks 65", () => [{ finalHeight: 75, hasQuorum: false }, {}], undefined],
     ["it has a quorum now and then", (nowMs) => [{ hasQuorum: nowMs % 5_000 === 0 }, {}], undefined],
+    ["it is silent, and the standby has no quorum", () => [undefined, { hasQuorum: false }], 1_500],
+    ["it cannot work for 9 s, and the standby has no quorum", (nowMs) => [{ canWork: nowMs > 9_000 }, { hasQuorum: false }], undefined],
+    ["it has many short faults, and the standby no quorum", (nowMs) => [{ canWork: nowMs % 5_000 === 0 }, { hasQuorum: false }], undefined],
+    ["it never works again, and the standby has no quorum", () => [{ canWork: false }, { hasQuorum: false }], 10_250],
+    ["it cannot work, and neither has a quorum", () => [{ canWork: false, hasQuorum: false }, { hasQuorum: false }], 250],
   ];
   for (const [name, reportsAt, expected] of cases) t.equal(msUntilTakeover(holding(), reportsAt), expected, name);
 });
@@ -43,6 +48,38 @@ t.test("RS13: while no holder can vote, each keeps the lease twice as long, unti
     if (sent.some(({ type }) => type === "granted")) movedS.push(second);
   }
   t.same(movedS, [1, 11, 31, 71, 151, 231, 305, 315, 335]);
+});
+
+t.test("RS13: on a halted chain, the back-off lasts only 10 s for the node that never has a quorum", async (t) => {
+  const signer = holding();
+  const movedS: number[] = [];
+  for (let second = 1; second <= 160; second++) {
+    signer.nowMs = second * 1_000;
+    const holder = movedS.length % 2;
+    const sent = [1 - holder, holder].flatMap((node) => signer.report(node, { canWork: node !== holder, hasQuorum: node === 0 }));
+    if (sent.some(({ type }) => type === "granted")) movedS.push(second);
+  }
+  t.same(movedS, [11, 21, 41, 51, 131, 141]);
+});
+
+t.test("RS13, RS21: a standby of release 0.5.0 that reports no quorum takes over without a wait", async (t) => {
+  const signer = holding();
+  signer.step({
+    type: "message",
+    connection: 1,
+    node: 1,
+    isOlder: true,
+    message: { type: "report", id: 0, report: { ...REPORT, hasQuorum: false } },
+  });
+  t.match(signer.report(0, { canWork: false }).at(-1), { type: "granted" });
+});
+
+t.test("RS12: of two standbys, the one with a quorum gets a free lease, although the other is ahead", async (t) => {
+  const signer = holding(freshState(), { nodes: ["first", "second", "third"] });
+  signer.report(1, { finalHeight: 11, hasQuorum: false });
+  signer.report(2);
+  signer.step({ type: "closed", connection: 0 });
+  t.match(signer.effects.at(-1), { connection: 2, message: { type: "granted" } });
 });
 
 t.test("RS10, RS12: the next grant has a higher number and all records, and the old lease signs nothing", async (t) => {
