@@ -16,6 +16,7 @@ import {
   type Told,
   type View,
 } from "./front_end.ts";
+import { toldOf } from "./front_ends/outcomes.ts";
 import { type Market, SPREAD_STEPS } from "./market.ts";
 import type { Routine } from "./plan.ts";
 import { type Program, programs, sleep } from "./runtime/clock.ts";
@@ -57,6 +58,8 @@ export interface BotOptions {
 const ROUTINES_AT_ONCE = 3;
 /** More than the SDK reserves nonces for. */
 const FLOOD_ORDERS = 300;
+/** More than other orders add to the position while a batch is on its way. */
+const REVERSED_LOTS = 40;
 
 export class Bot {
   readonly options: BotOptions;
@@ -124,6 +127,9 @@ export class Bot {
     if (routine === "large") return this.#manage(this.#newOrder("postOnly", "buy", -2 * SPREAD_STEPS, { lots: LARGE_LOTS }));
     if (routine === "take") return this.#manage(this.#newOrder("limit", "buy", SPREAD_STEPS));
     if (routine === "cancelAll") return this.#cancelAll();
+    if (routine === "isolated") return this.#placeIsolated().then(() => this.#cancelAll());
+    if (routine === "batch") return this.#batch();
+    if (routine === "joined") return this.#joined();
     return this.#manage(this.#newQuote());
   }
 
@@ -194,6 +200,32 @@ export class Bot {
     if (await this.#pause(50)) await this.#manage(order);
   }
 
+  /** Sends an entry and its stop in one call. The entry adds to the long position, or reverses it. */
+  async #batch(): Promise<void> {
+    const { record, market } = this.options;
+    if (this.#random.chance(0.5)) {
+      const stop = this.#newOrder("stop", "sell", -12);
+      return void (await this.#place(this.#newOrder("limit", "buy", SPREAD_STEPS, { lots: stop.lots, stop })));
+    }
+    const stop = this.#newOrder("stop", "buy", 12, { lots: REVERSED_LOTS });
+    const lots = Math.max(0, record.positionLots.at(-1) ?? 0) + REVERSED_LOTS;
+    const entry = this.#newOrder("limit", "sell", -SPREAD_STEPS, { lots, stop });
+    await market.bid(entry);
+    if (await this.#pause(50)) await this.#place(entry);
+  }
+
+  /** Three calls share a ciphertext, and the callbacks of some fail. */
+  #joined(): Promise<unknown> {
+    const joins = [1, 2, 3].map(() => this.#random.pick(["succeeds", "succeeds", "checkRejects", "onSignedHangs"] as const));
+    return Promise.all(joins.map((join) => this.#manage(this.#newOrder("limit", "buy", -2, { join }))));
+  }
+
+  #placeIsolated(): Promise<Told> {
+    const { record, market } = this.options;
+    const order = this.#newOrder("limit", "buy", -SPREAD_STEPS, { isEther: true });
+    return this.#call({ type: "place", order }, () => toldOf(market.placeIsolated(record.name, order), { retries: 0 }));
+  }
+
   /** It often races with an order that is on its way. */
   async #cancelAll(): Promise<void> {
     const { cancelAll } = this.#frontEnd;
@@ -213,7 +245,11 @@ export class Bot {
   }
 
   #place(order: Order): Promise<Told> {
-    return this.#call({ type: "place", order }, () => this.#frontEnd.place(order));
+    return this.#call({ type: "place", order }, () => {
+      if (order.stop === undefined) return this.#frontEnd.place(order);
+      assert(this.#frontEnd.placeAll !== undefined, "only front ends with batches get them");
+      return this.#frontEnd.placeAll([order, order.stop]);
+    });
   }
 
   #cancel(order: Order): Promise<Told> {
@@ -261,7 +297,7 @@ export class Bot {
     const call: Call = { ...asked, start: this.#now() };
     const { type, order, terms } = call;
     const subject = order === undefined ? "all orders" : `order ${order.number}`;
-    const placed = type === "place" && order !== undefined ? [order, ...order.exits] : [];
+    const placed = type === "place" && order !== undefined ? [order, ...order.exits].concat(order.stop ?? []) : [];
     const details = terms
       ? [` to ${terms.lots} at ${terms.price}`]
       : placed.map((each) => ` ${each.kind} ${each.side} ${each.lots} at ${each.price}`);

@@ -3,6 +3,7 @@
 import { CONTENT_AT, contentCountOf } from "../../ledger/transactions/sealed_bytes.ts";
 import { OPERATIONS_AT } from "../../ledger/transactions/transaction_bytes.ts";
 import { margin } from "../../modules/margin/api.ts";
+import { ISOLATED_SUBACCOUNTS_FROM } from "../../modules/margin/client/subaccounts.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
 import { slotsOf } from "../../node/history/contents.ts";
 import type { LedgerReader } from "../../node/modules/service.ts";
@@ -11,7 +12,7 @@ import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { decodeMarketEvents } from "../../types/markets/market_event.ts";
 import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
-import { type MarketsReader, SENT_ORDER_ID_FIRST } from "../../types/markets/markets.ts";
+import { type MarketsReader, type OpenOrder, SENT_ORDER_ID_FIRST } from "../../types/markets/markets.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import { eventKeyOf, numberOfPrice, type Terms } from "./front_end.ts";
 
@@ -71,6 +72,8 @@ const TRIGGER_ORDER_ID_FIRST = SENT_ORDER_ID_FIRST + 2 ** 32;
 export const NEW_TICK = 0.5;
 export const tickOf = (market: number): number => (market === 1 ? 1 : NEW_TICK);
 
+type Contract = Output<"contracts">["contracts"][number];
+
 interface Options {
   readonly accounts: readonly AccountRecord[];
   readonly subaccount: number;
@@ -79,10 +82,11 @@ interface Options {
 
 export class ChainRecord {
   height = 0;
-  /** The newest. */
+  /** The newest that is not isolated. */
   market = 1;
   /** Undefined on a spot market. */
-  contract: Output<"contracts">["contracts"][number] | undefined;
+  contract: Contract | undefined;
+  isolated: Contract | undefined;
   readonly #options: Options;
 
   constructor(options: Options) {
@@ -95,17 +99,24 @@ export class ChainRecord {
     this.height = block.height;
     const markets = ledger.service("markets") as MarketsReader;
     const module = ledger.modules.active.find(({ api }) => api.id === margin.id);
-    const query = <Name extends "health" | "contracts">(name: Name, input = {}) => {
+    const query = <Name extends "health" | "contracts" | "ownerAccounts">(name: Name, input = {}) => {
       const response = module?.query(name, input);
       return (response?.ok === true ? response.output : undefined) as Output<Name> | undefined;
     };
-    this.contract = query("contracts")?.contracts.at(-1);
+    const { contracts = [] } = query("contracts") ?? {};
+    this.contract = contracts.findLast(({ isIsolated }) => isIsolated !== true);
+    this.isolated = contracts.find(({ isIsolated }) => isIsolated === true);
     this.market = this.contract?.market ?? this.market;
     this.#noteOrders(block, result);
     this.#noteTriggers(result);
     this.#noteFills(markets, result);
     const { accounts, subaccount } = this.#options;
-    for (const account of accounts) this.#noteState(account, markets, query("health", { owner: account.owner, subaccount }));
+    for (const account of accounts) {
+      const { owner } = account;
+      const others = this.isolated && query("ownerAccounts", { owner, from: ISOLATED_SUBACCOUNTS_FROM })?.accounts;
+      const orders = [{ subaccount }, ...(others ?? [])].flatMap((each) => markets.openOrders({ owner, number: each.subaccount }));
+      this.#noteState(account, orders, query("health", { owner, subaccount }));
+    }
   }
 
   #noteOrders({ transactions, opened }: ExecutableBlock, { receipts }: ExecutionResult): void {
@@ -164,15 +175,14 @@ export class ChainRecord {
     }
   }
 
-  #noteState(account: AccountRecord, markets: MarketsReader, health: Output<"health"> | undefined): void {
+  #noteState(account: AccountRecord, orders: readonly OpenOrder[], health: Output<"health"> | undefined): void {
     const { positions = [], triggers = [] } = health ?? {};
     account.positionLots[this.height] = positions.reduce((lots, { size }) => lots + size, 0);
     const waiting = triggers.map(({ market, triggerPrice, size, pendingSize = 0 }): [number | undefined, OpenState] => {
       const price = triggerPrice * tickOf(market);
       return [numberOfPrice(price), { price, lots: size, coveredLots: size - pendingSize }];
     });
-    const resting = markets
-      .openOrders({ owner: account.owner, number: this.#options.subaccount })
+    const resting = orders
       // The order of a persistent trigger may wait for an auction.
       .filter(({ id }) => !triggers.some(({ orderId }) => orderId === id))
       .map(({ id, market, price, size }): (typeof waiting)[0] => [account.numbers.get(id), { price: price * tickOf(market), lots: size }]);

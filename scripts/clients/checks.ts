@@ -49,6 +49,7 @@ export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number 
   for (const order of bot.orders) {
     yield { check: "atMostOnce", order, error: excessOf(bot, order) };
     if (order.kind === "stop") yield* checkCover(bot, order);
+    if (order.stop !== undefined) yield* checkBatch(bot, order, order.stop);
   }
   if (bot.options.world.plan.routines.includes("flood")) yield* checkSignatures(bot);
   for (const look of bot.looks) yield checkLook(bot, look);
@@ -78,7 +79,7 @@ export function differenceOf(bot: Bot, { orders, positionLots, isPending }: Look
   const { record, world } = bot.options;
   const check = "finalState";
   if (isPending === true) return { check, error: "an order is still shown as pending" };
-  for (const order of bot.orders) {
+  for (const order of bot.orders.filter(isInView)) {
     const shown = describeOpen(orders.filter(({ price }) => numberOfPrice(price) === order.number));
     const open = describeOpen(
       recordOf(bot, order)
@@ -97,6 +98,8 @@ export function bracketOf({ orders }: Bot, order: Order): readonly [Order, ...Or
   return [entry, ...entry.exits];
 }
 
+/** A front end is asked only for the bot's own market, and not for the isolated contract. */
+const isInView = ({ isEther }: Order): boolean => isEther !== true;
 const recordOf = (bot: Bot, { number }: Order): OrderRecord => bot.options.record.order(number);
 const callsOf = (bot: Bot, type: Call["type"], order: Order | undefined): readonly Call[] =>
   bot.calls.filter((call) => call.type === type && call.order === order);
@@ -242,6 +245,18 @@ function* checkCover(bot: Bot, order: Order): Generator<Finding> {
   }
 }
 
+/** CT5: a stop that came in one call with its entry does not end in a block in which that opens or enlarges its position. */
+function* checkBatch(bot: Bot, entry: Order, stop: Order): Generator<Finding> {
+  const { open, placements, fills } = recordOf(bot, stop);
+  for (const { height } of recordOf(bot, entry).fills) {
+    const lots = (bot.options.record.positionLots[height] ?? 0) * (entry.side === "buy" ? 1 : -1);
+    const hasExisted = open.has(height - 1) || placements.some((each) => each.height === height);
+    if (lots <= 0 || !hasExisted) continue;
+    const isLost = !open.has(height) && fills.length === 0;
+    yield { check: "stopsCover", order: entry, error: isLost && `block ${height} left a position of ${lots} lots, and ended its stop` };
+  }
+}
+
 /** Whether the front end could know the entry as it was at this height: a gateway has shown it, and the others read it from a node. */
 function knewEntry(bot: Bot, { start }: Call, entry: Order, height: number): boolean {
   const lotsAt = (at: number): number | undefined => recordOf(bot, entry).open.get(at)?.[0]?.lots;
@@ -255,7 +270,7 @@ function checkLook(bot: Bot, { start, end, orders, positionLots, isPending }: Lo
   const check = "readsShowWrites";
   let writtenHeight = 0;
   for (const { type, order, told } of bot.calls) {
-    if (type !== "place" || order === undefined || told?.type !== "done" || told.ms >= start.ms) continue;
+    if (type !== "place" || order === undefined || !isInView(order) || told?.type !== "done" || told.ms >= start.ms) continue;
     const { placements, open } = recordOf(bot, order);
     writtenHeight = Math.max(writtenHeight, placements[0]?.height ?? 0);
     if (open.has(end.height) && !orders.some(({ price }) => numberOfPrice(price) === order.number))

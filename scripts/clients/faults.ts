@@ -51,6 +51,19 @@ const FAULTS: Readonly<Record<FaultName, Fault>> = {
       return onWire({ ...at, ms: 4_000 }, (server, { isWrite }) => (server === at.node.program && (isWrite || hasReads) ? 429 : undefined));
     },
   },
+  mixedReplies: {
+    unit: "submissions that one node's proxy refused, or whose acceptance the other's lost",
+    run(at) {
+      return onWire(at, (server, { isWrite }) => {
+        if (!isWrite || !at.world.servers.some(({ program }) => program === server)) return undefined;
+        return server === at.node.program ? 404 : "badGateway";
+      });
+    },
+  },
+  failedQueries: {
+    unit: "failed queries of modules",
+    run: (at) => onWire(at, (_, { url }) => (url.includes("/queries/") ? "badGateway" : undefined)),
+  },
   lag: { unit: "blocks received late", run: (at) => withSetting(at, { lagMs: at.random.pick([200, 800, 2_000]) }, { lagMs: 0 }) },
   cut: { unit: "blocks missed", isExclusive: true, run: (at) => withSetting(at, { isCut: true }, { isCut: false }) },
   crash: { unit: "nodes killed", isExclusive: true, run: crash },

@@ -38,8 +38,12 @@ export interface Order extends Terms {
   readonly side: Side;
   /** They are placed with it, as a bracket. */
   readonly exits: readonly Order[];
-  /** It is for ETH, which only the chain of the twins has. */
+  /** It is placed in the same call, and is not linked. */
+  readonly stop?: Order;
+  /** It is for ETH, which is the second market of the twins, or an isolated contract. */
   readonly isEther?: boolean;
+  /** It shares a ciphertext with the orders of the same moment, and its caller's callbacks do this. */
+  readonly join?: "succeeds" | "checkRejects" | "onSignedHangs";
 }
 
 export interface Told {

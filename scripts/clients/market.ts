@@ -7,9 +7,9 @@ import { ClientError } from "../../client/modules/errors.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { type OraclesClient, oracles } from "../../modules/oracles/client/index.ts";
 import type { Side } from "../../types/markets/markets.ts";
-import { tickOf } from "./chain_record.ts";
-import { PRICE_STEP, type Terms } from "./front_end.ts";
-import { sleep } from "./runtime/clock.ts";
+import { NEW_TICK, tickOf } from "./chain_record.ts";
+import { type Order, PRICE_STEP, sizeOf, type Terms } from "./front_end.ts";
+import { programs, sleep } from "./runtime/clock.ts";
 import type { World } from "./world.ts";
 
 export const UNPROVEN = { prove: false, sealed: false } as const;
@@ -19,6 +19,7 @@ export const SPREAD_STEPS = 8;
 export const FIRST_PRICE = 1_000 * PRICE_STEP;
 /** Each bot begins with a long position, which its stops protect. */
 const FIRST_LOTS = 60;
+const ISOLATED_SYMBOL = "ETH-PERP";
 const MOVE_MS = 2_000;
 export const REPORT_MS_MAX = 3_500;
 
@@ -51,6 +52,22 @@ export class Market {
       this.#place(this.#maker, { side: "sell", price: this.price, lots: FIRST_LOTS * bots.length }, "limit"),
       ...bots.map((client) => this.#place(client, { side: "buy", price: this.price, lots: FIRST_LOTS }, "limit")),
     ]);
+  }
+
+  /** Resolves when the contract trades, and each bot's account has margin for it. */
+  async listIsolated(): Promise<void> {
+    const world = this.#world;
+    const terms = { feed: "ETH/USD", tick: String(NEW_TICK), lot: sizeOf(1), isolated: true };
+    await this.#maker.use(margin).margin.openContract({ ...UNPROVEN, ...terms });
+    const money = { ...UNPROVEN, amount: "100000", asset: "USD", for: ISOLATED_SYMBOL };
+    await Promise.all(world.plan.frontEnds.map((name) => world.clientOf(name).use(margin).margin.deposit(money)));
+    while (world.chain.isolated?.status !== "live") await sleep(100);
+  }
+
+  /** Another program of the account places it, so the front end learns nothing of the contract. It meets no fault of the wire. */
+  placeIsolated(name: string, { number: id, side, price, lots }: Order): Promise<unknown> {
+    const order = { ...UNPROVEN, market: ISOLATED_SYMBOL, id, price: String(price), size: sizeOf(lots) };
+    return programs.run(undefined, () => this.#world.clientOf(name).use(margin).margin[side](order));
   }
 
   /** Trades against an order on this side, and against any better one first. */
@@ -107,7 +124,8 @@ export class Market {
   }
 
   #report(): void {
-    for (const each of this.#reporters) each.report({ "BTC/USD": String(this.price) }, { prove: false }).catch(ignoreRefusal);
+    const prices = { "BTC/USD": String(this.price), ...(this.#world.hasIsolated && { "ETH/USD": String(FIRST_PRICE) }) };
+    for (const each of this.#reporters) each.report(prices, { prove: false }).catch(ignoreRefusal);
   }
 }
 

@@ -8,11 +8,23 @@ export type FrontEndName = (typeof FRONT_ENDS)[number];
 
 const COMMON_FAULTS = ["losses", "outage", "slowNode", "notFound", "rateLimit", "lag", "cut", "crash", "halt", "gatewayKill"] as const;
 const RARE_FAULTS = ["staleNode", "stateSync", "risingFees", "newTick"] as const;
-export type FaultName = (typeof COMMON_FAULTS)[number] | (typeof RARE_FAULTS)[number];
+export type FaultName = (typeof COMMON_FAULTS)[number] | (typeof RARE_FAULTS)[number] | "mixedReplies" | "failedQueries";
 
 export const FULL_NODE_FAULTS: readonly FaultName[] = ["lag", "cut", "crash", "staleNode", "stateSync"];
 
-export type Routine = "quote" | "take" | "bracket" | "stop" | "stopLimit" | "close" | "cancelAll" | "flood" | "large";
+export type Routine =
+  | "quote"
+  | "take"
+  | "bracket"
+  | "stop"
+  | "stopLimit"
+  | "close"
+  | "cancelAll"
+  | "flood"
+  | "large"
+  | "batch"
+  | "isolated"
+  | "joined";
 
 /** One node, a list of two, or both behind a load balancer or `createGateway`. */
 export type Route = "one" | "two" | "balancer" | "edge";
@@ -37,7 +49,7 @@ const ROUTINES: readonly Routine[] = ["quote", "take", "bracket", "stop", "stopL
 const RELEASED = 2;
 
 /** Some faults show only where several choices meet, so seeds take turns in fixing those. All else is drawn. */
-export const FOCUSES: readonly Partial<Plan>[] = [
+const FOCUSES: readonly Partial<Plan>[] = [
   {},
   { frontEnds: ["sdk", "ccxt"], route: "balancer", faults: ["lag"], routines: ["quote", "cancelAll"] },
   { frontEnds: ["ticket"], route: "one", faults: ["risingFees"], routines: ["bracket"], isSpot: false },
@@ -57,8 +69,24 @@ export const FOCUSES: readonly Partial<Plan>[] = [
   { frontEnds: ["ccxt"], route: "one", faults: ["lag", "cut"], routines: ["stopLimit", "cancelAll"], isSpot: false },
   { frontEnds: ["hyperliquid"], route: "one", faults: ["gatewayKill"], routines: ["take", "quote", "stop", "stopLimit"], isSpot: false },
   { frontEnds: ["hyperliquid"], route: "one", faults: ["lag"], routines: ["stop", "stopLimit"], isSpot: false },
+];
+
+const ISOLATED: Partial<Plan> = { route: "one", routines: ["isolated"], isSpot: false, marginVersion: margin.version };
+
+/** These share the last turn of each round. A new focus goes here, so that the seeds of the others stay as they are. */
+const RARE_FOCUSES: readonly Partial<Plan>[] = [
+  { frontEnds: ["sender", "trader"], route: "edge", faults: ["mixedReplies"], isSpot: true },
+  { frontEnds: ["hyperliquid", "ccxt"], route: "one", faults: ["losses"], routines: ["batch", "quote"], isSpot: false },
+  { ...ISOLATED, frontEnds: ["sdk", "ccxt"], faults: ["failedQueries"] },
+  { ...ISOLATED, frontEnds: ["sdk"], faults: ["rateLimit"], orderLinks: false, deadlineMs: 2_000 },
+  { frontEnds: ["sender"], route: "one", faults: ["losses"], routines: ["joined"], isSpot: true },
   {},
 ];
+
+const ROUND_SEEDS = FOCUSES.length + 1;
+
+/** The distance to the next seed with the same focus. */
+export const periodOf = (seed: number): number => ROUND_SEEDS * (seed % ROUND_SEEDS < FOCUSES.length ? 1 : RARE_FOCUSES.length);
 
 /** Later seeds add a drawn fault to those of their focus. */
 const UNMIXED_SEEDS = 200;
@@ -82,7 +110,7 @@ export function twinPlanOf({ seed, ...plan }: Plan): Plan | undefined {
 
 export function planOf(seed: number): Plan {
   const random = createStream(seed, "clients/plan");
-  const focus = FOCUSES[seed % FOCUSES.length];
+  const focus = FOCUSES[seed % ROUND_SEEDS] ?? RARE_FOCUSES[Math.floor(seed / ROUND_SEEDS) % RARE_FOCUSES.length];
   const route = random.pick<Route>(["one", "two", "two", "two", "balancer", "balancer", "balancer", "edge"]);
   const plan: Plan = {
     seed,

@@ -98,6 +98,7 @@ async function play(world: World, openers: Openers) {
     return typeof opener === "function" ? openBot({ world, market, record }, opener) : [];
   });
   const bots = await Promise.all(opening);
+  if (world.hasIsolated) await market.listIsolated();
   market.isMoving = true;
   for (const bot of bots) bot.trade(FAULTS_MS);
   const running: Promise<readonly FaultEffects[]> = runFaults(world);
@@ -185,6 +186,7 @@ function explain(trace: readonly string[], findings: readonly BotFinding[]): rea
     bot &&
     order &&
     `${bot.options.record.name} (all orders|order (${bracketOf(bot, order)
+      .concat(order.stop ?? [])
       .map(({ number }) => number)
       .join("|")})):`;
   const wanted = new RegExp(`^\\S+ \\S+ (fault|failure|${orders ?? "\\S+ logs"})`);

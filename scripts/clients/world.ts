@@ -46,6 +46,8 @@ export class World implements Cluster {
   readonly records: readonly AccountRecord[];
   readonly chain: ChainRecord;
   readonly hasStateSync: boolean;
+  /** An isolated contract on ETH is listed after the front ends have started. */
+  readonly hasIsolated: boolean;
   /** Where the bots trade. */
   readonly subaccount: number;
   readonly urls: readonly string[];
@@ -66,6 +68,7 @@ export class World implements Cluster {
     this.plan = plan;
     this.folder = folder;
     this.hasStateSync = plan.faults.includes("stateSync");
+    this.hasIsolated = plan.routines.includes("isolated");
     this.subaccount = plan.isSpot ? 0 : 1;
     this.records = (twins ?? plan.frontEnds).map((name) => {
       const agents = keysOf(name).map((agent) => this.accountOf(agent).id);
@@ -199,13 +202,14 @@ export class World implements Cluster {
 
 /** `ticks` has a market for each base asset. */
 function venueFileOf(
-  { validators, isSpot, faults }: Plan,
+  { validators, isSpot, faults, routines }: Plan,
   { bots, ticks }: { readonly bots: readonly string[]; readonly ticks: Readonly<Record<string, number>> },
 ): string {
-  const forEach = (entry: (base: string) => string): string => Object.keys(ticks).map(entry).join(", ");
+  const forEach = (entry: (base: string) => string, bases = Object.keys(ticks)): string => bases.map(entry).join(", ");
+  const feeds = [...Object.keys(ticks), ...(routines.includes("isolated") ? ["ETH"] : [])];
   const accounts = [...bots, ...bots.flatMap(keysOf), "maker", "taker"];
   const spot = `spot: { markets: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001 }`)} } }`;
-  const perpetuals = `feeds: { sourcesMin: 1, prices: { ${forEach((base) => `${base}/USD: { decimals: 1, sources: { kraken: ${base}/USD } }`)} } }
+  const perpetuals = `feeds: { sourcesMin: 1, prices: { ${forEach((base) => `${base}/USD: { decimals: 1, sources: { kraken: ${base}/USD } }`, feeds)} } }
 perpetuals: { contracts: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001, initialMargin: 10% }`)} } }`;
   return `validators: ${validators}
 assets: { USD: { decimals: 6 }, ${forEach((base) => `${base}: { decimals: 6 }`)} }

@@ -22,7 +22,7 @@ async function simulate(words: string, more = {}) {
 
 t.test("CT2: 200 seeds draw every front end, fault and route, on both versions and both sizes of chain", async (t) => {
   const plans = Array.from({ length: 200 }, (_, seed) => planOf(seed));
-  const counts = { frontEnds: FRONT_ENDS.length, faults: 14, route: 4, marginVersion: 2, validators: 2, isSpot: 2 };
+  const counts = { frontEnds: FRONT_ENDS.length, faults: 16, route: 4, marginVersion: 2, validators: 2, isSpot: 2 };
   for (const [key, count] of Object.entries(counts)) t.equal(new Set(plans.flatMap((plan) => plan[key])).size, count, key);
 });
 

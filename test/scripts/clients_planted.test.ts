@@ -4,7 +4,7 @@
 import process from "node:process";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { FOCUSES, planOf } from "../../scripts/clients/plan.ts";
+import { periodOf, planOf } from "../../scripts/clients/plan.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
@@ -37,6 +37,13 @@ const SEEDS: Readonly<Record<string, number>> = {
   "read-names-deposits-asset": 5,
   "stop-shows-its-entry": 10,
   "public-order-is-resent": 5,
+  "gateway-refuses-what-it-passed-on": 19,
+  "reversal-loses-stop": 39,
+  "failed-list-counts-as-empty": 59,
+  "ccxt-misses-later-contract": 59,
+  "retry-resumes-one-subaccount": 79,
+  "rejected-check-sends-order": 99,
+  "hanging-callback-holds-others": 99,
 };
 const TRIES = 25;
 const DEADLINE_MS = 550_000;
@@ -60,7 +67,7 @@ t.test("each bug that names this file has a seed", async (t) => {
 if (OWN_RUNTIME === "node" && planted in SEEDS)
   t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9: no seed fails with the bug and holds without it", async (t) => {
     const first = SEEDS[planted];
-    const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * FOCUSES.length);
+    const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * periodOf(first));
     const seeds = later.filter((seed) => planOf(seed).marginVersion === planOf(first).marginVersion).slice(0, TRIES);
     const failed = (await run(seeds, ["--import", PRELOAD])).find(({ violated }) => violated.length > 0);
     const [control] = failed === undefined ? [] : await run([failed.seed]);

@@ -31,7 +31,7 @@ interface Shown extends Readonly<Partial<Record<"price" | "triggerPrice" | "fill
 interface Exchange extends Record<"createOrder" | "editOrder" | "cancelOrder" | "fetchOrder", (...given: unknown[]) => Promise<Shown>> {
   loadMarkets(): Promise<unknown>;
   createOrders(orders: readonly object[]): Promise<readonly Shown[]>;
-  cancelAllOrders(symbol: string): Promise<unknown>;
+  cancelAllOrders(symbol: string | undefined): Promise<unknown>;
   fetchMyTrades(symbol: string, since: number, limit: number): Promise<readonly { readonly amount: number }[]>;
   fetchOpenOrders(symbol: string): Promise<readonly Shown[]>;
   fetchPositions(symbols: readonly string[]): Promise<readonly { readonly side: string; readonly contracts: number }[]>;
@@ -91,7 +91,7 @@ class CcxtFrontEnd implements FrontEnd {
 
   readonly cancelAll = (): Promise<Told> =>
     this.#exchange
-      .cancelAllOrders(this.#symbol)
+      .cancelAllOrders(this.#world.hasIsolated ? undefined : this.#symbol)
       .then((): Told => ({ type: "done" }), toldOfError)
       .then(partly);
 

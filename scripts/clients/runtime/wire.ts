@@ -7,6 +7,12 @@ import { later, type Program, programs, TURN_MS } from "./clock.ts";
 /** reset and badGateway come after the server has done the work. A number is the status of a proxy that passes nothing on. */
 export type WireFault = "lostRequest" | "lostReply" | "lateRequest" | "lateReply" | "reset" | "badGateway" | 404 | 429;
 
+/** What a fault may depend on. */
+interface Message {
+  readonly isWrite: boolean;
+  readonly url: string;
+}
+
 /** A request, the opening of a socket, or one of its frames. */
 export interface Sent {
   readonly method: string;
@@ -21,7 +27,7 @@ export interface Routing {
   onSent(from: Program, sent: Sent): void;
   serverOf(host: string): Program;
   /** Asked for each request and frame of an exposed program. */
-  faultOf(server: Program, message: { readonly isWrite: boolean }): WireFault | undefined;
+  faultOf(server: Program, message: Message): WireFault | undefined;
   log(line: string): void;
 }
 
@@ -68,8 +74,8 @@ class Path {
     if (this.from?.isExposed === true) this.#routing.onSent(this.from, { ...sent, url: this.url });
   }
 
-  fault(message: { readonly isWrite: boolean }): WireFault | undefined {
-    return this.from?.isExposed === true ? this.#routing.faultOf(this.to, message) : undefined;
+  fault({ isWrite }: Pick<Message, "isWrite">): WireFault | undefined {
+    return this.from?.isExposed === true ? this.#routing.faultOf(this.to, { isWrite, url: this.url }) : undefined;
   }
 
   log(what: string): void {
