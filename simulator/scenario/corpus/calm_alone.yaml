@@ -2,7 +2,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: calm_alone
-seed: 2
+seed: 1019
 validators: 1
 faults:
   - { type: kill, validator: 0, at: 1.5s, for: 200ms }
