@@ -13,7 +13,7 @@ import { modules } from "../../support/simulator.ts";
 
 t.setTimeout(120_000);
 
-t.test("runProcesses: after a throw, nothing asks the validators for their status any more", async (t) => {
+t.test("TN7: runProcesses: after a throw, nothing asks the validators for their status any more", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "ss-"));
   process.env.TMPDIR = directory;
   const ending = new AbortController();
