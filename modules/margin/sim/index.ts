@@ -3,9 +3,12 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
+import { isScripted, scriptedGenesisOf } from "../../venue/sim/scripted_run.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
+import { createAnnouncementInvariant } from "./announcement_invariant.ts";
 import { compareMargin } from "./comparison.ts";
 import { Outcomes } from "./outcomes/index.ts";
+import { startScripted } from "./scripted_run.ts";
 import { scripts } from "./scripts.ts";
 import { withSegregation } from "./segregation.ts";
 import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "./test_oracle.ts";
@@ -17,12 +20,16 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   parametersOf,
   extendSeed: withSegregation,
-  genesis: marginGenesis,
-  startWorkload: startMarginWorkload,
+  genesis: (keys) => (isScripted(keys) ? { ...marginGenesis(keys), ...scriptedGenesisOf(keys) } : marginGenesis(keys)),
+  startWorkload: (context) => (isScripted(context) ? startScripted(context) : startMarginWorkload(context)),
   createTestOracle(context) {
     const model = createModelOracle(context);
+    const announcements = createAnnouncementInvariant(context);
     const outcomes = new Outcomes();
-    return { follow: (block, result) => model?.follow(block, result) ?? outcomes.follow({ ledger: context.ledger, block, result }) };
+    return {
+      follow: (block, result) =>
+        model?.follow(block, result) ?? announcements.follow(block, result) ?? outcomes.follow({ ledger: context.ledger, block, result }),
+    };
   },
   directory: import.meta.dirname,
   scripts,

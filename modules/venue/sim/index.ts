@@ -10,18 +10,22 @@ import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
 import { actsAtOnce, peopleOf } from "./people.ts";
 import { createStepSampler, firstSignersOf } from "./random_steps.ts";
+import { isDueInHalt } from "./scripted_run.ts";
 import { scripts } from "./scripts.ts";
 import { createTestOracle } from "./test_oracle.ts";
 
 export { peopleOf };
 
 const DELAY_MS = 1_500;
+/** X501: the delay also limits the wait for a price, which takes some seconds to return after a halt. */
+const DUE_IN_HALT_DELAY_MS = 10_000;
 const PAUSE_US_MAX = 50_000;
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parametersOf(keys) {
     const signers = firstSignersOf(peopleOf(keys).map(({ account }) => account));
+    if (isDueInHalt(keys)) return { ...signers, delayMs: DUE_IN_HALT_DELAY_MS };
     return actsAtOnce(keys) ? { ...signers, threshold: 1, delayMs: 0 } : { ...signers, delayMs: DELAY_MS };
   },
   genesis: (keys) => (isSubject(keys.scenario) || isCombined(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
