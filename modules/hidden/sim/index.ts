@@ -1,15 +1,13 @@
 /** The hidden module's part of the simulator: owners with tokens in place of proofs, the model, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { openAndRetire, openMidpoint } from "./scripts.ts";
 import { HiddenTestOracle } from "./test_oracle.ts";
 import { stateWithTokens } from "./tokens.ts";
-import { combinedParametersOf, HiddenWorkload, hiddenGenesis, PARAMETERS } from "./workload.ts";
+import { combinedParametersOf, hiddenGenesis, PARAMETERS, startHiddenWorkload } from "./workload.ts";
 
 const SECONDS_PER_CASE = 30;
 
@@ -18,7 +16,7 @@ export const sim: ModuleSim = {
   parametersOf: combinedParametersOf,
   verifyProof: stateWithTokens.verifyProof,
   genesis: hiddenGenesis,
-  startWorkload: (context) => (namesModule(context.scenario, hidden.name) ? new HiddenWorkload(context) : undefined),
+  startWorkload: startHiddenWorkload,
   createTestOracle: ({ ledger }) => new HiddenTestOracle(ledger),
   extendSeed: withSealing,
   directory: import.meta.dirname,

@@ -17,6 +17,7 @@ import { margin } from "../../margin/api.ts";
 import { hidden } from "../api.ts";
 import { amountPoint, commit } from "../crypto/commitments.ts";
 import { PlainBudget } from "./budget.ts";
+import { Endings } from "./endings.ts";
 import { type PlainAccount, PlainPool } from "./model.ts";
 import { decodeNote, holdingsOf } from "./notes.ts";
 import { isBeyond } from "./plain_claims.ts";
@@ -40,6 +41,7 @@ export class HiddenTestOracle implements TestOracle {
   readonly reached = new Map<string, number>();
   readonly #ledger: Ledger;
   readonly #budget = new PlainBudget();
+  readonly #endings: Endings;
   readonly #pools = new Map<number, PlainPool>();
   /** The versions whose commitments were opened. */
   readonly #checked = new Set<number>();
@@ -53,6 +55,7 @@ export class HiddenTestOracle implements TestOracle {
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
+    this.#endings = new Endings(ledger);
   }
 
   follow(block: ExecutableBlock, result: ExecutionResult): string | undefined {
@@ -100,6 +103,7 @@ export class HiddenTestOracle implements TestOracle {
       this.#values.set(pool, valuation);
       this.#references.set(pool, tables.auctions.get({ pool })?.mid ?? 0);
     }
+    this.#endings.follow(tables, result);
     this.#checkRequests(tables);
     if (views.size > 0) this.#checkFunds(tables);
   }

@@ -14,9 +14,11 @@ import { urlOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { FIRST_MARK, UNIT } from "../../margin/sim/workload.ts";
+import { isScripted } from "../../venue/sim/scripted_run.ts";
 import { hidden } from "../api.ts";
 import { formatPoolList, type ListedPool } from "../wire/pool_list.ts";
 import { Crowd, OWNERS, slotsOfAction } from "./actions.ts";
+import { startEndings } from "./ending_script.ts";
 import { ShareCheck } from "./share_check.ts";
 import { proveToken } from "./tokens.ts";
 import { type Output, query } from "./views.ts";
@@ -50,6 +52,11 @@ export function hiddenGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   const assets = [FEE_ASSET, SECOND_ASSET].map((asset) => ({ asset, grainDigits: 0, unit: UNIT }));
   const markets = [{ base: FEE_ASSET, quote: SECOND_ASSET, lot: 100, tickValue: 1 }];
   return { spenders: actorsOf(keys), sections: { listings: { assets, markets } } };
+}
+
+export function startHiddenWorkload(context: WorkloadContext): ModuleWorkload | undefined {
+  if (!namesModule(context.scenario, hidden.name)) return undefined;
+  return isScripted(context) ? startEndings(context, actorsOf(context)) : new HiddenWorkload(context);
 }
 
 /** The owners, and then the maker. */

@@ -38,3 +38,9 @@ t.test("HO31: a midpoint auction through a jump of the price is void, and a late
   t.equal(violation, undefined);
   for (const step of ["auctionEnded notOpened", "crossed", "auctionEnded settled"]) t.ok(reached.has(step), step);
 });
+
+t.test("HO45, HO46: of two held pools, one is wound up although it is retired twice, and one ends at the named price", async (t) => {
+  const { violation, reached } = run("hidden_scripted_endings");
+  t.equal(violation, undefined);
+  for (const step of ["poolRetired heldAtEdge", "claimed", "poolRetired noValue"]) t.ok(reached.has(step), step);
+});
