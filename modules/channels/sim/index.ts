@@ -2,8 +2,10 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { channels } from "../api.ts";
+import { DISPUTE_SEEDS, runDispute } from "./disputes.ts";
 import { model } from "./model.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { PARAMETERS, partiesOf, startChannelWorkload } from "./workload.ts";
@@ -15,4 +17,17 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, channels.name) ? { spenders: Object.values(partiesOf(keys)) } : undefined),
   startWorkload: (context) => (namesModule(context.scenario, channels.name) ? startChannelWorkload(context) : undefined),
   createTestOracle: ({ ledger }) => createTestOracle({ ledger, feeAsset: FEE_ASSET }),
+  mutationCase: (index) => (index === 0 ? DISPUTES : undefined),
+};
+
+/** A simulated cluster cannot run the parties' own code, which is asynchronous. So their disputes come before the seeds. */
+const DISPUTES: MutationCase = {
+  name: { index: 0, name: "channels disputes", replay: ["modules/channels/test/disputes.test.ts"] },
+  async run() {
+    for (let seed = 1; seed <= DISPUTE_SEEDS; seed++) {
+      const detail = await runDispute(seed);
+      if (detail !== undefined) return { invariant: "channels", kind: "safety", detail };
+    }
+    return undefined;
+  },
 };
