@@ -4,6 +4,9 @@ import t from "tap";
 import { findUnsimulated } from "../../../simulator/scenario/kernel_faults.ts";
 import { findScenario, listLibrary, missedFaults, runScenario } from "../../support/simulator.ts";
 
+// Its last case runs every chaos scenario, which takes minutes on a busy machine.
+t.setTimeout(1_000_000);
+
 /** Only real processes need a long measurement. Five seconds are the stricter test, since no calm time makes up for a stall. */
 function measuredBriefly(scenario) {
   if (scenario.expectSpeed === undefined) return scenario;
