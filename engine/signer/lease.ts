@@ -136,15 +136,16 @@ function reportOf({ leaseMs }: Lease, node: LinkedNode | undefined, nowMs: numbe
  *  that is in step, and not linked worse than itself. */
 function nextHolder(lease: Lease, nowMs: number): Candidate | undefined {
   const { holder } = lease;
-  const [best] = standbysOf(lease, nowMs);
+  const standbys = standbysOf(lease, nowMs);
   const own = holder?.node.latest?.report;
-  if (best === undefined || own === undefined) return best;
-  const isInStep = best.report.finalHeight + IN_STEP_BLOCKS >= own.finalHeight;
+  if (own === undefined) return standbys[0];
   // A standby without warm connections may reach its quorum only as the holder.
   const isFaultLasting = nowMs - (holder?.faultSinceMs ?? nowMs) >= NO_QUORUM_MS;
   const needsQuorum = own.hasQuorum && !isFaultLasting;
-  return isInStep && (mayHaveQuorum(best) || !needsQuorum) ? best : undefined;
+  return standbys.find((standby) => isInStep(standby, own.finalHeight) && (mayHaveQuorum(standby) || !needsQuorum));
 }
+
+const isInStep = ({ report }: Candidate, height: number): boolean => report.finalHeight + IN_STEP_BLOCKS >= height;
 
 const mayHaveQuorum = ({ node, report }: Candidate): boolean => report.hasQuorum || node.isOlder;
 
@@ -156,8 +157,10 @@ function standbysOf(lease: Lease, nowMs: number): Candidate[] {
     return report.canWork || lease.nodes.length === 1 ? [{ node, report }] : [];
   });
   const isAskedFor = ({ node }: Candidate): boolean => node.index === lease.handover?.to;
+  const highest = Math.max(...standbys.map(({ report }) => report.finalHeight));
   return standbys.sort(
     (left, right) =>
+      Number(isInStep(right, highest)) - Number(isInStep(left, highest)) ||
       Number(mayHaveQuorum(right)) - Number(mayHaveQuorum(left)) ||
       Number(isAskedFor(right)) - Number(isAskedFor(left)) ||
       right.report.finalHeight - left.report.finalHeight,

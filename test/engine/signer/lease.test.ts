@@ -82,6 +82,22 @@ t.test("RS12: of two standbys, the one with a quorum gets a free lease, although
   t.match(signer.effects.at(-1), { connection: 2, message: { type: "granted" } });
 });
 
+t.test("RS12: a standby with a quorum that is far behind neither gets the lease nor blocks the other standby", async (t) => {
+  const granteeAt = (heights) => {
+    const signer = holding(freshState(), { nodes: ["first", "second", "third"] });
+    for (signer.nowMs = 250; signer.nowMs <= 20_000; signer.nowMs += 250) {
+      for (const [node, report] of [{ canWork: false }, {}, { hasQuorum: false }].entries()) {
+        signer.report(node, { ...report, finalHeight: heights[node] });
+        const granted = signer.effects.find(({ connection, message }) => connection !== 0 && message?.type === "granted");
+        if (granted !== undefined) return granted.connection;
+      }
+    }
+    return undefined;
+  };
+  t.equal(granteeAt([200, 100, 200]), 2);
+  t.equal(granteeAt([200, 130, 190]), 1, "in step with the other standby, but not with the holder");
+});
+
 t.test("RS10, RS12: the next grant has a higher number and all records, and the old lease signs nothing", async (t) => {
   const signer = holding();
   signer.ask(vote("vote", 7));
