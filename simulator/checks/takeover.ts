@@ -1,7 +1,7 @@
 /** `expectTakeover`: within `TAKEOVER_MS_MAX` of a fault of the active node, the other node sends a vote. With sealing it also sends shares, and
  *  executes a sealed block that no node had executed at the fault. RS14: a handover does the same, and loses at most one view.
  *  RS13, RS14: a node that a partition cuts off from all other validators owes none of this. Instead, its validator must vote again in
- *  time after the fault, and go on voting, whichever node has the lease. */
+ *  time after the fault or the partition, whichever node has the lease. It must go on voting until another fault begins or ends. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import { nodesOfValidator, type SignerFault, type SignerFaultType, TAKEOVER_MS_MAX, validatorOfNode } from "../scenario/signer_plan.ts";
@@ -30,8 +30,11 @@ interface Takeover {
 
 /** The last fault of a validator whose standby is cut off. */
 interface Recovery extends Pick<Takeover, "began" | "fault" | "withinMs" | "node"> {
-  /** The validator's last vote, or the end of the fault if that is later. */
+  /** The validator's last vote, or the end of the fault or partition if that is later. */
   silentSinceUs: number;
+  hasVoted: boolean;
+  /** Another fault has begun or ended since, so only the first vote is owed. */
+  isInterrupted: boolean;
 }
 
 export function createTakeoverChecker(scenario: Scenario): Checker {
@@ -47,13 +50,17 @@ export function createTakeoverChecker(scenario: Scenario): Checker {
     return [...partitions.values()].some((groups) => !groups.some((group) => group.includes(node) && group.some(isPeer)));
   }
 
-  function onFault({ index, fault: { action }, edge }: TraceEventOf<"fault">): void {
+  function onFault({ index, fault: { action }, edge, atUs }: TraceEventOf<"fault">): void {
     if (action.type === "partition" && edge === "begin") partitions.set(index, action.groups);
     else partitions.delete(index);
-    for (const [validator, { node }] of recoveries) if (!isCutOff(node)) recoveries.delete(validator);
+    for (const recovery of recoveries.values()) {
+      recovery.isInterrupted = true;
+      if (!isCutOff(recovery.node)) recovery.silentSinceUs = Math.min(recovery.silentSinceUs, atUs);
+    }
   }
 
   function validateRecoveries(event: TraceEvent): Violation | undefined {
+    for (const [validator, { hasVoted, isInterrupted }] of recoveries) if (hasVoted && isInterrupted) recoveries.delete(validator);
     const late = [...recoveries.values()].find(({ silentSinceUs, withinMs }) => event.atUs > silentSinceUs + withinMs * 1_000);
     if (late !== undefined) {
       recoveries.delete(late.began.validator);
@@ -61,11 +68,14 @@ export function createTakeoverChecker(scenario: Scenario): Checker {
     }
     if (event.type !== "sent" || event.message.type !== "vote" || !isVote(event.message.vote.ballot.kind)) return undefined;
     const recovery = recoveries.get(validatorOfNode(scenario, event.from));
-    if (recovery !== undefined) recovery.silentSinceUs = Math.max(recovery.silentSinceUs, event.atUs);
+    if (recovery === undefined || event.atUs < recovery.silentSinceUs) return undefined;
+    recovery.silentSinceUs = event.atUs;
+    recovery.hasVoted = true;
     return undefined;
   }
 
   function begin(began: TraceEventOf<"signer">, fault: SignerFaultType): void {
+    for (const recovery of recoveries.values()) recovery.isInterrupted = true;
     const withinMs = TAKEOVER_MS_MAX[fault];
     if (withinMs === undefined) return;
     const node = nodesOfValidator(scenario, began.validator).find((other) => other !== began.node) as number;
@@ -73,7 +83,8 @@ export function createTakeoverChecker(scenario: Scenario): Checker {
       const forMs = durationMsOf(scenario, began, fault);
       const mayMove = !LOCAL_FAULTS.includes(fault) || forMs >= TRIAL_MS;
       const silentSinceUs = Math.max(began.atUs + forMs * 1_000, recoveries.get(began.validator)?.silentSinceUs ?? 0);
-      recoveries.set(began.validator, { began, fault, node, withinMs: withinMs + (mayMove ? TRIAL_MS : 0), silentSinceUs });
+      const recovery = { began, fault, node, withinMs: withinMs + (mayMove ? TRIAL_MS : 0), silentSinceUs };
+      recoveries.set(began.validator, { ...recovery, hasVoted: false, isInterrupted: false });
       return;
     }
     const owed: Takeover["owed"] = new Set(scenario.sealing === undefined ? ["vote"] : ["vote", "send shares", "execute a sealed block"]);
@@ -127,5 +138,5 @@ function durationMsOf({ signers }: Scenario, { validator, atUs }: TraceEventOf<"
 function silenceOf({ began, fault, withinMs, node, silentSinceUs }: Recovery, atUs: number): Violation {
   const after = `After the ${fault} of node ${began.node} at ${milliseconds(began.atUs)}, with node ${node} cut off`;
   const silence = `validator ${began.validator} did not vote for ${withinMs / 1_000} s from ${milliseconds(silentSinceUs)}`;
-  return reportViolation(atUs, [began.validator], `${after}, ${silence}, although node ${began.node} could.`);
+  return reportViolation(atUs, [began.validator], `${after}, ${silence}.`);
 }
