@@ -8,7 +8,7 @@ import { later, type Program, programs, TURN_MS } from "./clock.ts";
 export type WireFault = "lostRequest" | "lostReply" | "lateRequest" | "lateReply" | "reset" | "badGateway" | 404 | 429;
 
 /** What a fault may depend on. */
-interface Message {
+export interface Message {
   readonly isWrite: boolean;
   readonly url: string;
 }
