@@ -23,6 +23,7 @@ import {
 } from "../../markets/commands/options.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
 import { followTwap, TWAP } from "../../markets/commands/twap.ts";
+import { subaccountFor } from "../client/subaccounts.ts";
 import { MARKET, OWN, send, signerOf } from "./options.ts";
 import { describePreview, describeTrigger } from "./text.ts";
 
@@ -142,7 +143,7 @@ export const ORDER_COMMANDS: CommandTable = {
         .use(markets);
       await followTwap(input, {
         send: (slice) => client.margin[side]({ ...slice, subaccount, reduceOnly, prove: false }),
-        read: (id) => client.markets.order(id, { subaccount }),
+        read: (id, market) => client.markets.order(id, { subaccount: subaccount ?? subaccountFor(market) }),
       });
     },
   }),

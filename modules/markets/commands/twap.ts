@@ -46,7 +46,7 @@ export interface TwapPlan {
 
 interface TwapTrader {
   send(slice: Slice & { readonly mode?: "immediateOrCancel" }): Promise<Outcome & { readonly receipt: unknown }>;
-  read(id: number): Promise<Outcome | undefined>;
+  read(id: number, market: MarketInfo): Promise<Outcome | undefined>;
 }
 
 const SLICE_MS = 30_000;
@@ -105,7 +105,7 @@ export async function followTwap(input: InputOf<typeof TWAP> & { readonly reduce
     async awaitEnd(placed, slice) {
       let order = placed;
       while (order.status === "open" && msUntil(slice) > POLL_MS && (await wait(POLL_MS)))
-        order = (await read(order.id).catch(ignoreFailedRead)) ?? order;
+        order = (await read(order.id, market).catch(ignoreFailedRead)) ?? order;
       return order;
     },
   });
