@@ -24,6 +24,8 @@ export type PageFiles = ReadonlyMap<string, PageFile>;
 
 const SOURCE = join(PROJECT_ROOT, "scripts", "dashboard");
 export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
+/** Level 9 gains nothing on Node, and gives larger files on Deno. */
+export const GZIP_LEVEL = 8;
 const SITE_SOURCE = join(SOURCE, "site");
 const BUILT_SITE = `${BUILT}_site`;
 /** The folders with the dashboard's sources. */
@@ -63,7 +65,7 @@ function fileOf(name: string, bytes: Uint8Array<ArrayBuffer>): PageFile {
   return {
     type: TYPES[extname(name)] ?? "application/octet-stream",
     bytes,
-    gzip: new Uint8Array(gzipSync(bytes, { level: 9 })),
+    gzip: new Uint8Array(gzipSync(bytes, { level: GZIP_LEVEL })),
     isLasting: name.startsWith("assets/"),
     tag: `"${createHash("sha256").update(bytes).digest("hex").slice(0, 32)}"`,
   };

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { GZIP_LEVEL } from "../../node/dashboard/files.ts";
 import { assert } from "../../types/assert.ts";
 
 /** In bytes after gzip. */
@@ -24,7 +25,7 @@ const STATIC_IMPORT = /(?:from|import)\s*["'`]\.\/([\w.-]+\.js)["'`]/g;
 export function pageSizeOf(folder: string): PageSize {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const files = new Map(entries.map(({ parentPath, name }) => [name, readFileSync(join(parentPath, name))]));
-  const sizes = new Map([...files].map(([name, bytes]) => [name, gzipSync(bytes, { level: 9 }).length]));
+  const sizes = new Map([...files].map(([name, bytes]) => [name, gzipSync(bytes, { level: GZIP_LEVEL }).length]));
   const bytesOf = (names: Iterable<string>): number => [...names].reduce((sum, name) => sum + (sizes.get(name) ?? 0), 0);
   const reachedFrom = (roots: readonly string[], imports: RegExp, loaded = new Set<string>()): Set<string> => {
     const reached = new Set(roots);
