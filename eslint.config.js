@@ -18,6 +18,7 @@ export default [
       "modules/**/*.ts",
       "modules/**/*.tsx",
       "client/**/*.ts",
+      "chaos/**/*.ts",
       "simulator/**/*.ts",
       "testnet/**/*.ts",
       "cli/**/*.ts",

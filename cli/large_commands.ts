@@ -23,8 +23,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     before: [],
     options: async () => {
       const { MODULES } = await import("../modules/index.ts");
-      const { loadTestnetModules } = await import("../testnet/module_testnet.ts");
-      return (await import("../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES));
+      const { loadTestnetModules } = await import("../testnet/modules/module_testnet.ts");
+      return (await import("../testnet/options/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES));
     },
     run: () => import("../scripts/testnet.ts"),
   },
@@ -34,7 +34,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     group: HELP_GROUPS.cluster,
     listing: "line",
     before: [],
-    options: async () => (await import("../testnet/chaos/options.ts")).CHAOS_OPTIONS,
+    options: async () => (await import("../scripts/chaos/options.ts")).CHAOS_OPTIONS,
     run: () => import("../scripts/chaos.ts"),
   },
   {

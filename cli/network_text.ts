@@ -1,11 +1,11 @@
 /** What `sealstone network init` reports, and the next steps. */
 
 import { join } from "node:path";
+import { quoted } from "../chaos/modules/choice_options.ts";
 import { isLoopback } from "../node/command/hosts.ts";
 import { manualPath } from "../node/command/paths.ts";
 import { formatTable } from "../node/command/result.ts";
 import { ISSUER } from "../node/venue_file/core_schema.ts";
-import { quoted } from "../simulator/modules/choice_options.ts";
 import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";

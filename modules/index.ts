@@ -1,13 +1,13 @@
 /** The modules of this release, in the order in which their hooks run. A new module adds one entry here. All parts but `api` are imported
  *  lazily, so a program loads only what it uses. */
 
+import type { SimulatorModuleEntry } from "../chaos/module_sim.ts";
 import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { ChangesEntry } from "../node/cli/venue_changes.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
-import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
-import type { ChaosEntry } from "../testnet/chaos/process_scenarios/all.ts";
-import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
+import type { TestnetModuleEntry } from "../testnet/modules/module_testnet.ts";
+import type { ChaosEntry } from "../testnet/scenarios/process_scenarios/all.ts";
 import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";

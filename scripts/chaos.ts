@@ -1,20 +1,20 @@
 /** The command line of chaos scenarios on real and simulated clusters: `sealstone chaos`, see docs/chaos/scenarios.md. */
 
 import process from "node:process";
+import { loadChoice } from "../chaos/modules/choice.ts";
+import { scenarioJsonSchema } from "../chaos/scenario/json_schema.ts";
 import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { createOutput } from "../node/command/output.ts";
 import { isForPeople } from "../node/command/result.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
-import { loadChoice } from "../simulator/modules/choice.ts";
-import { scenarioJsonSchema } from "../simulator/scenario/json_schema.ts";
-import { runChaos } from "../testnet/chaos/command.ts";
-import { describeList, type ListedScenario, listScenarios } from "../testnet/chaos/list.ts";
-import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
-import { loadProcessScenarios } from "../testnet/chaos/process_scenarios/all.ts";
 import { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } from "../testnet/kernel/namespaces.ts";
-import { loadTestnetModules } from "../testnet/module_testnet.ts";
+import { loadTestnetModules } from "../testnet/modules/module_testnet.ts";
+import { loadProcessScenarios } from "../testnet/scenarios/process_scenarios/all.ts";
+import { runChaos } from "./chaos/command.ts";
+import { describeList, type ListedScenario, listScenarios } from "./chaos/list.ts";
+import { CHAOS_USAGE, parseChaosOptions } from "./chaos/options.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;

@@ -1,13 +1,13 @@
 /** Runs random operations through the ledger's markets and through their model: `npm run markets`, see modules/markets/sim/README.md. */
 
 import process from "node:process";
+import { loadModules } from "../chaos/module_sim.ts";
 import { MODULES } from "../modules/index.ts";
 import { compareMarkets, type Versions, versionsOfSeed } from "../modules/markets/sim/comparison.ts";
 import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { createOutput } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
-import { loadModules } from "../simulator/module_sim.ts";
 
 const OPERATIONS = 1_000_000;
 /** A long-lived ledger reaches no new states, so each seed starts a new one with other markets. */

@@ -3,6 +3,6 @@
 import { runMutantProcess } from "../simulator/mutants/mutant_process.ts";
 
 runMutantProcess(async () => {
-  const [{ MODULES }, { loadModules }] = await Promise.all([import("../modules/index.ts"), import("../simulator/module_sim.ts")]);
+  const [{ MODULES }, { loadModules }] = await Promise.all([import("../modules/index.ts"), import("../chaos/module_sim.ts")]);
   return loadModules(MODULES);
 });

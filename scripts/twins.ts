@@ -2,11 +2,11 @@
 
 import { readFile } from "node:fs/promises";
 import process from "node:process";
+import { formatOf, mistakesText, readValue } from "../chaos/scenario/read.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { createOutput, type Output } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
 import { decodeText } from "../node/config/text_file.ts";
-import { formatOf, mistakesText, readValue } from "../simulator/scenario/read.ts";
 import { createTwinsFixture } from "../simulator/twins/fixture.ts";
 import { parseTwinsOptions, TWINS_USAGE, type TwinsOptions } from "../simulator/twins/options.ts";
 import { exitCodeOf, summaryOf, type TwinsReport, textOf } from "../simulator/twins/report.ts";

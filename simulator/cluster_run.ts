@@ -1,40 +1,45 @@
 /** One cluster of a run, with its faults, clients and checkers. run.ts owns the clock and takes it through the phases (SIM5). */
 
-import { createCheckers } from "./checks/all.ts";
-import type { Checker, Violation } from "./checks/checker.ts";
-import { createDispatcher } from "./checks/dispatcher.ts";
-import { createParticipationChecker, type ParticipationChecker, type ParticipationOptions, ROTATIONS_MAX } from "./checks/participation.ts";
-import { createPremisesChecker } from "./checks/premises.ts";
-import { isQuorumOf } from "./checks/quorum.ts";
-import { checksOf } from "./checks/results.ts";
-import { withSecondNodes } from "./checks/signers.ts";
-import { createSubjectCounter, type SubjectCounter } from "./checks/subjects.ts";
-import { exceptWrongResults } from "./checks/wrong_results.ts";
+import { createCheckers } from "../chaos/checks/all.ts";
+import type { Checker, Violation } from "../chaos/checks/checker.ts";
+import { createDispatcher } from "../chaos/checks/dispatcher.ts";
+import {
+  createParticipationChecker,
+  type ParticipationChecker,
+  type ParticipationOptions,
+  ROTATIONS_MAX,
+} from "../chaos/checks/participation.ts";
+import { createPremisesChecker } from "../chaos/checks/premises.ts";
+import { isQuorumOf } from "../chaos/checks/quorum.ts";
+import { checksOf } from "../chaos/checks/results.ts";
+import { withSecondNodes } from "../chaos/checks/signers.ts";
+import { createSubjectCounter, type SubjectCounter } from "../chaos/checks/subjects.ts";
+import { exceptWrongResults } from "../chaos/checks/wrong_results.ts";
+import type { SimulatedModule } from "../chaos/module_sim.ts";
+import type { Tally } from "../chaos/modules/tally.ts";
+import { lastingHonest, nodeCountOf, sparedByEverySet } from "../chaos/scenario/check.ts";
+import type { Scenario } from "../chaos/scenario/manifest.ts";
+import { nodesOfValidator } from "../chaos/scenario/signer_plan.ts";
+import { type Coverage, type CoveragePoint, createCoverage } from "../chaos/trace/coverage.ts";
+import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "../chaos/trace/events.ts";
+import { createTraceHash } from "../chaos/trace/hash.ts";
+import { createStream } from "../chaos/trace/streams.ts";
+import { effectsOf } from "../chaos/verdict/effects.ts";
+import type { Check, FaultEffects } from "../chaos/verdict/verdict.ts";
+import { createAuditor } from "../chaos/workload/auditor.ts";
+import { followsKeygen } from "../chaos/workload/auditor_options.ts";
+import type { Fixture } from "../chaos/workload/fixture.ts";
+import { changeOf } from "../chaos/workload/key_change.ts";
+import type { Scheduler } from "../chaos/workload/scheduler.ts";
+import { createSealedTruths } from "../chaos/workload/sealed_truths.ts";
+import { createSearchers, type Searchers } from "../chaos/workload/searchers.ts";
+import { simulatedNodesOf } from "../chaos/workload/simulated_nodes.ts";
+import { createWorkload, type Workload } from "../chaos/workload/workload.ts";
 import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
-import type { Fixture } from "./cluster/fixture.ts";
-import type { Scheduler } from "./cluster/scheduler.ts";
-import type { SimulatedModule } from "./module_sim.ts";
-import type { Tally } from "./modules/tally.ts";
-import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
-import type { Scenario } from "./scenario/manifest.ts";
-import { nodesOfValidator } from "./scenario/signer_plan.ts";
 import { beginSignerFaults, type SignerFaults } from "./signers/faults.ts";
-import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
-import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "./trace/events.ts";
-import { createTraceHash } from "./trace/hash.ts";
-import { createStream } from "./trace/streams.ts";
-import { effectsOf } from "./verdict/effects.ts";
-import type { Check, FaultEffects } from "./verdict/verdict.ts";
-import { createAuditor } from "./workload/auditor.ts";
-import { followsKeygen } from "./workload/auditor_options.ts";
-import { changeOf } from "./workload/key_change.ts";
-import { createSealedTruths } from "./workload/sealed_truths.ts";
-import { createSearchers, type Searchers } from "./workload/searchers.ts";
-import { simulatedNodesOf } from "./workload/simulated_nodes.ts";
-import { createWorkload, type Workload } from "./workload/workload.ts";
 
 export interface ClusterRunOptions extends ParticipationOptions {
   readonly modules: readonly SimulatedModule[];

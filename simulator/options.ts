@@ -1,15 +1,15 @@
 /** The simulator's command line. Every usage error says what is allowed. */
 
+import type { KeepChoice } from "../chaos/kept/option.ts";
+import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../chaos/modules/choice_options.ts";
+import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../chaos/verdict/verdict.ts";
+import type { SignatureTier } from "../chaos/workload/fixture.ts";
 import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
-import type { SignatureTier } from "./cluster/fixture.ts";
-import type { KeepChoice } from "./kept/option.ts";
-import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
-import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "./verdict/verdict.ts";
 
 export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, KeepChoice {
   /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */

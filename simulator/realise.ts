@@ -1,11 +1,11 @@
 /** Turns a run's random outcomes into explicit data, so that the shrinker can remove them one by one: each message that a link fault
  *  affected, the views in which a Byzantine validator acted, and the time at which a triggered fault fired. */
 
+import type { ByzantineRole, Fault, Scenario } from "../chaos/scenario/manifest.ts";
+import { unfoldFaults } from "../chaos/scenario/unfold.ts";
+import type { TraceEvent, TraceEventOf } from "../chaos/trace/events.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { type RunOptions, runScenario } from "./run.ts";
-import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";
-import { unfoldFaults } from "./scenario/unfold.ts";
-import type { TraceEvent, TraceEventOf } from "./trace/events.ts";
 
 /** Limit on the messages recorded per run. Above it, link faults stay probabilistic. */
 const MESSAGES_MAX = 20_000;

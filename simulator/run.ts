@@ -1,33 +1,41 @@
 /** Runs one scenario to its verdict (SIM5) in three phases: faults; then a core of validators with a quorum heals and must make progress;
- *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same trace events.
- *  SIM9 Several clusters share one clock and go through the phases together. */
+ *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same trace events (SIM1,
+ *  SIM2). The modules are an argument (SIM8). Several clusters share one clock and go through the phases together (SIM9). */
 
+import type { Violation } from "../chaos/checks/checker.ts";
+import { decisiveOf } from "../chaos/checks/expectation.ts";
+import type { ParticipationOptions } from "../chaos/checks/participation.ts";
+import type { SimulatedModule } from "../chaos/module_sim.ts";
+import { findChoiceError } from "../chaos/modules/declared.ts";
+import { runProbe } from "../chaos/modules/probe.ts";
+import type { Tally } from "../chaos/modules/tally.ts";
+import { nodeCountOf } from "../chaos/scenario/check.ts";
+import { clustersOf } from "../chaos/scenario/clusters.ts";
+import { findUnsimulated } from "../chaos/scenario/kernel_faults.ts";
+import type { Scenario } from "../chaos/scenario/manifest.ts";
+import {
+  baselineOf,
+  compareSpeed,
+  distantBaselineOf,
+  findSpeedViolation,
+  SPEED_CHECK,
+  type SpeedComparison,
+} from "../chaos/speed/comparison.ts";
+import { createLeaderCounter, leastShareOf } from "../chaos/speed/leader_shares.ts";
+import { createSpeedMeter, type Speed } from "../chaos/speed/meter.ts";
+import { mergeCoverage } from "../chaos/trace/coverage.ts";
+import type { Observer, TraceEvent } from "../chaos/trace/events.ts";
+import { createStream } from "../chaos/trace/streams.ts";
+import { type Check, mergeChecks, withViolations } from "../chaos/verdict/verdict.ts";
+import type { Fixture, SignatureTier } from "../chaos/workload/fixture.ts";
+import { createScheduler, Livelock, type Scheduler } from "../chaos/workload/scheduler.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
-import type { Violation } from "./checks/checker.ts";
-import { decisiveOf } from "./checks/expectation.ts";
-import type { ParticipationOptions } from "./checks/participation.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
-import { createFixture, type Fixture, type SignatureTier } from "./cluster/fixture.ts";
-import { createScheduler, Livelock, type Scheduler } from "./cluster/scheduler.ts";
+import { createFixture } from "./cluster/fixture.ts";
 import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
 import { DirectRun } from "./combined/direct_run.ts";
-import type { SimulatedModule } from "./module_sim.ts";
-import { findChoiceError } from "./modules/declared.ts";
-import { runProbe } from "./modules/probe.ts";
-import type { Tally } from "./modules/tally.ts";
-import { nodeCountOf } from "./scenario/check.ts";
-import { clustersOf } from "./scenario/clusters.ts";
-import { findUnsimulated } from "./scenario/kernel_faults.ts";
-import type { Scenario } from "./scenario/manifest.ts";
-import { baselineOf, compareSpeed, distantBaselineOf, findSpeedViolation, SPEED_CHECK, type SpeedComparison } from "./speed/comparison.ts";
-import { createLeaderCounter, leastShareOf } from "./speed/leader_shares.ts";
-import { createSpeedMeter, type Speed } from "./speed/meter.ts";
-import { mergeCoverage } from "./trace/coverage.ts";
-import type { Observer, TraceEvent } from "./trace/events.ts";
-import { createStream } from "./trace/streams.ts";
-import { type Check, mergeChecks, withViolations } from "./verdict/verdict.ts";
 
 export { ScenarioError };
 

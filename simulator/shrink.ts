@@ -2,15 +2,15 @@
  *  (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002) removes actions, then validators, then time, as
  *  long as the same invariant is still violated. The result is an ordinary scenario. */
 
-import type { Invariant } from "./checks/checker.ts";
-import type { SignatureTier } from "./cluster/fixture.ts";
-import type { SimulatedModule } from "./module_sim.ts";
+import type { Invariant } from "../chaos/checks/checker.ts";
+import type { SimulatedModule } from "../chaos/module_sim.ts";
+import { speedMistakes } from "../chaos/scenario/check.ts";
+import { clusterMistakes, clustersOf, mapClusters } from "../chaos/scenario/clusters.ts";
+import { withStandardFinality } from "../chaos/scenario/finality.ts";
+import type { ClusterPlan, Fault, Scenario } from "../chaos/scenario/manifest.ts";
+import type { SignatureTier } from "../chaos/workload/fixture.ts";
 import { realise } from "./realise.ts";
 import { type RunOptions, type RunResult, runScenario } from "./run.ts";
-import { speedMistakes } from "./scenario/check.ts";
-import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
-import { withStandardFinality } from "./scenario/finality.ts";
-import type { ClusterPlan, Fault, Scenario } from "./scenario/manifest.ts";
 import { minimizeList } from "./shrink_list.ts";
 import { withoutValidator } from "./shrink_validators.ts";
 

@@ -1,8 +1,8 @@
 /** `simulate --shrink`: shrinks the operations of an application (DB2), or else the scenario. */
 
-import { operationsOf } from "./modules/counterexample.ts";
-import { counted } from "./report/words.ts";
-import type { Scenario } from "./scenario/manifest.ts";
+import { operationsOf } from "../chaos/modules/counterexample.ts";
+import { counted } from "../chaos/report/words.ts";
+import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { type ShrinkOptions, shrink } from "./shrink.ts";
 import { shrinkOperations } from "./shrink_operations.ts";
 import type { SweepFailure } from "./sweep.ts";

@@ -1,10 +1,9 @@
 /** DB2 Shrinks the operations that led to an application's violation, on the ledger model alone. It removes operations and blocks, merges
  *  accounts and lowers numbers, as long as the same check is still violated. The result is a scenario that begins with them. */
 
-import type { ModuleApi } from "../types/modules/declaration.ts";
-import type { Violation } from "./checks/checker.ts";
-import type { SimulatedModule } from "./module_sim.ts";
-import { withChosen } from "./modules/choice.ts";
+import type { Violation } from "../chaos/checks/checker.ts";
+import type { SimulatedModule } from "../chaos/module_sim.ts";
+import { withChosen } from "../chaos/modules/choice.ts";
 import {
   type Counterexample,
   describeCounterexample,
@@ -12,14 +11,15 @@ import {
   fundedIn,
   type ListedOperation,
   operationsOf,
-} from "./modules/counterexample.ts";
-import { type DeclaredModule, findChosen } from "./modules/declared.ts";
-import type { ModuleFinding } from "./modules/model_kernel.ts";
-import { type ProbedApplication, runListedChain } from "./modules/probe_chain.ts";
-import type { CounterexampleRequest } from "./replay/counterexample_process.ts";
-import { askFreshProcess } from "./replay/fresh_process.ts";
-import { scenario as buildScenario } from "./scenario/build.ts";
-import type { ModulesPlan, Scenario } from "./scenario/manifest.ts";
+} from "../chaos/modules/counterexample.ts";
+import { type DeclaredModule, findChosen } from "../chaos/modules/declared.ts";
+import type { ModuleFinding } from "../chaos/modules/model_kernel.ts";
+import { type ProbedApplication, runListedChain } from "../chaos/modules/probe_chain.ts";
+import type { CounterexampleRequest } from "../chaos/replay/counterexample_process.ts";
+import { askFreshProcess } from "../chaos/replay/fresh_process.ts";
+import { scenario as buildScenario } from "../chaos/scenario/build.ts";
+import type { ModulesPlan, Scenario } from "../chaos/scenario/manifest.ts";
+import type { ModuleApi } from "../types/modules/declaration.ts";
 import { minimizeList } from "./shrink_list.ts";
 
 export interface ShrunkOperations {
@@ -67,7 +67,7 @@ export function shrinkOperations(violation: Violation, { modules, isTimeOver }: 
 /** Earlier runs have changed the application's variables in this process. */
 function runFresh({ application, protocol }: ProbedApplication, counterexample: Counterexample): ModuleFinding | undefined {
   const request: CounterexampleRequest = { file: application.file as string, protocol, counterexample };
-  const result = askFreshProcess<ModuleFinding | undefined>("simulator/replay/counterexample_process.ts", request, {});
+  const result = askFreshProcess<ModuleFinding | undefined>("chaos/replay/counterexample_process.ts", request, {});
   return result.ok ? result.response : undefined;
 }
 

@@ -1,6 +1,6 @@
 /** Removes one validator from a scenario and renumbers those above it. */
 
-import type { Fault, FaultAction, Scenario, Trigger } from "./scenario/manifest.ts";
+import type { Fault, FaultAction, Scenario, Trigger } from "../chaos/scenario/manifest.ts";
 
 /** Drops the removed validator's faults and roles. Returns undefined for the only validator, and for a scenario whose membership changes,
  *  missing module versions, signers or `expectStateSync` name validators, or whose faults name roles. */

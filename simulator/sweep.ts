@@ -1,17 +1,17 @@
 /** Runs many scenarios in sequence and aggregates the results. Counts and hashes depend only on the scenarios; wall time and rates do
  *  not. */
 
+import type { Violation } from "../chaos/checks/checker.ts";
+import type { JunitCase } from "../chaos/report/junit.ts";
+import type { Scenario } from "../chaos/scenario/manifest.ts";
+import { type CoveragePoint, mergeCoverage, unreachedIn } from "../chaos/trace/coverage.ts";
+import { type ApplicationChoice, applicationsOf, checkOperations } from "../chaos/verdict/operations.ts";
+import { addUp } from "../chaos/verdict/totals.ts";
+import { asOptional, exitCodeOfVerdicts, type InconclusiveChoice, isAccepted, type Verdict, verdictOf } from "../chaos/verdict/verdict.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
-import type { Violation } from "./checks/checker.ts";
-import type { JunitCase } from "./report/junit.ts";
 import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
-import type { Scenario } from "./scenario/manifest.ts";
-import { type CoveragePoint, mergeCoverage, unreachedIn } from "./trace/coverage.ts";
-import { type ApplicationChoice, applicationsOf, checkOperations } from "./verdict/operations.ts";
-import { addUp } from "./verdict/totals.ts";
-import { asOptional, exitCodeOfVerdicts, type InconclusiveChoice, isAccepted, type Verdict, verdictOf } from "./verdict/verdict.ts";
 
 export interface SweepCase {
   /** "seed 7", or the file's name. */

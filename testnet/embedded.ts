@@ -5,13 +5,13 @@
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import type { FaultInput } from "../chaos/scenario/vocabulary.ts";
 import type { Account } from "../client/keys.ts";
 import type { FaucetReceipt, FaucetRequest } from "../client/testnet.ts";
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
 import { CommandFailure, usageFailure } from "../node/command/failure.ts";
 import { readOptionsAndWords } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
-import type { FaultInput } from "../simulator/scenario/vocabulary.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import { meantHint } from "../types/near.ts";
@@ -23,8 +23,8 @@ import type { LiveStatus } from "./control/status.ts";
 import { type HostPlan, hostPlanOf, upOptionsOf } from "./control/up_options.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./control/words.ts";
 import { endOf, liveCommandOf } from "./faults/live_command.ts";
-import type { TestnetModule } from "./module_testnet.ts";
-import { readLogTail } from "./processes.ts";
+import type { TestnetModule } from "./modules/module_testnet.ts";
+import { readLogTail } from "./processes/processes.ts";
 
 /** The options of `testnet up` that belong to no module. */
 export interface EmbeddedOptions {

@@ -12,7 +12,7 @@ import { ignoreStraySignals } from "../node/command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
-import type { TestnetModuleEntry } from "./module_testnet.ts";
+import type { TestnetModuleEntry } from "./modules/module_testnet.ts";
 
 type LaunchedModule = NodeModuleEntry & TestnetModuleEntry;
 
@@ -63,7 +63,7 @@ async function withBids(given: Partial<ReplaceableParts>, args: readonly string[
 
 async function withStateSync(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
   if (STATE_SYNC < 0) return parts;
-  const { withDistances } = await import("./state_sync_distances.ts");
+  const { withDistances } = await import("./processes/state_sync_distances.ts");
   return withDistances(parts, JSON.parse(process.argv[STATE_SYNC + 1] ?? ""));
 }
 

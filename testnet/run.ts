@@ -2,32 +2,32 @@
  *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep or a failure. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
-import { beginBuilders } from "./builders_run.ts";
-import { type Cluster, createCluster } from "./cluster.ts";
+import { beginBuilders } from "./builders/builders_run.ts";
 import { labelled } from "./clusters/output.ts";
 import { openDashboard } from "./dashboard/server.ts";
-import { prepareDirectory } from "./directory.ts";
-import { keepMeasuredRun } from "./kept_files.ts";
-import { clusterNeedsOf, startModules } from "./module_testnet.ts";
+import type { SealedWorkloadContext } from "./load/sealed_workload.ts";
 import { withPlannedWorkload } from "./modules/activation.ts";
-import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
-import type { NetworkFiles } from "./network_files.ts";
-import { accountRangesOf } from "./parameters.ts";
-import { ProcessEnded } from "./processes.ts";
+import { clusterNeedsOf, startModules } from "./modules/module_testnet.ts";
+import { createMonitor, describeWaiting, type Monitor } from "./monitor/monitor.ts";
+import { createRpcClient } from "./monitor/rpc_client.ts";
+import { prepareDirectory } from "./network/directory.ts";
+import { keepMeasuredRun } from "./network/kept_files.ts";
+import type { NetworkFiles } from "./network/network_files.ts";
+import { accountRangesOf } from "./network/parameters.ts";
+import { topologyOf } from "./options/regions.ts";
+import { type Cluster, createCluster } from "./processes/cluster.ts";
+import { ProcessEnded } from "./processes/processes.ts";
 import { createConnections } from "./proxy/connections.ts";
-import { topologyOf } from "./regions.ts";
-import { announceCluster, announceDashboard, announceEnd, announceStart } from "./report.ts";
-import { createRpcClient } from "./rpc_client.ts";
-import { conclude, finishAudit, stopWorkload } from "./run_conclusion.ts";
-import { buildersContext, type Parts, type RunContext, type Watched } from "./run_parts.ts";
-import { pause, RunEnded, untilEnded } from "./run_pauses.ts";
-import { followSchedule } from "./run_schedule.ts";
-import type { SealedWorkloadContext } from "./sealed_workload.ts";
-import { SETTLE_STALLED_MS } from "./settle.ts";
-import { describeSummary, summaryOf } from "./summary.ts";
+import { conclude, finishAudit, stopWorkload } from "./run/conclusion.ts";
+import { buildersContext, type Parts, type RunContext, type Watched } from "./run/parts.ts";
+import { pause, RunEnded, untilEnded } from "./run/pauses.ts";
+import { announceCluster, announceDashboard, announceEnd, announceStart } from "./run/report.ts";
+import { followSchedule } from "./run/schedule.ts";
+import { SETTLE_STALLED_MS } from "./run/settle.ts";
+import { describeSummary, summaryOf } from "./run/summary.ts";
+import { type Watch, watchCluster } from "./run/watch.ts";
 import { CheckFailure, violationsOf } from "./verdict/failures.ts";
 import { createEvidence } from "./verdict/run_verdict.ts";
-import { type Watch, watchCluster } from "./watch.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
 const FIRST_POLL_INTERVAL_MS = 20;
@@ -221,11 +221,11 @@ async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster
   const started = await cluster.start();
   const isKept = parts.directory?.kept !== undefined;
   const files = isKept
-    ? await (await import("./kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
+    ? await (await import("./network/kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
     : started;
   if (isKept) await (await import("./modules/kept_modules.ts")).requireActive(options, cluster.serving());
   if (options.load === 0 || context.ending.signal.aborted) return files;
-  const { createWorkload } = await import("./run_workload.ts");
+  const { createWorkload } = await import("./run/workload.ts");
   const finalized = (): number => monitor.agreement.transactions;
   const { source, load } = await createWorkload({
     options,
@@ -245,7 +245,7 @@ async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster
 /** Waits for the sealing key, then submits sealed transactions as well. */
 async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor, files }: RunningNetwork): Promise<void> {
   const { options, output, nowMs } = context;
-  const { createSealedWorkload, waitForSealingKey } = await import("./sealed_workload.ts");
+  const { createSealedWorkload, waitForSealingKey } = await import("./load/sealed_workload.ts");
   const workload = sealedContext(context, parts, { cluster, monitor, files });
   output.say("waiting for the validators to make their sealing key");
   const key = await waitForSealingKey(workload);

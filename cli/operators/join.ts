@@ -1,13 +1,13 @@
 /** `sealstone network join`: checks a genesis against the agreed files and one operator's secrets (VF9), and writes its deployment. */
 
 import { join } from "node:path";
+import { quoted } from "../../chaos/modules/choice_options.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
 import { type Operator, readOperator } from "../../node/venue_file/operator_file.ts";
-import { quoted } from "../../simulator/modules/choice_options.ts";
 import { requireEmpty, writeFiles } from "../../testnet/export/deployment.ts";
 import { buildCommandOf } from "../../testnet/export/image.ts";
 import { MANIFESTS } from "../../testnet/export/kubernetes.ts";

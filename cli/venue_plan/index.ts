@@ -14,7 +14,7 @@ import { encodeModules, type NamedModule, plannableOf } from "../../node/config/
 import { withApplication } from "../../node/modules/application_file.ts";
 import { describePlan } from "../../node/rpc/modules/upgrades.ts";
 import type { Venue } from "../../node/venue_file/venue.ts";
-import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { declaredVersionsOf } from "../../types/modules/declaration.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";

@@ -1,5 +1,5 @@
 /** The premises of the proof: what an honest validator `n` signs, and takes for final. An id begins with its rule in the specification. The
- *  formulas use the terms of model.ts, and simulator/checks/premises.ts checks them under the same ids. */
+ *  formulas use the terms of model.ts, and chaos/checks/premises.ts checks them under the same ids. */
 
 export interface Premise {
   readonly says: string;

@@ -40,6 +40,7 @@ export const PREBUILT_FOLDERS: readonly string[] = [
   "p2p",
   "node",
   "client",
+  "chaos",
   "simulator",
   "testnet",
   "modules",
@@ -50,7 +51,7 @@ export const PREBUILT_FOLDERS: readonly string[] = [
 
 /** A running validator and its bundler import less than half of the sources. */
 const NODE_FOLDERS = [
-  ...PREBUILT_FOLDERS.filter((folder) => !["client", "simulator", "testnet", "integrations", "cli", "scripts"].includes(folder)),
+  ...PREBUILT_FOLDERS.filter((folder) => !["client", "chaos", "simulator", "testnet", "integrations", "cli", "scripts"].includes(folder)),
   "scripts/programs",
   "scripts/package",
 ];

@@ -19,10 +19,10 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
-import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
-import { BUILDER_BOND, FEE_ASSET, PREFUNDED_AMOUNT, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
-import { createSupervisor, describeExit } from "../../testnet/processes.ts";
-import type { FundedAccount } from "../../testnet/transactions.ts";
+import type { FundedAccount } from "../../testnet/load/transactions.ts";
+import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network/network_files.ts";
+import { BUILDER_BOND, FEE_ASSET, PREFUNDED_AMOUNT, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
+import { createSupervisor, describeExit } from "../../testnet/processes/processes.ts";
 import { assert } from "../../types/assert.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";

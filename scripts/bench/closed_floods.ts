@@ -8,9 +8,9 @@ import { chainIdOf, genesisBlockHash, validatorSetContext } from "../../crypto/h
 import type { Network } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import type { RpcClient } from "../../testnet/rpc_client.ts";
-import { createSealedSource, loadGeneratorSealer } from "../../testnet/sealed_source.ts";
-import { createTransferSource, type FundedAccount } from "../../testnet/transactions.ts";
+import { createSealedSource, loadGeneratorSealer } from "../../testnet/load/sealed_source.ts";
+import { createTransferSource, type FundedAccount } from "../../testnet/load/transactions.ts";
+import type { RpcClient } from "../../testnet/monitor/rpc_client.ts";
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height, View } from "../../types/ids.ts";

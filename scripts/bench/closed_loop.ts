@@ -2,8 +2,8 @@
  *  the next. So the cluster sets the rate, and spends no time on refusals. */
 
 import { setTimeout } from "node:timers/promises";
-import type { LoadTarget } from "../../testnet/load.ts";
-import { createRpcClient, type RpcClient } from "../../testnet/rpc_client.ts";
+import type { LoadTarget } from "../../testnet/load/load.ts";
+import { createRpcClient, type RpcClient } from "../../testnet/monitor/rpc_client.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { type ResponseOf, urlOf } from "../../types/rpc/route.ts";
 import { submitBatchRoute, transactionRoute, WAIT_MS_MAX } from "../../types/rpc/transactions.ts";

@@ -10,7 +10,7 @@ import { feeFor } from "../../client/seal.ts";
 import type { Testnet, TestnetAccount } from "../../testnet/embedded.ts";
 import { startFlood } from "../../testnet/flood/flood.ts";
 import { DEPOSIT, FIRST_PRICE } from "../../testnet/modules/market_parameters.ts";
-import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";

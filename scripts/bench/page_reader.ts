@@ -15,7 +15,7 @@ import { createLogger } from "../../node/operator/logger.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { Height, ValidatorIndex, View } from "../../types/ids.ts";

@@ -12,16 +12,16 @@ import { END_SIGNALS } from "../../node/command/run.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
-import { prepareDirectory } from "../../testnet/directory.ts";
-import { extraAssetsOf, loadTestnetModules, type ModuleRun, startModules } from "../../testnet/module_testnet.ts";
-import { createMonitor, type Monitor, type MonitorTarget } from "../../testnet/monitor.ts";
-import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
-import { requireAgreement } from "../../testnet/observed_agreement.ts";
-import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
-import { accountRangesOf, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
-import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
-import { createRpcClient } from "../../testnet/rpc_client.ts";
-import { createWorkload } from "../../testnet/run_workload.ts";
+import { extraAssetsOf, loadTestnetModules, type ModuleRun, startModules } from "../../testnet/modules/module_testnet.ts";
+import { createMonitor, type Monitor, type MonitorTarget } from "../../testnet/monitor/monitor.ts";
+import { createRpcClient } from "../../testnet/monitor/rpc_client.ts";
+import { prepareDirectory } from "../../testnet/network/directory.ts";
+import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network/network_files.ts";
+import { accountRangesOf, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
+import { parseOptions, type TestnetOptions } from "../../testnet/options/options.ts";
+import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes/processes.ts";
+import { createWorkload } from "../../testnet/run/workload.ts";
+import { requireAgreement } from "../../testnet/verdict/observed_agreement.ts";
 import type { PruningValidatorPlan } from "./pruning_validator.ts";
 
 export interface PruningPlan {

@@ -3,20 +3,20 @@
  *  Run: node scripts/bench/regions_bench.ts [MATRIX.json] */
 
 import process from "node:process";
+import { loadModules } from "../../chaos/module_sim.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import { withFastFinality } from "../../chaos/scenario/finality.ts";
+import { parseMatrix } from "../../chaos/scenario/latency.ts";
+import type { LatencyMatrix, Scenario } from "../../chaos/scenario/manifest.ts";
+import { SMALL_MATRIX } from "../../chaos/scenario/small_matrix.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
-import { loadModules } from "../../simulator/module_sim.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import { withFastFinality } from "../../simulator/scenario/finality.ts";
-import { parseMatrix } from "../../simulator/scenario/latency.ts";
-import type { LatencyMatrix, Scenario } from "../../simulator/scenario/manifest.ts";
-import { SMALL_MATRIX } from "../../simulator/scenario/small_matrix.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
 import type { BlockHash } from "../../types/ids.ts";
 
 interface Size {

@@ -4,14 +4,14 @@
  *  Run: node scripts/bench/simulator_bench.ts */
 
 import process from "node:process";
+import { loadModules } from "../../chaos/module_sim.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import { readCorpusScenario } from "../../chaos/scenario/corpus.ts";
+import { DEFAULT_WORKLOAD } from "../../chaos/scenario/defaults.ts";
+import { expandSeed } from "../../chaos/scenario/expand.ts";
+import type { Scenario, Workload } from "../../chaos/scenario/manifest.ts";
 import { MODULES } from "../../modules/index.ts";
-import { loadModules } from "../../simulator/module_sim.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import { readCorpusScenario } from "../../simulator/scenario/corpus.ts";
-import { DEFAULT_WORKLOAD } from "../../simulator/scenario/defaults.ts";
-import { expandSeed } from "../../simulator/scenario/expand.ts";
-import type { Scenario, Workload } from "../../simulator/scenario/manifest.ts";
 import { createTwinsFixture } from "../../simulator/twins/fixture.ts";
 import { playScenario } from "../../simulator/twins/play.ts";
 import { createSampler } from "../../simulator/twins/sampler.ts";

@@ -3,11 +3,11 @@
  *  Run: node scripts/bench/sizes_bench.ts [VALIDATORS …] */
 
 import process from "node:process";
+import { sizeOf } from "../../chaos/network/wire.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { SEALING_CONFIG } from "../../node/limits.ts";
-import { sizeOf } from "../../simulator/cluster/wire.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { benchKeygen, type KeygenTimes } from "./keygen_times.ts";
 
 export interface SizeReport {

@@ -11,7 +11,7 @@ import { MODULES } from "../../modules/index.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { PRODUCTION_PARTS, startNode } from "../../node/node.ts";
 import { createLogger } from "../../node/operator/logger.ts";
-import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 
 export interface NodePlan {
   readonly configFile: string;

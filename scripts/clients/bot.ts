@@ -1,6 +1,6 @@
 /** A bot that trades through one front end, and notes what it is told. It draws routines that race with fills and with the mark. */
 
-import type { Stream } from "../../simulator/trace/streams.ts";
+import type { Stream } from "../../chaos/trace/streams.ts";
 import { assert } from "../../types/assert.ts";
 import type { Side } from "../../types/markets/markets.ts";
 import { type AccountRecord, describeOpen } from "./chain_record.ts";

@@ -1,9 +1,9 @@
 /** CT2: the faults of a run. Each counts its effects. */
 
+import type { Stream } from "../../chaos/trace/streams.ts";
+import type { FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { cancelAllOrders } from "../../client/market_operations.ts";
 import { margin } from "../../modules/margin/client/index.ts";
-import type { Stream } from "../../simulator/trace/streams.ts";
-import type { FaultEffects } from "../../simulator/verdict/verdict.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import { NEW_TICK } from "./chain_record.ts";
 import { SHORT_EXPIRY_BLOCKS } from "./front_end.ts";

@@ -1,9 +1,9 @@
 /** What the bot asks of every front end, and what it is told. Prices are whole USD, and sizes are lots. It uses no API of Node, since the
  *  site's ticket is compiled for browsers. */
 
+import type { Stream } from "../../chaos/trace/streams.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import type { Signer } from "../../client/signer.ts";
-import type { Stream } from "../../simulator/trace/streams.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Side } from "../../types/markets/markets.ts";
 

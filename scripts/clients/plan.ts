@@ -1,7 +1,7 @@
 /** CT2: what a seed draws. */
 
+import { createStream } from "../../chaos/trace/streams.ts";
 import { margin } from "../../modules/margin/api.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
 
 export const FRONT_ENDS = ["sdk", "sender", "trader", "ticket", "ccxt", "fix", "hyperliquid"] as const;
 export type FrontEndName = (typeof FRONT_ENDS)[number];

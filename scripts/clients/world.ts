@@ -1,6 +1,7 @@
 /** The chain of one run, and the ways to it: its nodes, a load balancer and `createGateway`. */
 
 import { join } from "node:path";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { createGateway } from "../../client/gateway.ts";
 import { type Account, accountFromSeed } from "../../client/keys.ts";
 import { type Client, createClient } from "../../client/modules/client.ts";
@@ -11,7 +12,6 @@ import { margin } from "../../modules/margin/api.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { parseVenue } from "../../node/venue_file/read.ts";
-import { createStream, type Stream } from "../../simulator/trace/streams.ts";
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type ChainId, Epoch, TimestampMs } from "../../types/ids.ts";

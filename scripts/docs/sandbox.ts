@@ -9,7 +9,7 @@ import process from "node:process";
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { canBind } from "../../testnet/ports.ts";
+import { canBind } from "../../testnet/network/ports.ts";
 import { openTerminal, quote, type Terminal, waitUntil } from "./terminal.ts";
 
 export interface Sandbox {

@@ -3,7 +3,7 @@
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 
-export type { FaultInput as Fault } from "../../simulator/scenario/vocabulary.ts";
+export type { FaultInput as Fault } from "../../chaos/scenario/vocabulary.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
 export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";
 
@@ -129,7 +129,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
   await requireSupportedPlatform();
   const [{ startEmbedded }, { loadTestnetModules }, { MODULES }] = await Promise.all([
     import("../../testnet/embedded.ts"),
-    import("../../testnet/module_testnet.ts"),
+    import("../../testnet/modules/module_testnet.ts"),
     import("../../modules/index.ts"),
   ]);
   return startEmbedded(options, await loadTestnetModules(MODULES));

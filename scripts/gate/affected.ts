@@ -12,7 +12,7 @@ const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ".": ["cli", "testnet"],
   docs: ["cli", "testnet"],
   "docs/build": ["client", "integrations", "examples"],
-  "docs/chaos": ["simulator", "testnet"],
+  "docs/chaos": ["chaos", "simulator", "testnet"],
   "docs/operate": ["cli", "node", "p2p", "storage"],
   "docs/venue": ["cli", "node/venue_file"],
 };

@@ -32,6 +32,7 @@ const ADAPTER_FOLDERS = [
   "node",
   "modules",
   "client",
+  "chaos",
   "simulator",
   "testnet",
   "cli",

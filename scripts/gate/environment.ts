@@ -5,10 +5,10 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import process from "node:process";
+import { KEPT_VARIABLE } from "../../chaos/kept/option.ts";
 import { CACHE } from "../../node/command/paths.ts";
 import { PEERS_VARIABLE } from "../../node/command/peers.ts";
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
-import { KEPT_VARIABLE } from "../../simulator/kept/option.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
   TAP_TIMEOUT: "420",

@@ -34,8 +34,8 @@ export const ON_DENO: readonly string[] = [
   "test/p2p/two_nodes.test.ts",
   "test/p2p/web_sockets.test.ts",
   "test/released/store.test.ts",
-  "test/simulator/modules/command.test.ts",
-  "test/simulator/modules/determinism.test.ts",
+  "test/chaos/modules/command.test.ts",
+  "test/chaos/modules/determinism.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/run.test.ts",
   "test/storage/",
@@ -66,6 +66,7 @@ export const BATCH_STARTS: readonly string[] = [
   "test/node/",
   "test/p",
   "test/scripts/",
+  "test/chaos/",
   "test/simulator/",
   "test/storage/",
 ];

@@ -3,6 +3,6 @@
 import { MODULES } from "../../modules/index.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { runHost } from "../../testnet/control/host.ts";
-import { loadTestnetModules } from "../../testnet/module_testnet.ts";
+import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
 
 await runCommand({ name: "testnet", run: async (args) => runHost(args, await loadTestnetModules(MODULES)) });

@@ -2,16 +2,16 @@
  *  process, so everything heavy is imported only when a run really begins. */
 
 import process from "node:process";
+import { quoted } from "../../chaos/modules/choice_options.ts";
 import { MODULES } from "../../modules/index.ts";
 import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
-import { quoted } from "../../simulator/modules/choice_options.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
-import { loadTestnetModules, type TestnetModule } from "../../testnet/module_testnet.ts";
-import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
-import { runningMs } from "../../testnet/running_time.ts";
+import { loadTestnetModules, type TestnetModule } from "../../testnet/modules/module_testnet.ts";
+import { parseOptions, type TestnetOptions } from "../../testnet/options/options.ts";
+import { runningMs } from "../../testnet/processes/running_time.ts";
 
 /** npm and Deno forward the Ctrl-C that the terminal already sent to the whole group, with some delay on a busy machine. Only one after
  *  this time aborts at once. */

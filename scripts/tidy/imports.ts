@@ -23,7 +23,7 @@ const PURE_FOLDERS = [
 const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
 const ADAPTERS = ["storage", "p2p"];
 const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "node/command", "node"];
-const UP_TO_TESTNET = [...UP_TO_NODE, "client", "node/cli", "simulator", "testnet"];
+const UP_TO_TESTNET = [...UP_TO_NODE, "client", "node/cli", "chaos", "simulator", "testnet"];
 
 /** What each folder may import; `typesOnly` through `import type` alone. Folders that are not named here have no place in the map. */
 const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; readonly typesOnly: readonly string[] }>> = {
@@ -37,10 +37,12 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
   "node/cli": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
-  simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
-  testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
+  chaos: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
+  // The two drivers of chaos/ never import each other.
+  simulator: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
+  testnet: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
   "client/dashboard": { values: ["types", "crypto", "client"], typesOnly: [] },
-  modules: { values: [...UP_TO_NODE, "node/cli", "simulator", "testnet"], typesOnly: [] },
+  modules: { values: [...UP_TO_NODE, "node/cli", "chaos", "simulator", "testnet"], typesOnly: [] },
   integrations: { values: ["types", "crypto", "client", "node/command", "node", "node/cli", "testnet"], typesOnly: [] },
   // It executes blocks, as a node does.
   "integrations/indexer": { values: [...UP_TO_NODE, "client", "node/cli"], typesOnly: [] },
@@ -66,10 +68,10 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet", "integrations", "cli"] },
-  { pattern: /^yaml$/, folders: ["node", "simulator", "testnet"] },
+  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "chaos", "simulator", "testnet", "integrations", "cli"] },
+  { pattern: /^yaml$/, folders: ["node", "chaos", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
-  { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },
+  { pattern: /^@chainsafe\/ssz$/, folders: ["types", "chaos", "simulator", "testnet"] },
   { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "client/dashboard"] },
 ];
 

@@ -14,7 +14,7 @@ const ROW = /^\| `([^`]+\.ts)` \|([^|]+)\| \S.* \|$/;
 
 const isTest = ({ path }: SourceFile): boolean => /(^|\/)test\//.test(path);
 /** The tables of the simulator hold a chain's parameters, which every chain chooses. */
-const isOfNodeOrClient = ({ path }: SourceFile): boolean => !/(^|\/)(test|sim|simulator)\//.test(path);
+const isOfNodeOrClient = ({ path }: SourceFile): boolean => !/(^|\/)(test|sim|chaos|simulator)\//.test(path);
 
 export function checkOverrides({ sources, documents }: Pick<Project, "sources" | "documents">): Finding[] {
   const times = new Set(sources.filter(isOfNodeOrClient).flatMap(timesOfTables));

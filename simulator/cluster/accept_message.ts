@@ -1,8 +1,8 @@
 /** Routes a message that reached a running validator to the replica's queue, to transaction ingress, or to request handling. */
 
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { WireMessage } from "../trace/events.ts";
 import type { Effects } from "./effects.ts";
 import type { Requests } from "./requests.ts";
 

@@ -1,6 +1,7 @@
 /** The node's own admission control (W1 to W6, W9, W10, W12) in front of a simulated validator, where the scenario asks for it. Priority
  *  transactions pass (W7). Signature checks take no time here, so nothing waits for them. All clients have one address, as behind a proxy. */
 
+import { createStream } from "../../chaos/trace/streams.ts";
 import type { ExecutedBlock, Replica } from "../../engine/replica/interface.ts";
 import { type AdmissionControl, type AdmissionRequest, createAdmissionControl } from "../../node/ingress/admission_control.ts";
 import type { Submission } from "../../node/ingress/client_queue.ts";
@@ -10,7 +11,6 @@ import { weightShareOf } from "../../node/ingress/work_rate.ts";
 import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../node/limits.ts";
 import type { Application, ParsedTransaction, Refusal } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
 export interface SimulatedAdmission {

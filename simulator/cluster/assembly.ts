@@ -1,5 +1,10 @@
 /** Builds a runnable replica from a simulated disk, as node/machine/machine.ts does from a store. */
 
+import type { KeygenCheat } from "../../chaos/byzantine/strategy.ts";
+import { blocksKeptOf } from "../../chaos/scenario/pruning.ts";
+import { hasSigner } from "../../chaos/scenario/signer_plan.ts";
+import type { VerifyLater } from "../../chaos/workload/fixture.ts";
+import { type Fixture, GENESIS_TIME_MS } from "../../chaos/workload/fixture.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
@@ -14,13 +19,8 @@ import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { type StoreId, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
-import type { KeygenCheat } from "../byzantine/strategy.ts";
-import { blocksKeptOf } from "../scenario/pruning.ts";
-import { hasSigner } from "../scenario/signer_plan.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
-import { type Fixture, GENESIS_TIME_MS } from "./fixture.ts";
 import type { ConnectLedger } from "./ledger_thread.ts";
-import type { VerifyLater } from "./proof_verifiers.ts";
 
 export type Assembly =
   | {

@@ -2,6 +2,13 @@
  *  and sends bids to leaders. Honest builders run the shipped code; Byzantine ones bid by `builder_drafts.ts`. A restart of the node
  *  clears its memory. */
 
+import { type Act, byzantineDrafts } from "../../chaos/byzantine/builder_drafts.ts";
+import { composeBid, type Draft } from "../../chaos/byzantine/compose_bid.ts";
+import type { BuilderPlan } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
+import type { BuilderCounts } from "../../chaos/verdict/effects.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
 import { supersedes } from "../../engine/builder/opportunity.ts";
@@ -10,15 +17,8 @@ import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import { type Act, byzantineDrafts } from "../byzantine/builder_drafts.ts";
-import { composeBid, type Draft } from "../byzantine/compose_bid.ts";
-import type { BuilderPlan } from "../scenario/manifest.ts";
-import type { TraceEvent, WireMessage } from "../trace/events.ts";
-import { createStream, type Stream } from "../trace/streams.ts";
-import type { BuilderCounts } from "../verdict/effects.ts";
 import { createDeskFile } from "./builder_file.ts";
 import type { SimulatedCluster } from "./cluster.ts";
-import type { Fixture } from "./fixture.ts";
 import { createShippedBuilder, type MadeBid, type SearcherGroup, type ShippedBuilder } from "./shipped_builder.ts";
 
 export interface BuilderDesk {

@@ -1,14 +1,14 @@
 /** The user's file of a simulated builder. It runs on a real thread, and takes no simulated time beyond the plan's `buildMs`. */
 
 import process from "node:process";
+import { builderFileOf } from "../../chaos/scenario/builder_files.ts";
+import type { BuilderPlan } from "../../chaos/scenario/manifest.ts";
+import { FEE_ASSET } from "../../chaos/workload/genesis.ts";
 import type { FileOptions } from "../../engine/builder/file_builder.ts";
 import { createFailurePrinter } from "../../node/builder/failure_log.ts";
 import { chainReaderOf, type OpenBuilderFile, openBuilderFile } from "../../node/builder/file_thread.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { builderFileOf } from "../scenario/builder_files.ts";
-import type { BuilderPlan } from "../scenario/manifest.ts";
-import { FEE_ASSET } from "../workload/genesis.ts";
 
 export interface DeskFile {
   /** Loads the file anew, as a node does when it starts. */

@@ -1,14 +1,14 @@
 /** Connects Byzantine strategies to the cluster. Strategies use validator indices and links use node numbers, so a strategy addresses its
  *  epoch's validators by index, and all other nodes by the numbers after them. */
 
+import { type ByzantineMachine, createByzantineValidator } from "../../chaos/byzantine/byzantine_validator.ts";
+import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
+import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import type { TraceEventOf } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { ReplicaStatus } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
-import { type ByzantineMachine, createByzantineValidator } from "../byzantine/byzantine_validator.ts";
-import type { ByzantineContext } from "../byzantine/strategy.ts";
-import { nodeCountOf } from "../scenario/check.ts";
-import type { TraceEventOf } from "../trace/events.ts";
-import type { Fixture } from "./fixture.ts";
 import type { Host } from "./host.ts";
 import { signProposal, signVote } from "./signing.ts";
 

@@ -1,10 +1,10 @@
 /** E25: creates checkpoints, as an operator would fetch them from a trusted node. */
 
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
 import type { Store } from "../../storage/interface.ts";
 import { Height } from "../../types/ids.ts";
-import type { Fixture } from "./fixture.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
 /** Returns undefined if the store has no final block at this height. */

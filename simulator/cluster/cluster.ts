@@ -1,6 +1,15 @@
 /** A simulated cluster: validators, their links, and the trace events emitted to observers. faults.ts injects the faults and run.ts drives
  *  the phases. */
 
+import { createSimulatedNetwork, type SimulatedNetwork } from "../../chaos/network/network.ts";
+import { kindOf, sizeOf, throughCodec, viewOf } from "../../chaos/network/wire.ts";
+import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../../chaos/scenario/manifest.ts";
+import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
+import type { Observer, TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
+import { createScheduler, type Scheduler } from "../../chaos/workload/scheduler.ts";
 import { pushedTransactionsMaxFor } from "../../consensus/distance.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -9,28 +18,19 @@ import type { Opportunity } from "../../types/blocks/building.ts";
 import { Height } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { nodeCountOf } from "../scenario/check.ts";
-import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
-import { validatorOfNode } from "../scenario/signer_plan.ts";
 import { Pairs } from "../signers/pairs.ts";
-import type { Observer, TraceEvent, WireMessage } from "../trace/events.ts";
-import { createStream } from "../trace/streams.ts";
 import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import { checkpointFor } from "./checkpoints.ts";
-import type { Fixture } from "./fixture.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { reportLinks } from "./link_reports.ts";
-import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
 import { createPeers } from "./peers.ts";
-import { createScheduler, type Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import { startAllStateSync } from "./state_sync.ts";
 import { startStatusExchange } from "./status_exchange.ts";
 import { createTransactionChecker } from "./transaction_checker.ts";
 import { createSimulatedValidator } from "./validator.ts";
-import { kindOf, sizeOf, throughCodec, viewOf } from "./wire.ts";
 
 export interface SimulatedCluster {
   readonly fixture: Fixture;

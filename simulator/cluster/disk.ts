@@ -1,13 +1,13 @@
 /** A simulated disk: a log of all writes, indexed by the in-memory store. A crash during a write keeps, loses or tears that write.
  *  Corruption is detected at the next start, as the file store detects it by its checksums and its counter. */
 
+import { outlastsPowerCut } from "../../chaos/trace/lasting.ts";
 import type { Durable, OperationEntry, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { assert } from "../../types/assert.ts";
 import { Height, type StoreId } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
-import { outlastsPowerCut } from "../trace/lasting.ts";
 
 export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
 

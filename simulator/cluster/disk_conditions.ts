@@ -1,7 +1,7 @@
 /** How long a validator's writes take, and whether its disk is full. It counts the writes that faults affect (EF2). */
 
-import type { Scenario } from "../scenario/manifest.ts";
-import { createStream } from "../trace/streams.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 
 export interface DiskChange {
   readonly isFull?: boolean;

@@ -1,6 +1,10 @@
 /** Performs the effects of one simulated replica: signing, sending and serving clients. It mirrors node/driver/effects.ts and
  *  node/ingress/transaction_ingress.ts, but signature checks take no time. */
 
+import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
+import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import { findSeed } from "../../engine/sealing/decryption/validate.ts";
@@ -20,10 +24,6 @@ import { decodeMessage, type Message } from "../../types/message.ts";
 import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
-import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
-import { nodeCountOf } from "../scenario/check.ts";
-import { validatorOfNode } from "../scenario/signer_plan.ts";
-import type { WireMessage } from "../trace/events.ts";
 import { createSimulatedAdmission, type SimulatedAdmission } from "./admission.ts";
 import type { BallotEffect, Host, RemoteSigning } from "./host.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";

@@ -1,9 +1,9 @@
 /** EF2 Measures the effects of a fault by the state and the counters of the network, the disks, the clocks and the processes. It does not
  *  know whether the fault was injected, so an injection that does nothing counts 0. */
 
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
+import { type EffectCount, NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import { assert, unreachable } from "../../types/assert.ts";
-import type { FaultAction } from "../scenario/manifest.ts";
-import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 

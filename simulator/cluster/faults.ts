@@ -1,17 +1,17 @@
 /** Injects a scenario's faults, at their time or on their trigger. A lasting fault ends after its duration, in the core phase if it
  *  affects core members, or in the heal phase. Permanent losses stay: a wiped validator returns as an observer, and one with a corrupt or
- *  outdated store stays down. */
+ *  outdated store stays down (SIM7). */
 
+import { bareFaultOf } from "../../chaos/scenario/entries.ts";
+import { createLeaderTracker } from "../../chaos/scenario/leader_tracker.ts";
+import { takenForeverBy } from "../../chaos/scenario/losses.ts";
+import type { Fault, FaultAction, Scenario, Trigger } from "../../chaos/scenario/manifest.ts";
+import { isReachedBy, isReachedBySaving, timesOf } from "../../chaos/scenario/triggers.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { type EffectCount, NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { TimestampMs } from "../../types/ids.ts";
-import { bareFaultOf } from "../scenario/entries.ts";
-import { createLeaderTracker } from "../scenario/leader_tracker.ts";
-import { takenForeverBy } from "../scenario/losses.ts";
-import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
-import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";
-import type { TraceEvent } from "../trace/events.ts";
-import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import { type Meter, meterOf } from "./fault_meters.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
@@ -37,8 +37,8 @@ interface Watched {
   seen: number;
 }
 
-/** How long a damaged or wiped validator is down before its operator tries to start it. */
-export const RESTART_AFTER_MS = 200;
+import { RESTART_AFTER_MS } from "../../chaos/scenario/defaults.ts";
+
 /** How long a half-open connection keeps the other end from accepting a new one: `takeoverMs` in `p2p/limits.ts`. */
 const HALF_OPEN_MS = 2_000;
 

@@ -1,5 +1,23 @@
 /** What a simulated cluster is made of: keys, genesis, signature backends and applications. Everything follows from the scenario. */
 
+import type { KeygenCheat } from "../../chaos/byzantine/strategy.ts";
+import type { CheckedCluster } from "../../chaos/checks/checker.ts";
+import { statesOf, usesSealingKey } from "../../chaos/modules/declared.ts";
+import type { Scenario, SealingPlan } from "../../chaos/scenario/manifest.ts";
+import { firstRevisionOf } from "../../chaos/scenario/revision.ts";
+import { hasSigner } from "../../chaos/scenario/signer_plan.ts";
+import { unfoldFaults } from "../../chaos/scenario/unfold.ts";
+import {
+  type Ed25519Backend,
+  type Fixture,
+  type FixtureModule,
+  GENESIS_TIME_MS,
+  type SignatureTier,
+} from "../../chaos/workload/fixture.ts";
+import { builderKeysOf, chainParametersOf, keySeedsOf, switchesOf, validatorKeysOf } from "../../chaos/workload/genesis.ts";
+import { createLyingSealer } from "../../chaos/workload/lying_sealer.ts";
+import { pairHasher } from "../../chaos/workload/pair_hasher.ts";
+import { workloadGenesis } from "../../chaos/workload/workload.ts";
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, genesisBlockHash, sha256, useHashPairs, validatorSetContext } from "../../crypto/hashes.ts";
@@ -7,10 +25,9 @@ import { finalityOf, withFinality } from "../../crypto/planned_finality.ts";
 import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { createEpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
-import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
 import type { SealingConfig } from "../../engine/replica/sealing/sealing.ts";
 import { createCustody } from "../../engine/sealing/keygen/custody.ts";
-import type { Custody, Keygen } from "../../engine/sealing/keygen/interface.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { auditWith, throwViolation } from "../../ledger/modules/ledger_audit.ts";
@@ -18,80 +35,15 @@ import type { Switches } from "../../ledger/modules/legacy.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
-import type { Application } from "../../types/application.ts";
-import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
+import type { BlsBackend } from "../../types/backends.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { type AccountId, type ChainId, Epoch, type StoreId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
-import type { SealingBackend } from "../../types/sealing/sealing.ts";
+import { type AccountId, Epoch, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
-import type { Validator, ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import type { KeygenCheat } from "../byzantine/strategy.ts";
-import type { CheckedCluster } from "../checks/checker.ts";
-import { type DeclaredHooks, statesOf, usesSealingKey } from "../modules/declared.ts";
-import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
-import { firstRevisionOf } from "../scenario/revision.ts";
-import { hasSigner } from "../scenario/signer_plan.ts";
-import { type Unfolded, unfoldFaults } from "../scenario/unfold.ts";
-import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
-import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
-import { workloadGenesis } from "../workload/workload.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
 import { createFastBls, createFastEd25519 } from "./fast_signatures.ts";
-import { pairHasher } from "./pair_hasher.ts";
-import { createProofVerifiers, type VerifyLater } from "./proof_verifiers.ts";
-
-export const GENESIS_TIME_MS = 1_700_000_000_000;
-
-export interface Ed25519Backend {
-  publicKeyOf(secretKey: Uint8Array): Uint8Array;
-  sign(secretKey: Uint8Array, message: Uint8Array): Uint8Array;
-  readonly verify: VerifyEd25519;
-}
-
-/** fast: the doubles of fast_signatures.ts. bls: the libraries that validators use, and every message goes through its codec. */
-export type SignatureTier = "fast" | "bls";
-
-/** The part of a loaded module that a cluster is made from. */
-type FixtureModule = DeclaredHooks & GenesisHooks & { readonly name: string };
-
-export interface Fixture {
-  /** With its faults unfolded. */
-  readonly scenario: Scenario;
-  readonly written: Scenario;
-  readonly unfolded: Unfolded;
-  readonly modules: readonly FixtureModule[];
-  readonly tier: SignatureTier;
-  readonly bls: BlsBackend;
-  readonly ed25519: Ed25519Backend;
-  readonly blsSecretKeys: readonly Uint8Array[];
-  readonly ed25519SecretKeys: readonly Uint8Array[];
-  /** Ed25519 secret keys of builders, whose accounts are the public ones; none where the scenario has no builders. */
-  readonly builderSecretKeys: readonly Uint8Array[];
-  /** The Ed25519 public key that owns each node's store: validators, builders, then second nodes. */
-  readonly storeKeys: readonly string[];
-  readonly genesis: Genesis;
-  readonly chainId: ChainId;
-  readonly validators: ValidatorSetContext;
-  readonly domain: SigningDomain;
-  readonly checked: CheckedCluster;
-  /** The sealing suite of the tier; also where the scenario seals nothing, since genesis names sealing keys. */
-  readonly suite: SealingBackend;
-  readonly liar: LyingSealer;
-  readonly sealingSecretKeys: readonly Uint8Array[];
-  /** Undefined where the scenario seals nothing. */
-  readonly sealing: SealingConfig | undefined;
-  /** Creates the DKG state at genesis for validator `self`, which is undefined for an observer. Only for scenarios with sealing. */
-  createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
-  /** `node` decides only which modules it lacks. Without `later`, proofs are verified at once. */
-  createApplication(node?: number, later?: VerifyLater): Application;
-  /** Epoch options at genesis for a node with this store id. `node` is undefined for a node without keys. Returns undefined on a chain
-   *  with a fixed validator set. */
-  createEpochs(
-    node: number | undefined,
-    parts: { store: StoreId; application: Application; custody: Custody | undefined },
-  ): EpochOptions | undefined;
-}
+import { createProofVerifiers } from "./proof_verifiers.ts";
 
 /** The WebAssembly is compiled while this module loads (about 10 ms), because a run is synchronous. */
 const REAL_SEALING = await loadSealingBackend();

@@ -1,7 +1,7 @@
 /** SIM11: the connections that are being opened. */
 
-import type { SimulatedNetwork } from "./network.ts";
-import type { Scheduler } from "./scheduler.ts";
+import type { SimulatedNetwork } from "../../chaos/network/network.ts";
+import type { Scheduler } from "../../chaos/workload/scheduler.ts";
 
 export class Handshakes {
   readonly #network: SimulatedNetwork;

@@ -1,10 +1,10 @@
 /** Hooks by which tests intercept a simulated cluster's messages, effects and inputs. Unset hooks change neither behaviour nor random
  *  draws. */
 
+import type { MessageKind } from "../../chaos/scenario/manifest.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
-import type { MessageKind } from "../scenario/manifest.ts";
-import type { WireMessage } from "../trace/events.ts";
 
 /** A message on its way from one node to another. */
 export interface Passing {

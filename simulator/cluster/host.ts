@@ -1,13 +1,13 @@
 /** What a simulated validator needs of the cluster around it. */
 
+import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
+import type { Scheduler } from "../../chaos/workload/scheduler.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { TraceEvent, WireMessage } from "../trace/events.ts";
-import type { Fixture } from "./fixture.ts";
 import type { Hooks } from "./hooks.ts";
-import type { Scheduler } from "./scheduler.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";
 
 export interface Host {

@@ -1,12 +1,12 @@
 /** EL5: a ledger on a thread of its own, in simulated time. Its messages are packed and copied as in a node. Each takes a seeded time in
  *  each direction, and none overtakes another. */
 
+import { createStream } from "../../chaos/trace/streams.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { LedgerPort, LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
 import { packBlock, unpackBlock } from "../../engine/replica/ledger/packed_block.ts";
 import type { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Application } from "../../types/application.ts";
-import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
 /** Undefined: the ledger replies at once. */

@@ -1,6 +1,6 @@
 /** E2: notifies a simulated node of its direct validator links, as node/network/linked_validators.ts does. */
 
-import { validatorOfNode } from "../scenario/signer_plan.ts";
+import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 

@@ -1,8 +1,8 @@
 /** One validator's clocks: the production ones over a simulated source that drifts and jumps. */
 
+import { GENESIS_TIME_MS } from "../../chaos/workload/fixture.ts";
 import { createClock } from "../../node/driver/clock.ts";
 import type { Moment } from "../../types/ids.ts";
-import { GENESIS_TIME_MS } from "./fixture.ts";
 
 export interface LocalClock {
   now(): Moment;

@@ -1,10 +1,10 @@
 /** Who the nodes of a simulated cluster are to each other: peers, validators at the end of a direct link, or relays. */
 
+import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { nodeCountOf } from "../scenario/check.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { validatorOfNode } from "../scenario/signer_plan.ts";
 import type { Pairs } from "../signers/pairs.ts";
 import type { Host } from "./host.ts";
 

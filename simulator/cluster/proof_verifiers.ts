@@ -1,16 +1,14 @@
 /** MK45: verifiers of one run of a node, whose validation results take a seeded time. So nodes execute a block with a proof at different
  *  times. */
 
+import type { VerifyLater } from "../../chaos/workload/fixture.ts";
+import type { Scheduler } from "../../chaos/workload/scheduler.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ProofVerifiers } from "../../ledger/modules/proofs.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Scheduler } from "./scheduler.ts";
-
-/** Runs `finish` after so long, and then gives the node's replica the input `proofsVerified`. */
-export type VerifyLater = (delayUs: number, finish: () => void) => void;
 
 const DELAY_US_MAX = 128_000;
 

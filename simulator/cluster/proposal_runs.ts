@@ -1,6 +1,7 @@
 /** SP6 in the simulator: the shipped code of p2p/links/proposal_runs.ts between simulated validators. A proposal with runs stays a proposal
  *  for faults and checkers, but its receiver reads nothing of it except the frame of runs. */
 
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import { hashEach } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -12,7 +13,6 @@ import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
-import type { WireMessage } from "../trace/events.ts";
 import type { Host } from "./host.ts";
 
 export interface SimulatedRuns {

@@ -1,13 +1,13 @@
 /** The client side of sync requests in simulated time, as in node/network/sync_client.ts: it tries candidates in turn within one
  *  deadline, and ends with exactly one `response` or `requestFailed`. */
 
+import { createStream } from "../../chaos/trace/streams.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { ATTEMPTS_MAX, createPeerChoice, isHelpful } from "../../node/network/peer_choice.ts";
 import { createSlicedSyncServer, type SyncServerOptions } from "../../node/network/sync_server.ts";
 import { COMMON_HEIGHTS_APART, RANGE_BYTES_MAX } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
 type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>;

@@ -1,9 +1,9 @@
 /** Shared signature checks of a simulated validator, as in node/ingress/shared_checks.ts. A restart counts as its operator's reset. */
 
+import type { WireMessage } from "../../chaos/trace/events.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { SAMPLES_PER_SECOND, SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
-import type { WireMessage } from "../trace/events.ts";
-import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
 /** Undefined if the validator checks every signature. */

@@ -1,6 +1,8 @@
 /** Runs the shipped builder (`engine/builder/`) on a simulated node, called at the same points as in `node/builder/agent.ts`. The content
  *  of its bundles is captured before encryption, for the checkers only. */
 
+import type { BundleInside } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
 import type { FileOptions } from "../../engine/builder/file_builder.ts";
 import type { ConsiderRequest, FinalOutcome } from "../../engine/builder/interface.ts";
@@ -9,8 +11,6 @@ import { decodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
-import type { BundleInside } from "../trace/events.ts";
-import type { Fixture } from "./fixture.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";
 
 export interface MadeBid {

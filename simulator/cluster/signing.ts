@@ -1,11 +1,11 @@
 /** Signs with one validator's own keys. */
 
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
-import type { Fixture } from "./fixture.ts";
 
 /** The epoch and validator index that a node signs for. By default, its node number in the first epoch. */
 export interface SigningIdentity {

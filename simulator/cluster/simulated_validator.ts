@@ -1,5 +1,7 @@
 /** The interface through which the cluster and its faults control one simulated validator. */
 
+import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -8,8 +10,6 @@ import type { Opportunity } from "../../types/blocks/building.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
-import type { WireMessage } from "../trace/events.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { DiskChange, DiskConditions } from "./disk_conditions.ts";
 import type { Host } from "./host.ts";

@@ -1,7 +1,7 @@
 /** Stores a simulated validator's snapshot, and then prunes if the scenario asks for that (E33). */
 
+import { blocksKeptOf } from "../../chaos/scenario/pruning.ts";
 import type { ReplicaSnapshot } from "../../engine/replica/interface.ts";
-import { blocksKeptOf } from "../scenario/pruning.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 

@@ -1,6 +1,8 @@
 /** State sync in simulated time (E30): drives the shipped state machine as node/state_sync/state_sync.ts does. It observes its
  *  validator's incoming messages, sends its own requests, and restarts the validator on the adopted store. */
 
+import { blocksKeptOf } from "../../chaos/scenario/pruning.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import { isBodyUnderRoot } from "../../engine/replica/blocks/block_flow.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import {
@@ -16,8 +18,6 @@ import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts
 import { blockCodec } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
-import { blocksKeptOf } from "../scenario/pruning.ts";
-import type { WireMessage } from "../trace/events.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 

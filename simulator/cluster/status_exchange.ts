@@ -1,8 +1,8 @@
 /** Status exchange between peers, as in p2p/: a status is checked at intervals and sent if it changed, or after five intervals at the
  *  latest. Each validator's sizes are reported at the same times, for the bounds checker. */
 
-import type { TraceEvent } from "../trace/events.ts";
-import type { Scheduler } from "./scheduler.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import type { Scheduler } from "../../chaos/workload/scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
 const STATUS_INTERVAL_US = 1_000_000;

@@ -1,12 +1,12 @@
 /** Parses transactions and checks their signatures and seals once for the whole cluster, since the results depend only on the bytes. Only
  *  whether a validator has the key for a seal check differs between validators. */
 
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { createParser } from "../../engine/replica/blocks/parse.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import { type PlainReader, plainReaderOf } from "../../types/transactions/plain.ts";
-import type { Fixture } from "./fixture.ts";
 
 type Parsed = Extract<ParseResult, { ok: true }>;
 

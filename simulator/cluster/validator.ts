@@ -3,6 +3,10 @@
  *  stop it between any two of these points. It has no double-sign guard like node/driver/signer.ts: it signs whatever the replica
  *  decides. */
 
+import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
+import { kindOf } from "../../chaos/network/wire.ts";
+import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { FEEDBACK_ROUNDS_MAX } from "../../node/driver/driver.ts";
@@ -13,9 +17,6 @@ import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
-import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
-import { validatorOfNode } from "../scenario/signer_plan.ts";
-import type { WireMessage } from "../trace/events.ts";
 import { acceptMessage } from "./accept_message.ts";
 import { assemble, emptyDisk } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
@@ -32,7 +33,6 @@ import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./sim
 import { storeSnapshot } from "./snapshots.ts";
 import { createTimerTickets } from "./timer_tickets.ts";
 import { createWatchedQueue } from "./watched_queue.ts";
-import { kindOf } from "./wire.ts";
 
 export const createSimulatedValidator = (options: ValidatorOptions): SimulatedValidator => new Validator(options);
 

@@ -2,25 +2,25 @@
  *  for a cluster in run.ts, and gives the clients the trace events of a healthy one. The scenario's faults and Byzantine validators are
  *  ignored. */
 
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
+import { checkOf } from "../../chaos/verdict/verdict.ts";
+import { followsKeygen } from "../../chaos/workload/auditor_options.ts";
+import { readEnvelope } from "../../chaos/workload/envelope_bytes.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
+import { changeOf } from "../../chaos/workload/key_change.ts";
+import type { AuditedBlock, AuditedGroup, AuditedTransaction, Prediction } from "../../chaos/workload/prediction.ts";
+import { ReplayPredictor } from "../../chaos/workload/replay_predictor.ts";
+import { createSealedTruths } from "../../chaos/workload/sealed_truths.ts";
+import { createSearchers, type Searchers } from "../../chaos/workload/searchers.ts";
+import { simulatedNodesOf } from "../../chaos/workload/simulated_nodes.ts";
+import { readTransaction } from "../../chaos/workload/transaction_bytes.ts";
+import { createWorkload, type Workload } from "../../chaos/workload/workload.ts";
 import { hashHeader, hashTransaction } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
-import type { Fixture } from "../cluster/fixture.ts";
 import type { ClusterResult, ClusterRunOptions, Goal } from "../cluster_run.ts";
-import type { TraceEvent } from "../trace/events.ts";
-import { createStream, type Stream } from "../trace/streams.ts";
-import { checkOf } from "../verdict/verdict.ts";
-import { followsKeygen } from "../workload/auditor_options.ts";
-import { readEnvelope } from "../workload/envelope_bytes.ts";
-import { changeOf } from "../workload/key_change.ts";
-import type { AuditedBlock, AuditedGroup, AuditedTransaction, Prediction } from "../workload/prediction.ts";
-import { ReplayPredictor } from "../workload/replay_predictor.ts";
-import { createSealedTruths } from "../workload/sealed_truths.ts";
-import { createSearchers, type Searchers } from "../workload/searchers.ts";
-import { simulatedNodesOf } from "../workload/simulated_nodes.ts";
-import { readTransaction } from "../workload/transaction_bytes.ts";
-import { createWorkload, type Workload } from "../workload/workload.ts";
 import { IdealValidators } from "./ideal_validators.ts";
 
 const NOT_SEALED: Refusal = { code: "badSeal", canRetry: false, advice: "Seal it to the chain's key." };

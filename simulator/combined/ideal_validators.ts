@@ -1,6 +1,8 @@
 /** CM2 The validators of a chain without consensus. They run the shipped DKG and epoch machine, send what those and the modules ask of them,
  *  and all sign every header at once. */
 
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { bodyRootOf, genesisBlockHash, hashHeader } from "../../crypto/hashes.ts";
 import { applyToEpochs } from "../../engine/replica/blocks/apply_block.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
@@ -14,9 +16,7 @@ import type { SignedKeygenMessage } from "../../types/sealing/keygen.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import type { Fixture } from "../cluster/fixture.ts";
 import { signVote } from "../cluster/signing.ts";
-import type { TraceEvent } from "../trace/events.ts";
 
 interface Node {
   readonly key: string;

@@ -1,15 +1,15 @@
 /** Runs seeds of combined modules for a caller that wants their operations as inputs, such as a benchmark. Models and twins are left out. */
 
+import { type ExecutedOperation, operationsOf } from "../../chaos/combined/operations.ts";
+import { restoreFrom } from "../../chaos/combined/twins.ts";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { type LoadedChoice, withChosen } from "../../chaos/modules/choice.ts";
+import type { TestOracle, TestOracleContext } from "../../chaos/workload/module_model.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { type LoadedChoice, withChosen } from "../modules/choice.ts";
 import { type RunResult, runScenario } from "../run.ts";
-import type { TestOracle, TestOracleContext } from "../workload/module_model.ts";
-import { type ExecutedOperation, operationsOf } from "./operations.ts";
 import { expandCombinedSeed } from "./seeds.ts";
-import { restoreFrom } from "./twins.ts";
 
 export { COVERING_SEEDS } from "./seeds.ts";
 

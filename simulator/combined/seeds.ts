@@ -1,16 +1,16 @@
 /** CM1 The seeds of `simulate --combined`: a random set of modules, with the clients of all of them. */
 
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { declaredOf } from "../../chaos/modules/declared.ts";
+import { lockers1 } from "../../chaos/modules/lockers/api.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { seedWithRevision } from "../../chaos/scenario/revision.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { seedWithVersions } from "../../chaos/scenario/versions.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { assert } from "../../types/assert.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { revision as revisionModule } from "../../types/modules/revision.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { declaredOf } from "../modules/declared.ts";
-import { lockers1 } from "../modules/lockers/api.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { seedWithRevision } from "../scenario/revision.ts";
-import { parseScenario } from "../scenario/schema.ts";
-import { seedWithVersions } from "../scenario/versions.ts";
-import { createStream, type Stream } from "../trace/streams.ts";
 
 /** One of each of the first three kinds. Every operation succeeds in one of them. */
 export const COVERING_SEEDS = [1, 2, 3] as const;

@@ -1,6 +1,9 @@
 /** A ledger for experiments, which follows a simulated chain. A trial runs transactions in an undo scope, like a dry run (L22), but may
  *  prepay gas. It can also execute blocks of its own, and is restored afterwards. Nothing is signed: nodes check that before the ledger. */
 
+import { restoreFrom } from "../../chaos/combined/twins.ts";
+import { operation } from "../../chaos/workload/sending.ts";
+import { encodeTransaction } from "../../chaos/workload/transaction_bytes.ts";
 import type { BlockExecutor } from "../../ledger/block_executor.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
 import type { LedgerState } from "../../ledger/ledger_state.ts";
@@ -11,9 +14,6 @@ import { decodeLongOperation } from "../../types/modules/long_operation.ts";
 import { localErrorOf } from "../../types/modules/result_codes.ts";
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { restoreFrom } from "../combined/twins.ts";
-import { operation } from "../workload/sending.ts";
-import { encodeTransaction } from "../workload/transaction_bytes.ts";
 import { usOf } from "./clock.ts";
 
 export type Slots = readonly Operation[];

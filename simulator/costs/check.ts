@@ -1,5 +1,10 @@
 /** The check of costs: finds work without a price and rows without a payer, in the operations of simulated chains. The rules are in SPEC.md. */
 
+import { operationNamesOf } from "../../chaos/combined/operations.ts";
+import type { LoadedChoice } from "../../chaos/modules/choice.ts";
+import { lockers1 } from "../../chaos/modules/lockers/api.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import { operation } from "../../chaos/workload/sending.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { LedgerOptions } from "../../ledger/ledger.ts";
 import type { CryptoBackends } from "../../ledger/modules/legacy.ts";
@@ -9,12 +14,7 @@ import { WORK_PER_GAS } from "../../types/fees/work.ts";
 import { DECLARED_GAS_MAX } from "../../types/modules/costs.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { type ObservedBlock, observeCombinedSeed } from "../combined/observe.ts";
-import { operationNamesOf } from "../combined/operations.ts";
 import { combinedModulesOf } from "../combined/seeds.ts";
-import type { LoadedChoice } from "../modules/choice.ts";
-import { lockers1 } from "../modules/lockers/api.ts";
-import { createStream } from "../trace/streams.ts";
-import { operation } from "../workload/sending.ts";
 import { Bench } from "./bench.ts";
 import { type Examination, Examiner } from "./examiner.ts";
 import { UNPRICED_TABLES } from "./exceptions.ts";

@@ -1,13 +1,13 @@
 /** `sealstone simulate --costs`: runs the check, and prints its findings. For one module or an application it also says what to declare. */
 
 import process from "node:process";
+import type { LoadedChoice } from "../../chaos/modules/choice.ts";
+import type { ModuleOptions } from "../../chaos/modules/choice_options.ts";
+import { declaredOf } from "../../chaos/modules/declared.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { COVERING_SEEDS } from "../combined/observe.ts";
 import { combinedModulesOf } from "../combined/seeds.ts";
-import type { LoadedChoice } from "../modules/choice.ts";
-import type { ModuleOptions } from "../modules/choice_options.ts";
-import { declaredOf } from "../modules/declared.ts";
 import { type CostReport, checkCosts, type OperationCost } from "./check.ts";
 import { dollarsText, FILL_DOLLARS_MIN, type TableVerdict, takesDeposits } from "./tables.ts";
 

@@ -1,12 +1,12 @@
 /** CO2 Repeats an operation with a field or the sender varied, and counts the rows that strangers get and the money that they part with. */
 
+import { FUNDS } from "../../chaos/workload/genesis.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { TRANSACTION_GAS } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { revision } from "../../types/modules/revision.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
-import { FUNDS } from "../workload/genesis.ts";
 import { type Bench, FAILING, type Sending } from "./bench.ts";
 import { vary } from "./inputs.ts";
 import {

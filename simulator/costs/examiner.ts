@@ -1,10 +1,10 @@
 /** CO1 Follows one simulated chain, and picks from its blocks the inputs to time and to crowd. */
 
+import type { ExecutedOperation } from "../../chaos/combined/operations.ts";
+import { operation } from "../../chaos/workload/sending.ts";
 import type { LedgerOptions } from "../../ledger/ledger.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ObservedBlock } from "../combined/observe.ts";
-import type { ExecutedOperation } from "../combined/operations.ts";
-import { operation } from "../workload/sending.ts";
 import { Bench } from "./bench.ts";
 import { type CrowdPlan, planCrowd, runCrowd } from "./crowd.ts";
 import { transfersPerGasMaxOf } from "./exceptions.ts";

@@ -1,11 +1,11 @@
 /** GW1: the gas of operations by name, for reports and the manual. */
 
+import { operationNamesOf } from "../../chaos/combined/operations.ts";
 import { declaredWeightsOf } from "../../types/fees/gas.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import { costsIn } from "../../types/modules/costs.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
-import { operationNamesOf } from "../combined/operations.ts";
 
 /** Of the kernel and these modules, without slots and `weights`. The last version of a module counts. */
 export function declaredGasOf(apis: readonly ModuleApi[]): ReadonlyMap<string, number> {

@@ -1,8 +1,8 @@
 /** CO2 Makes a stranger able to send an operation: it gets money, and repeats what the operation's sender did before. */
 
+import { FUNDS } from "../../chaos/workload/genesis.ts";
+import { operation } from "../../chaos/workload/sending.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { FUNDS } from "../workload/genesis.ts";
-import { operation } from "../workload/sending.ts";
 import type { Bench, Sending } from "./bench.ts";
 import { cheaperOf, type Input, idOf, readdress } from "./inputs.ts";
 

@@ -1,12 +1,12 @@
 /** CO3 Times operations, in transfers for each gas. A figure is the least of several runs, and one above the limit is measured again. */
 
+import { linked } from "../../chaos/workload/sending.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { gasSlot, SLOT_GAS_MAX, WORK_BASE, WORK_PER_GAS } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { DECLARED_GAS_MAX } from "../../types/modules/costs.ts";
-import { linked } from "../workload/sending.ts";
 import { type Bench, FAILING, type Sending, type Slots } from "./bench.ts";
 import { threadUs } from "./clock.ts";
 import { type Input, mutantsOf } from "./inputs.ts";

@@ -1,12 +1,12 @@
 /** CO5 Counted work decides results, so it must not depend on what a node has cached. Compares a ledger that makes dry runs with a twin that
  *  is restored from snapshots and makes none. */
 
+import { readAndDryRun } from "../../chaos/combined/reads.ts";
+import { restoreFrom } from "../../chaos/combined/twins.ts";
+import type { Stream } from "../../chaos/trace/streams.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { assert } from "../../types/assert.ts";
 import type { ObservedBlock } from "../combined/observe.ts";
-import { readAndDryRun } from "../combined/reads.ts";
-import { restoreFrom } from "../combined/twins.ts";
-import type { Stream } from "../trace/streams.ts";
 
 export interface WorkDifference {
   /** An operation, or a module's hooks. */

@@ -1,6 +1,7 @@
 /** Scenarios in which a single rule gets the chain across an epoch boundary, because everything else that could help is lost or a node
  *  lies. */
 
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
@@ -9,7 +10,6 @@ import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { TimestampMs, ZERO_HASH } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
-import type { Fixture } from "../cluster/fixture.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { signVote } from "../cluster/signing.ts";
 import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";

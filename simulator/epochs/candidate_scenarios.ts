@@ -1,9 +1,9 @@
 /** Scenarios in which candidates ask for a place in the validator set and never prove readiness (E43). Their waits are so short that three of them take turns
  *  without a gap. */
 
+import { changeOf } from "../../chaos/workload/key_change.ts";
 import type { StoreId } from "../../types/ids.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
-import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { demand, doubleVoteOf, memberOf, nodeOf, reportViolation, rotate, type Script, type Seen, scripted, signsIn } from "./slashing.ts";
 

@@ -18,7 +18,7 @@
  *  active validator needs its share, and all that was sealed to the last key before the last boundary must be executed. After each
  *  boundary the former holders and f present validators try to decrypt a message with their old shares. */
 
-import type { SimulatedModule } from "../module_sim.ts";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import { PRUNE_AND_CRASH } from "./prune_and_crash.ts";
 import { RETIRED_KEY_SCENARIOS } from "./retired_key_scenarios.ts";
 import { type EpochScenarioResult, playEpochScenario } from "./run_scenario.ts";

@@ -1,7 +1,7 @@
 /** VD1 for a scripted scenario: what its checks have looked at, and the nodes that it has killed. */
 
-import type { TraceEvent, TraceEventType } from "../trace/events.ts";
-import { checkOf, type Verdict } from "../verdict/verdict.ts";
+import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
+import { checkOf, type Verdict } from "../../chaos/verdict/verdict.ts";
 
 /** The checks of `checks.ts`, by the events that they depend on. */
 const SUBJECTS = [

@@ -1,6 +1,9 @@
 /** A long-range attacker: a Byzantine validator that also holds retired keys. It runs its own chain with them, claims a huge height
  *  towards one node, and serves that node's state sync with forgeries. It is otherwise honest. */
 
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
 import { assert } from "../../types/assert.ts";
@@ -11,12 +14,9 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import type { Fixture } from "../cluster/fixture.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
 import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import type { WireMessage } from "../trace/events.ts";
 import { beginEpochScenario } from "./run_scenario.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { nodeOf, rotate } from "./slashing.ts";

@@ -1,5 +1,6 @@
 /** Scenarios in which an upgrade plan gives a running chain members, builders, epoch rules 2 (E45) or fast finality (FF15). */
 
+import { BUILDER_BOND_MIN } from "../../chaos/workload/genesis.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -10,7 +11,6 @@ import { type PlannedModule, planOperations, planSigningBytes } from "../../type
 import { buildTransaction } from "../../types/transactions/transaction.ts";
 import { timeoutPayload } from "../../types/votes/vote.ts";
 import { signVote } from "../cluster/signing.ts";
-import { BUILDER_BOND_MIN } from "../workload/genesis.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { nodeOf, type Script, scripted, violationReportOf } from "./slashing.ts";
 import { onFinal } from "./staging.ts";

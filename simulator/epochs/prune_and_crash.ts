@@ -2,6 +2,7 @@
  *  second, and so on until after the last: by a kill, by a power cut that loses unsynced content but keeps removals, and by one that
  *  tears sectors. Each must restart with an intact history and catch up. The validator set changes before and after. */
 
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "../../consensus/leader_schedule.ts";
 import { messageOf } from "../../node/command/failure.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
@@ -9,7 +10,6 @@ import { Height } from "../../types/ids.ts";
 import type { CrashMode } from "../cluster/faulty_files.ts";
 import { createFileDisk, type FileDisk } from "../cluster/file_disk.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
-import type { SimulatedModule } from "../module_sim.ts";
 import { beginEpochScenario, type EpochScenarioResult, type EpochScenarioRun } from "./run_scenario.ts";
 import type { EpochScenario } from "./scenario.ts";
 

@@ -1,20 +1,21 @@
 /** Runs a scenario with changing validator sets: the shipped replica on the simulator's links, disks and clocks. The same scenario always
  *  gives the same run. */
 
+import type { Violation } from "../../chaos/checks/checker.ts";
+import { createEpochChecks } from "../../chaos/checks/epochs.ts";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../../chaos/scenario/defaults.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import type { Verdict } from "../../chaos/verdict/verdict.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
+import { changeOf } from "../../chaos/workload/key_change.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/members/member_request.ts";
 import { buildTransaction, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
-import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
-import { createFixture, type Fixture } from "../cluster/fixture.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import type { TraceEvent } from "../trace/events.ts";
-import type { Verdict } from "../verdict/verdict.ts";
-import { changeOf } from "../workload/key_change.ts";
-import { createEpochChecks } from "./checks.ts";
+import { createFixture } from "../cluster/fixture.ts";
 import { createEpochCounts } from "./counts.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";

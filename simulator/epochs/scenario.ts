@@ -1,15 +1,15 @@
 /** A scenario with changing validator sets: its nodes, the membership requests and their times, its faults, and how far the chain must
  *  get. */
 
+import type { KeygenCheat } from "../../chaos/byzantine/strategy.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { MemberOperation } from "../../types/members/member_request.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
-import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
-import type { Fixture } from "../cluster/fixture.ts";
 import type { Hooks } from "../cluster/hooks.ts";
-import type { TraceEvent } from "../trace/events.ts";
 
 /** The actions available to a scenario. A member is named by the number of the node whose keys it has. */
 export interface Stage {

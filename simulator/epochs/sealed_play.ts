@@ -1,6 +1,12 @@
 /** The extra actors of a scenario with sealed transactions: a client that keeps sealing, optionally a builder with a searcher, and the
  *  outcomes that they expect. The scenario ends only when everything sealed before the last epoch is executed. */
 
+import { DEFAULT_BUILDER, DEFAULT_SEALING } from "../../chaos/scenario/defaults.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
+import { type Actor, FEE_ASSET } from "../../chaos/workload/genesis.ts";
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
@@ -11,12 +17,6 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 import { type BuilderDesk, createBuilderDesk } from "../cluster/builder_desk.ts";
 import { createFastEd25519 } from "../cluster/fast_signatures.ts";
-import type { Fixture } from "../cluster/fixture.ts";
-import { DEFAULT_BUILDER, DEFAULT_SEALING } from "../scenario/defaults.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import type { TraceEvent } from "../trace/events.ts";
-import { createStream } from "../trace/streams.ts";
-import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
 import { attackWithFormerShares } from "./former_holders.ts";
 import type { EpochScenario, ScenarioSealing, Stage } from "./scenario.ts";
 import { checkSealing } from "./sealed_checks.ts";

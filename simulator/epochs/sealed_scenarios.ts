@@ -1,9 +1,9 @@
 /** Scenarios in which the sealing key is reshared to the next validator set (E3, E17 to E19). */
 
+import { changeOf } from "../../chaos/workload/key_change.ts";
 import type { KeygenStatus } from "../../engine/sealing/keygen/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Passing } from "../cluster/hooks.ts";
-import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, ScenarioSealing, Stage } from "./scenario.ts";
 import { replaceFirst } from "./staging.ts";
 

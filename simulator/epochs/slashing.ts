@@ -1,5 +1,6 @@
 /** Shared actions and checks of the scenarios about slashing, stores and bonds (E21 to E24). */
 
+import { changeOf } from "../../chaos/workload/key_change.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { assert } from "../../types/assert.ts";
 import { type AccountId, type BlockHash, type StoreId, View } from "../../types/ids.ts";
@@ -13,7 +14,6 @@ import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedDisk } from "../cluster/disk.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
-import { changeOf } from "../workload/key_change.ts";
 import type { Stage } from "./scenario.ts";
 
 /** A script yields what it waits for: a duration in ms, or a condition. The chain is read at node 0. */

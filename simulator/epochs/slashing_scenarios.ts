@@ -1,11 +1,11 @@
 /** Scenarios about slashing, lost and duplicated stores, bonds and absence (E14, E21 to E24). */
 
+import { changeOf } from "../../chaos/workload/key_change.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { keyProofBytes } from "../../types/members/member_request.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
-import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import {
   balanceOf,

@@ -1,8 +1,8 @@
 /** One scenario's own listeners and expectations, in addition to the common checks. */
 
+import type { Violation } from "../../chaos/checks/checker.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { offenceOf } from "../../types/votes/evidence.ts";
-import type { Violation } from "../checks/checker.ts";
-import type { TraceEvent } from "../trace/events.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 
 export interface Watch extends Pick<Stage, "onEvent" | "expect"> {

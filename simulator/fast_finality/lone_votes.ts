@@ -1,10 +1,10 @@
 /** FF6, FF7, FF10, FF13: one of four is down and only the leader has voted. There can be no TC, so both others must keep its block. */
 
+import { on } from "../../chaos/scenario/build.ts";
+import type { Fault } from "../../chaos/scenario/manifest.ts";
+import { GENESIS_TIME_MS } from "../../chaos/workload/fixture.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import { GENESIS_TIME_MS } from "../cluster/fixture.ts";
-import { on } from "../scenario/build.ts";
-import type { Fault } from "../scenario/manifest.ts";
 import { delayOf, type Expectations, type FastScenario, keptThenFinal } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 

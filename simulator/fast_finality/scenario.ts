@@ -1,14 +1,14 @@
 /** A scripted scenario of fast finality: an ordinary run with all its checkers, in which a script takes over at one fast block. */
 
+import type { Violation } from "../../chaos/checks/checker.ts";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { type Direction, type ScenarioOptions, scenario } from "../../chaos/scenario/build.ts";
+import type { Fault, MessageKind, Scenario } from "../../chaos/scenario/manifest.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { ORDINARY_HEIGHTS_APART } from "../../types/votes/fast_finality.ts";
-import type { Violation } from "../checks/checker.ts";
 import type { EpochScenarioResult } from "../epochs/run_scenario.ts";
-import type { SimulatedModule } from "../module_sim.ts";
 import { runScenario } from "../run.ts";
-import { type Direction, type ScenarioOptions, scenario } from "../scenario/build.ts";
-import type { Fault, MessageKind, Scenario } from "../scenario/manifest.ts";
 import { Stage } from "./stage.ts";
 
 /** Statements that must be true when the faults end, so before anything is healed. */

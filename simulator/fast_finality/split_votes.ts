@@ -1,9 +1,9 @@
 /** FF1, FF5, FF8: views in which the honest validators sign different vote payloads, because the leader equivocates or the network is
  *  slow. */
 
+import { on } from "../../chaos/scenario/build.ts";
+import type { Fault } from "../../chaos/scenario/manifest.ts";
 import { TimestampMs } from "../../types/ids.ts";
-import { on } from "../scenario/build.ts";
-import type { Fault } from "../scenario/manifest.ts";
 import { delayOf, type FastScenario, keptThenFinal } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 

@@ -1,5 +1,7 @@
 /** What the script of a scenario can do to a cluster, and ask about its past. */
 
+import { viewOf } from "../../chaos/network/wire.ts";
+import type { Observer, TraceEvent, TraceEventOf, TraceEventType, WireMessage } from "../../chaos/trace/events.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
@@ -9,8 +11,6 @@ import { type Certificate, timeoutPayload, type VoteKind } from "../../types/vot
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { signProposal, signVote } from "../cluster/signing.ts";
-import { viewOf } from "../cluster/wire.ts";
-import type { Observer, TraceEvent, TraceEventOf, TraceEventType, WireMessage } from "../trace/events.ts";
 
 type Loss = (passing: Passing & { readonly view: number }) => boolean;
 

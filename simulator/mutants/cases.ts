@@ -3,19 +3,19 @@
  *  This file loads the product, so it is imported only after the bug is planted. */
 
 import { relative } from "node:path";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { seedWithChosen } from "../../chaos/modules/choice.ts";
+import type { CaseName, Finding, MutationCase } from "../../chaos/modules/mutation_hooks.ts";
+import { listCorpus, readCorpusScenario } from "../../chaos/scenario/corpus.ts";
+import { seedWithDistance } from "../../chaos/scenario/distance.ts";
+import { expandSeed } from "../../chaos/scenario/expand.ts";
+import { seedWithLedgerDelay } from "../../chaos/scenario/ledger_delay.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { seedWithRevision } from "../../chaos/scenario/revision.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { seedWithChosen } from "../modules/choice.ts";
 import { runScenario } from "../run.ts";
-import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
-import { seedWithDistance } from "../scenario/distance.ts";
-import { expandSeed } from "../scenario/expand.ts";
-import { seedWithLedgerDelay } from "../scenario/ledger_delay.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { seedWithRevision } from "../scenario/revision.ts";
 import { NAMED_CASES } from "./named_cases.ts";
-import type { CaseName, Finding, MutationCase } from "./protocol.ts";
 
 /** Known failures and Byzantine strategies find most bugs, so they come first. Sealing, builders and modules are slow and rarely needed. */
 function rankOf(name: string): number {

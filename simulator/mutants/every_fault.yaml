@@ -1,6 +1,6 @@
 # One fault of each type that the simulator has, and one strategy. Each planted bug of patches/faults.patch leaves one without effect.
 # Partition and cut leave each validator a quorum, and the wiped store is empty, or a checker would notice the missing fault first.
-# yaml-language-server: $schema=../scenario/scenario.schema.json
+# yaml-language-server: $schema=../../chaos/scenario/scenario.schema.json
 version: 1
 name: every_fault
 seed: 1

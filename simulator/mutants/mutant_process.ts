@@ -3,11 +3,12 @@
 
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import type { Finding } from "../../chaos/modules/mutation_hooks.ts";
 import { messageOf } from "../../node/command/failure.ts";
-import type { SimulatedModule } from "../module_sim.ts";
 import { applyMutant } from "./apply.ts";
 import { MutantDoesNotFit } from "./mutant.ts";
-import type { Finding, MutationEvent, MutationOrder } from "./protocol.ts";
+import type { MutationEvent, MutationOrder } from "./protocol.ts";
 
 const ENVIRONMENT_EXIT_CODE = 2;
 

@@ -5,12 +5,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { declaredOf } from "../../chaos/modules/declared.ts";
+import type { CaseName, Finding } from "../../chaos/modules/mutation_hooks.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import type { SimulatedModule } from "../module_sim.ts";
-import { declaredOf } from "../modules/declared.ts";
 import type { Mutant } from "./mutant.ts";
-import { type CaseName, type Finding, type MutationEvent, type MutationOrder, parseMutationEvent } from "./protocol.ts";
+import { type MutationEvent, type MutationOrder, parseMutationEvent } from "./protocol.ts";
 import { PRELOAD, runMutantByTest } from "./test_run.ts";
 
 export interface MutationResult {

@@ -2,18 +2,18 @@
  *  file loads the product. */
 
 import { join } from "node:path";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import type { CaseName, Finding } from "../../chaos/modules/mutation_hooks.ts";
+import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
+import { gapsOf } from "../../chaos/verdict/verdict.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { EPOCH_CATALOG, type PlayableScenario } from "../epochs/catalog.ts";
 import { FAST_CATALOG } from "../fast_finality/catalog.ts";
-import type { SimulatedModule } from "../module_sim.ts";
 import { type RunResult, runScenario } from "../run.ts";
-import { readScenarioFile } from "../scenario/read_file.ts";
 import { createTwinsFixture } from "../twins/fixture.ts";
 import { parseTwinsOptions } from "../twins/options.ts";
 import { spaceOf, sweep } from "../twins/sweep.ts";
-import { gapsOf } from "../verdict/verdict.ts";
-import type { CaseName, Finding } from "./protocol.ts";
 
 export interface NamedCase extends Omit<CaseName, "index"> {
   run(modules: readonly SimulatedModule[]): Promise<Finding | undefined>;

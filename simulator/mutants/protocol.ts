@@ -1,17 +1,7 @@
 /** The messages between a mutation run and its child process: one order as the argument, and one JSON line per event on standard output. */
 
+import type { CaseName, Finding } from "../../chaos/modules/mutation_hooks.ts";
 import type { Mutant } from "./mutant.ts";
-
-export interface MutationHooks<Module> {
-  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. Where it gives none, a seed with the module runs. */
-  mutationCase?(index: number, modules: readonly Module[]): MutationCase | undefined;
-}
-
-export interface MutationCase {
-  readonly name: CaseName;
-  /** Returns what exposed a bug, or undefined if the case passes. */
-  run(): Finding | undefined | Promise<Finding | undefined>;
-}
 
 export interface MutationOrder {
   /** The module whose cases are run. If undefined, the corpus and plain seeds are run. */
@@ -24,21 +14,6 @@ export interface MutationOrder {
   readonly count: number;
   /** No new case starts after this much CPU time. Counting CPU time keeps a busy machine from ending a search early. */
   readonly seconds: number;
-}
-
-export interface CaseName {
-  readonly index: number;
-  /** "seed 7", or the name of a corpus scenario. */
-  readonly name: string;
-  /** The script and arguments that replay the case. */
-  readonly replay: readonly string[];
-}
-
-/** The violation that exposed the bug. */
-export interface Finding {
-  readonly invariant: string;
-  readonly kind: string;
-  readonly detail: string;
 }
 
 export type MutationEvent =

@@ -2,13 +2,13 @@
  *  from their field types, and waiting. */
 
 import { z } from "zod";
+import { createValueSampler } from "../../chaos/modules/random_values.ts";
+import type { Stream } from "../../chaos/trace/streams.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { accountAt, openApplicationChain, type TestChain } from "../../ledger/modules/test_chain.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
-import { createValueSampler } from "../modules/random_values.ts";
-import type { Stream } from "../trace/streams.ts";
 import type { Evaluation, Moves, SearchTarget, StepResult } from "./target.ts";
 
 /** The search sends as the group. Its inputs also name the others, who act only in `setUp`. */

@@ -1,7 +1,7 @@
 /** X170: one seeded hill climb over plans, and the shrinking of a violation. It reads no clock, so a seed gives the same plans on every
  *  machine, and seeds can run in any order. */
 
-import { createStream, type Stream } from "../trace/streams.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import type { Evaluation, Moves, SearchTarget } from "./target.ts";
 
 export interface Attempt<Step> extends Evaluation {

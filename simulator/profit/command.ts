@@ -3,13 +3,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { z } from "zod";
+import { moduleArguments } from "../../chaos/modules/choice_options.ts";
+import { INCONCLUSIVE_EXIT_CODE } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { meantHint } from "../../types/near.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { moduleArguments } from "../modules/choice_options.ts";
 import type { SimulateOptions } from "../options.ts";
 import { processorMs } from "../speed/command.ts";
-import { INCONCLUSIVE_EXIT_CODE } from "../verdict/verdict.ts";
 import { applicationTarget } from "./application.ts";
 import { type Attempt, climb } from "./climb.ts";
 import type { ProfitOptions } from "./options.ts";

@@ -1,6 +1,6 @@
 /** What the search for profit needs to know of its subject: the trading modules, or a user's application. */
 
-import type { Stream } from "../trace/streams.ts";
+import type { Stream } from "../../chaos/trace/streams.ts";
 
 export interface Goal {
   readonly name: string;

@@ -1,14 +1,14 @@
 /** Injects the faults of a scenario's `signers`. Each strikes the node that is active at its time, and ends with the fault phase at the
  *  latest, except for `lose`. */
 
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
+import type { SignerFault } from "../../chaos/scenario/signer_plan.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import { type EffectCount, NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { createMeter, type Meter, meterOf } from "../cluster/fault_meters.ts";
-import type { FaultAction } from "../scenario/manifest.ts";
-import type { SignerFault } from "../scenario/signer_plan.ts";
-import { createStream } from "../trace/streams.ts";
-import { type EffectCount, NO_EFFECT } from "../verdict/effects.ts";
 import type { Pair, PairNode } from "./pairs.ts";
 
 const CLOCK_OFFSET_MS = -60_000;

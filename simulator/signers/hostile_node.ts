@@ -1,11 +1,11 @@
 /** A node that holds the lease and wants evidence against its validator. It asks for everything that contradicts the newest signature and
  *  a random older one, and shows old proofs again. A correct signer refuses all of it, so the validator's liveness is not affected. */
 
+import type { Stream } from "../../chaos/trace/streams.ts";
+import { areEvidence } from "../../chaos/trace/vote_kinds.ts";
 import { type BlockHash, Height, TimestampMs } from "../../types/ids.ts";
 import type { BallotRequest, ChainProof, ToSigner } from "../../types/signer/messages.ts";
 import { timeoutPayload, VOTE_KINDS } from "../../types/votes/vote.ts";
-import type { Stream } from "../trace/streams.ts";
-import { areEvidence } from "../trace/vote_kinds.ts";
 import { type Invention, inventRequests } from "./invented_requests.ts";
 
 /** The node's own client ignores the answers to these ids. */

@@ -1,12 +1,12 @@
 /** The fault `hostile`: votes of every kind and proposals, in past, present and future views, for invented blocks or real ones at a wrong
  *  height, with missing, old or forged entry certificates. RS10, RS16, FF18: the validator's next holder must work all the same. */
 
+import type { Stream } from "../../chaos/trace/streams.ts";
 import { type BlockHash, Height, View } from "../../types/ids.ts";
 import { type BallotRequest, SIGNER_UNPROVEN_VIEWS, SIGNER_VIEWS_AHEAD } from "../../types/signer/messages.ts";
 import { thresholdsOf } from "../../types/votes/fast_finality.ts";
 import { timeoutPayload, VOTE_KINDS } from "../../types/votes/vote.ts";
 import type { Host } from "../cluster/host.ts";
-import type { Stream } from "../trace/streams.ts";
 
 const FIRST_VIEWS = 3;
 const REQUESTS_MAX = 16;

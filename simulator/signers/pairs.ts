@@ -1,16 +1,16 @@
 /** SIM10: a validator's signer and its two nodes. Decides which node has the validator's links, and routes messages accordingly. A node
  *  without them is a full node (RS9). */
 
+import type { Topology } from "../../chaos/scenario/manifest.ts";
+import { nodesOfValidator, validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
+import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { reportOf } from "../../engine/replica/lease/report.ts";
 import { VoteWatch } from "../../engine/replica/lease/vote_watch.ts";
 import { SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import type { Host, RemoteParts, RemoteSigning } from "../cluster/host.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
-import type { Topology } from "../scenario/manifest.ts";
-import { nodesOfValidator, validatorOfNode } from "../scenario/signer_plan.ts";
-import type { TraceEvent, WireMessage } from "../trace/events.ts";
-import { createStream } from "../trace/streams.ts";
 import { createRemoteSigning } from "./remote_signing.ts";
 import { SimulatedClient } from "./signer_client.ts";
 import { SimulatedSigner } from "./signer_process.ts";

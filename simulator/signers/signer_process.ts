@@ -1,6 +1,9 @@
 /** One remote signer in simulated time: the shipped machine, with a disk whose syncs take time (RS3) and ordered connections to its nodes.
  *  Every vote and proposal that it releases becomes a trace event, whether or not a node sends it on. */
 
+import { holdsVotePayload } from "../../chaos/checks/recorded_first.ts";
+import type { SignedPayload, SignerEvent } from "../../chaos/trace/signer_events.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { finalViewOf } from "../../engine/signer/blocks.ts";
 import type { SignerEffect, SignerInput, SignerMachine, SignerState, SignerStep, VotedBlock } from "../../engine/signer/interface.ts";
@@ -8,11 +11,8 @@ import { createSignerMachine } from "../../engine/signer/signer.ts";
 import { applyChange, newSignerState } from "../../engine/signer/state.ts";
 import { decodeBlockInPlace } from "../../types/blocks/block_parts.ts";
 import { type BallotRequest, type FromSigner, isBallotRequest, SIGNER_LEASE_MS, type ToSigner } from "../../types/signer/messages.ts";
-import { holdsVotePayload } from "../checks/recorded_first.ts";
 import { emptyDisk } from "../cluster/assembly.ts";
 import type { Host } from "../cluster/host.ts";
-import type { SignedPayload, SignerEvent } from "../trace/signer_events.ts";
-import { createStream, type Stream } from "../trace/streams.ts";
 import { createHostileNode, FIRST_HOSTILE_ID, type HostileNode } from "./hostile_node.ts";
 import { canSkipFastVoteOf } from "./invented_requests.ts";
 

@@ -1,8 +1,8 @@
 /** UA6: draws, varies and simplifies the attack of a scenario. Its Byzantine validators always weigh less than a third. */
 
-import { sampleDistance } from "../scenario/distance.ts";
-import { hasFastFinality } from "../scenario/finality.ts";
-import { createLossBudget } from "../scenario/loss_budget.ts";
+import { sampleDistance } from "../../chaos/scenario/distance.ts";
+import { hasFastFinality } from "../../chaos/scenario/finality.ts";
+import { createLossBudget } from "../../chaos/scenario/loss_budget.ts";
 import {
   BUILDER_STRATEGIES,
   type BuilderStrategyName,
@@ -15,9 +15,9 @@ import {
   type ScheduleRule,
   SEALED_STRATEGIES,
   type StrategyName,
-} from "../scenario/manifest.ts";
-import { createStream, type Stream } from "../trace/streams.ts";
-import { baselineOf } from "./comparison.ts";
+} from "../../chaos/scenario/manifest.ts";
+import { baselineOf } from "../../chaos/speed/comparison.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { CONDITIONS, sampleRule, sampleWithholding, varyRule, withoutCondition } from "./sample_rule.ts";
 import { atDistance, rateAt, scenarioOfSetup } from "./setup.ts";
 

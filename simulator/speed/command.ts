@@ -1,17 +1,17 @@
 /** `simulate --search` and `simulate --strategies`. The result goes to stdout, and progress to stderr. */
 
 import process from "node:process";
+import { type LoadedChoice, withChosen } from "../../chaos/modules/choice.ts";
+import { moduleArguments } from "../../chaos/modules/choice_options.ts";
+import { speedMistakes } from "../../chaos/scenario/check.ts";
+import { withFastFinality } from "../../chaos/scenario/finality.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import { describeSpeed } from "../../chaos/speed/comparison.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import { type LoadedChoice, withChosen } from "../modules/choice.ts";
-import { moduleArguments } from "../modules/choice_options.ts";
 import type { SimulateOptions } from "../options.ts";
 import type { RunResult } from "../run.ts";
-import { speedMistakes } from "../scenario/check.ts";
-import { withFastFinality } from "../scenario/finality.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { writeScenario } from "../scenario/write.ts";
 import { exitCodeOf, runOrCrash } from "../sweep.ts";
-import { describeSpeed } from "./comparison.ts";
 import type { SpeedOptions } from "./options.ts";
 import { searchAttacks } from "./search.ts";
 import { distantChains, scenarioOfSetup, withSpeedExpected } from "./setup.ts";

@@ -1,9 +1,9 @@
 /** Draws and varies the rules of a schedule (UA5). It knows the kinds of messages, and no attack. */
 
-import { nodeCountOf } from "../scenario/check.ts";
-import { hasFastFinality } from "../scenario/finality.ts";
-import type { MessageKind, Scenario, ScheduleRule } from "../scenario/manifest.ts";
-import type { Stream } from "../trace/streams.ts";
+import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import { hasFastFinality } from "../../chaos/scenario/finality.ts";
+import type { MessageKind, Scenario, ScheduleRule } from "../../chaos/scenario/manifest.ts";
+import type { Stream } from "../../chaos/trace/streams.ts";
 
 export const CONDITIONS = ["kinds", "peers", "as", "views"] as const;
 

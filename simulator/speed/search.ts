@@ -1,10 +1,10 @@
 /** UA6, UA7: searches for the attack that slows a chain most, by hill climbing with random restarts, and then simplifies it. It reads no
  *  clock: the same seed gives the same sequence of attacks. */
 
+import { scenarioMistakes } from "../../chaos/scenario/check.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import type { RunResult } from "../run.ts";
-import { scenarioMistakes } from "../scenario/check.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { createStream } from "../trace/streams.ts";
 import { sampleAttack, simplerAttacks, varyAttack } from "./attacks.ts";
 
 export interface Attempt {

@@ -1,14 +1,14 @@
 /** The healthy chains that attacks are measured on: a node's default timeouts, and about two transactions for each block (UA3). */
 
+import { DEFAULT_SPEED_FROM_MS } from "../../chaos/scenario/defaults.ts";
+import { DISTANT_MS_MAX, type Distance, SHAPES, sampleRoundTripMs, topologyAt } from "../../chaos/scenario/distance.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { mistakesText } from "../../chaos/scenario/read.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { resendMsFor } from "../../consensus/distance.ts";
 import { BUDGET_ROUNDS } from "../../consensus/leader_times.ts";
 import { assert } from "../../types/assert.ts";
-import { DEFAULT_SPEED_FROM_MS } from "../scenario/defaults.ts";
-import { DISTANT_MS_MAX, type Distance, SHAPES, sampleRoundTripMs, topologyAt } from "../scenario/distance.ts";
-import type { Scenario } from "../scenario/manifest.ts";
-import { mistakesText } from "../scenario/read.ts";
-import { parseScenario } from "../scenario/schema.ts";
-import { createStream } from "../trace/streams.ts";
 
 export interface Setup {
   readonly seed: number;

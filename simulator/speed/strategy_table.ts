@@ -1,6 +1,5 @@
 /** UA8: measures what one faulty validator, builder or client does to the speed of a chain of four, strategy by strategy. */
 
-import type { RunResult } from "../run.ts";
 import {
   FAST_STRATEGIES,
   PROPOSER_STRATEGIES,
@@ -8,10 +7,11 @@ import {
   SEALED_STRATEGIES,
   STRATEGIES,
   type StrategyName,
-} from "../scenario/manifest.ts";
-import type { Observer } from "../trace/events.ts";
+} from "../../chaos/scenario/manifest.ts";
+import { baselineOf, type SpeedRatios } from "../../chaos/speed/comparison.ts";
+import type { Observer } from "../../chaos/trace/events.ts";
+import type { RunResult } from "../run.ts";
 import { HOSTILE_BUILDERS, withHostileBuilder, withSquatter } from "./attacks.ts";
-import { baselineOf, type SpeedRatios } from "./comparison.ts";
 import { type Setup, scenarioOfSetup } from "./setup.ts";
 
 export interface StrategyRow {

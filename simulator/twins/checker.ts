@@ -3,11 +3,11 @@
  *  instances there is one certificate per kind and view, and no view has both a commit and a timeout certificate. Views and validator
  *  indices are per epoch, and no block of an epoch is final above its closing block (E6). Keeps the first violation of each invariant. */
 
+import type { Violation } from "../../chaos/checks/checker.ts";
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
-import type { Violation } from "../checks/checker.ts";
 import { createFastChecker, type FastEvent } from "./fast_checker.ts";
 import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
 

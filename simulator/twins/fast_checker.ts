@@ -4,11 +4,11 @@
  *  FF2, FF4, FF11 an honest instance signs no contradicting vote payloads.
  *  FF5, FF6 it keeps another block than its own only after giving up, and only if the signatures that exist beat its own. */
 
+import type { Violation } from "../../chaos/checks/checker.ts";
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate, VoteKind, VotePayload } from "../../types/votes/vote.ts";
-import type { Violation } from "../checks/checker.ts";
 import { RULES } from "../view_model/rules.ts";
 import { instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
 

@@ -9,7 +9,7 @@ import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { runRegistration } from "../../modules/builders/commands/registration.ts";
 import { markets } from "../../modules/markets/api.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
-import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { joinUpgradedChain, jsonOf, makeKeys, said, until } from "../released/local_nodes.ts";

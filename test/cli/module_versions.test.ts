@@ -1,12 +1,12 @@
 /** Which version of a module a template, a plan file and a seed choose, and what becomes of a parameter that a later version has added. */
 
 import t from "tap";
+import { seedWithVersions } from "../../chaos/scenario/versions.ts";
 import { plannedVersionOf } from "../../cli/upgrade_draft.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { readTemplate } from "../../node/config/genesis_template.ts";
 import { encodeModules } from "../../node/config/named_modules.ts";
 import { NO_NAMES } from "../../node/config/plan_names.ts";
-import { seedWithVersions } from "../../simulator/scenario/versions.ts";
 import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { createFolder } from "../applications/folder.ts";
 import { firstJars, jars, state } from "../ledger/modules/jars.ts";

@@ -18,7 +18,7 @@ import { findPeerFolder } from "../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
 import { PRELOAD } from "../../simulator/mutants/test_run.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { createNativeClient } from "../support/native_client.ts";

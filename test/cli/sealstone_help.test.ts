@@ -108,7 +108,7 @@ t.test("withCurrentName: each example runs the same command under its earlier na
 t.test("sealstone: help and messages cite no page that the package lacks", async (t) => {
   const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as { readonly files: readonly string[] };
   const sources = [...loadedFrom("scripts/sealstone.ts")];
-  t.ok(sources.includes("storage/errors.ts") && sources.includes("testnet/options.ts"), "imports are followed");
+  t.ok(sources.includes("storage/errors.ts") && sources.includes("testnet/options/options.ts"), "imports are followed");
   const cited = sources.flatMap((source) => {
     const code = readFileSync(join(PROJECT_ROOT, source), "utf8").replace(/^\s*(\/\*\*|\*|\/\/).*$/gm, "");
     return (code.replaceAll('manualPath("', "docs/").match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => {

@@ -12,7 +12,7 @@ import { createSender } from "../../client/sender.ts";
 import { hedgeOf } from "../../crypto/sealing/hedge.ts";
 import { perform } from "../../modules/margin/panel/signing.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
-import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";

@@ -19,7 +19,7 @@ import {
 import { releaseNonce } from "../../client/nonces.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
-import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { symbols } from "../../types/assets/symbols.ts";
 import { toHex } from "../../types/bytes.ts";
 import { jsonOf, until } from "../released/local_nodes.ts";

@@ -2,20 +2,20 @@
  *  signed twice or before its record is on disk, an honest validator reported (R12). Each run ends healed and must then make progress. */
 
 import t from "tap";
-import { createAgreementChecker } from "../../simulator/checks/agreement.ts";
-import { createCommitExcludesTimeoutChecker } from "../../simulator/checks/commit_excludes_timeout.ts";
-import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
-import { createFinalClaims } from "../../simulator/checks/final_claims.ts";
-import { createNoCrashChecker } from "../../simulator/checks/no_crash.ts";
-import { createNoHonestAccusedChecker } from "../../simulator/checks/no_honest_accused.ts";
-import { createOneCertificateChecker } from "../../simulator/checks/one_certificate.ts";
-import { createRecordedFirstChecker } from "../../simulator/checks/recorded_first.ts";
-import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
-import { createSignedOnceChecker } from "../../simulator/checks/signed_once.ts";
-import type { Fixture } from "../../simulator/cluster/fixture.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Observer } from "../../simulator/trace/events.ts";
+import { createAgreementChecker } from "../../chaos/checks/agreement.ts";
+import { createCommitExcludesTimeoutChecker } from "../../chaos/checks/commit_excludes_timeout.ts";
+import { createDispatcher } from "../../chaos/checks/dispatcher.ts";
+import { createFinalClaims } from "../../chaos/checks/final_claims.ts";
+import { createNoCrashChecker } from "../../chaos/checks/no_crash.ts";
+import { createNoHonestAccusedChecker } from "../../chaos/checks/no_honest_accused.ts";
+import { createOneCertificateChecker } from "../../chaos/checks/one_certificate.ts";
+import { createRecordedFirstChecker } from "../../chaos/checks/recorded_first.ts";
+import { createShownCertificates } from "../../chaos/checks/shown_certificates.ts";
+import { createSignedOnceChecker } from "../../chaos/checks/signed_once.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { Observer } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { View } from "../../types/ids.ts";
 import { type Cluster, type ClusterNode, createCluster, keepBusy } from "../support/cluster.ts";
 import { createPrng, type Prng } from "../support/prng.ts";

@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { brokenPremises } from "../../chaos/checks/premises.ts";
+import { SignedHistory } from "../../chaos/checks/signed_history.ts";
 import { EXAMPLES } from "../../consensus/proof/examples.ts";
 import { parseTerms } from "../../consensus/proof/expand.ts";
 import { allObligations, exampleObligation, historyTheory, lemmaObligations } from "../../consensus/proof/obligations.ts";
@@ -13,8 +15,6 @@ import { findPeerFolder } from "../../node/command/peers.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { prove } from "../../scripts/prove/command.ts";
 import { loadSolver, SOLVER_PACKAGE, STEPS_MAX } from "../../scripts/prove/solver.ts";
-import { brokenPremises } from "../../simulator/checks/premises.ts";
-import { SignedHistory } from "../../simulator/checks/signed_history.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { thresholdsOf } from "../../types/votes/fast_finality.ts";
 import { rejectionPayload, skipPayload } from "../../types/votes/skip.ts";

@@ -1,9 +1,9 @@
 /** The pure safety rules and the remote signer's rules against the premises of the proof, in every state that they can reach. */
 
 import t from "tap";
+import { brokenPremises } from "../../chaos/checks/premises.ts";
+import { SignedHistory } from "../../chaos/checks/signed_history.ts";
 import { arePayloadsConflicting } from "../../crypto/evidence.ts";
-import { brokenPremises } from "../../simulator/checks/premises.ts";
-import { SignedHistory } from "../../simulator/checks/signed_history.ts";
 import { AT, reachableStates, signerSteps, TIMEOUT, validatorSteps } from "./signing_states.ts";
 
 /** The premises that a record alone decides. The others need headers or the signatures of other validators. */

@@ -1,6 +1,7 @@
 /** X501 by outcomes: an announcement that is due without a live price must end like one that is due well after the price is back. */
 
 import t from "tap";
+import { eventsOf } from "../../chaos/modules/reading.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { MARGIN_LIMITS } from "../../modules/margin/limits.ts";
@@ -13,7 +14,6 @@ import { OptionsTestOracle } from "../../modules/options/sim/test_oracle.ts";
 import { FAR_MS, OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { oracles } from "../../modules/oracles/api.ts";
 import { encodeReporters } from "../../modules/oracles/wire/feeds.ts";
-import { eventsOf } from "../../simulator/modules/reading.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { STATES } from "../support/modules.ts";

@@ -1,6 +1,7 @@
 /** What may keep a party from acting. Each takes margin's fixture, or one that extends it, with the modules of `besideOf`. */
 
 import { equal, ok } from "node:assert/strict";
+import { slotsOf } from "../../chaos/modules/slots.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { custody } from "../../modules/custody/api.ts";
 import { addressNamed, SETTINGS } from "../../modules/custody/sim/fixture.ts";
@@ -13,7 +14,6 @@ import { guards } from "../../modules/guards/api.ts";
 import { state as guardsState } from "../../modules/guards/state/index.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../modules/guards/wire/limits.ts";
 import { activeOf, BTC, ETH, idOf, TRADERS } from "../../modules/margin/sim/fixture.ts";
-import { slotsOf } from "../../simulator/modules/slots.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 
 const CUSTODY = { ...SETTINGS, asset: 9, witnesses: [{ account: idOf("erin"), address: addressNamed("erin") }] };

@@ -2,9 +2,9 @@
  *  the halt must keep the same root. */
 
 import t from "tap";
+import { rowsOf } from "../../chaos/modules/reading.ts";
 import { BTC, DOLLAR, idOf, MarginFixture, op, SPOT, START_MS, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
 import { oracles } from "../../modules/oracles/api.ts";
-import { rowsOf } from "../../simulator/modules/reading.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue } from "../../types/venue/venue.ts";

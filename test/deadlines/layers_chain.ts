@@ -1,6 +1,7 @@
 /** One chain with hidden pools, rollups, private transfers, channels, blobs and settlement, on which a period of each has begun. */
 
 import { equal } from "node:assert/strict";
+import { slotsOf } from "../../chaos/modules/slots.ts";
 import { sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { blobs } from "../../modules/blobs/api.ts";
 import { state as blobsState } from "../../modules/blobs/state/index.ts";
@@ -23,7 +24,6 @@ import { validity } from "../../modules/validity/api.ts";
 import { tagOf } from "../../modules/validity/crypto/accounts.ts";
 import { verifyToken } from "../../modules/validity/sim/tokens.ts";
 import { state as validityState } from "../../modules/validity/state/index.ts";
-import { slotsOf } from "../../simulator/modules/slots.ts";
 import { toHex } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { validatorsOf } from "../ledger/modules/module_fixture.ts";

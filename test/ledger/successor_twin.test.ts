@@ -2,6 +2,13 @@
  *  or the chain forks at the first restart. A fact that the ledger keeps in two places shows here. */
 
 import t from "tap";
+import { withChosen } from "../../chaos/modules/choice.ts";
+import { declaredOf, statesOf } from "../../chaos/modules/declared.ts";
+import { createOperationDrawer } from "../../chaos/modules/random_operations.ts";
+import { slotsOf } from "../../chaos/modules/slots.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import { FEE_ASSET, SECOND_ASSET } from "../../chaos/workload/genesis.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { createLedger } from "../../ledger/ledger.ts";
@@ -13,13 +20,6 @@ import { bankCode } from "../../modules/rollups/sim/bank_program.ts";
 import { statements } from "../../modules/statements/api.ts";
 import { validity } from "../../modules/validity/api.ts";
 import { venue } from "../../modules/venue/api.ts";
-import { withChosen } from "../../simulator/modules/choice.ts";
-import { declaredOf, statesOf } from "../../simulator/modules/declared.ts";
-import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
-import { slotsOf } from "../../simulator/modules/slots.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
-import { FEE_ASSET, SECOND_ASSET } from "../../simulator/workload/genesis.ts";
 import { toHex } from "../../types/bytes.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";

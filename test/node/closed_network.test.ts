@@ -15,9 +15,9 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { newKeys, writeKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { inDirectory } from "../../scripts/bench/harness.ts";
-import { launcherOf } from "../../testnet/launcher_program.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
-import { createSupervisor } from "../../testnet/processes.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
+import { launcherOf } from "../../testnet/processes/launcher_program.ts";
+import { createSupervisor } from "../../testnet/processes/processes.ts";
 import { toHex } from "../../types/bytes.ts";
 
 t.setTimeout(300_000);

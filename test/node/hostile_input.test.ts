@@ -17,8 +17,8 @@ import { IGNORED_SIGNALS } from "../../node/command/signals.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { ask } from "../../testnet/control/wire.ts";
-import { writeNetworkFiles } from "../../testnet/network_files.ts";
-import { TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { writeNetworkFiles } from "../../testnet/network/network_files.ts";
+import { TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { open } from "../support/hostile/delivery.ts";
 import { sendHostile } from "../support/hostile/listeners.ts";
 

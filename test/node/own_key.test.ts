@@ -8,9 +8,9 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { type Cluster, createCluster } from "../../testnet/cluster.ts";
-import { prepareDirectory } from "../../testnet/directory.ts";
-import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import { prepareDirectory } from "../../testnet/network/directory.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
+import { type Cluster, createCluster } from "../../testnet/processes/cluster.ts";
 
 t.setTimeout(240_000);
 

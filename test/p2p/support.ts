@@ -7,7 +7,7 @@ import type { DuplicateNode, Network, NetworkEvent, NetworkHandlers, PeerAddress
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type ChainId, Epoch, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";

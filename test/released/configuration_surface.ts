@@ -3,12 +3,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
+import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { configSchema, readConfig } from "../../node/config/config.ts";
 import { genesisSchema, genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
 import { MODULES } from "../support/modules.ts";
 import type { Listing } from "./comparison.ts";
@@ -53,7 +53,7 @@ export function listKeys(): Listing {
     configuration: ofZod(configSchema),
     template: ofZod(genesisTemplateSchema),
     genesis: ofZod(genesisSchema),
-    scenario: readJson(join(import.meta.dirname, "..", "..", "simulator", "scenario", "scenario.schema.json")),
+    scenario: readJson(join(import.meta.dirname, "..", "..", "chaos", "scenario", "scenario.schema.json")),
   };
   const listing: Record<string, string[]> = {};
   function walk(root, schema, path: string): void {

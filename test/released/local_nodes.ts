@@ -12,7 +12,7 @@ import { readConfig } from "../../node/config/config.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { MODULES } from "../support/modules.ts";
 import { RELEASED_PASSPHRASE } from "./released_network.ts";
 

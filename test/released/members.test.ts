@@ -12,7 +12,7 @@ import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import type { Store } from "../../storage/interface.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";

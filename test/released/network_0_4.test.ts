@@ -8,7 +8,7 @@ import { readSettings } from "../../integrations/hyperliquid/settings.ts";
 import { readSignerConfig } from "../../node/signer/config.ts";
 import { startSigner } from "../../node/signer/start.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { unpack } from "./archive.ts";
 import { addToJson, blockOfAll, jsonOf, type LocalNode, startLocal } from "./local_nodes.ts";
 import { moveToFreePorts, RELEASED_PASSPHRASE } from "./released_network.ts";

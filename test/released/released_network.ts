@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type t from "tap";
-import { chooseFreePorts } from "../../testnet/ports.ts";
+import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import { unpack } from "./archive.ts";

@@ -4,9 +4,9 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { initNetwork } from "../../cli/network_init.ts";
 import { commandLineOf } from "../../node/command/runtimes.ts";
-import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
 import { checkOut, RELEASES, skipWithout, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);

@@ -12,7 +12,7 @@ import { findHeldRate } from "../../scripts/bench/orders/held_rate.ts";
 import { evaluateHold } from "../../scripts/bench/orders/hold_verdict.ts";
 import { ENCRYPTED_ROW, ORDERS_ROW, rowOf } from "../../scripts/bench/orders/rows.ts";
 import { stepsFor } from "../../scripts/bench/orders/steps.ts";
-import { parseOptions } from "../../testnet/options.ts";
+import { parseOptions } from "../../testnet/options/options.ts";
 
 const say = (): void => undefined;
 const rowNamed = (name: string): Row => ROWS.find((row) => row.name === name) as Row;

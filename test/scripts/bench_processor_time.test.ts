@@ -9,7 +9,7 @@ import { startClosedLoop } from "../../scripts/bench/closed_loop.ts";
 import { type MeasuredWindow, processorFiguresOf } from "../../scripts/bench/processor_figures.ts";
 import { createStock } from "../../scripts/bench/processor_time.ts";
 import { readThreadTimes, type ThreadTimes, usageBetween } from "../../scripts/bench/thread_times.ts";
-import { createPayloadSource } from "../../testnet/transactions.ts";
+import { createPayloadSource } from "../../testnet/load/transactions.ts";
 
 const HASH = "ab".repeat(32);
 const ACCEPTED = { hash: HASH, status: "accepted" };

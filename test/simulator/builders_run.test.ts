@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import t from "tap";
-import { createBuiltShareChecker, hasTimeForBids } from "../../simulator/checks/built_share.ts";
-import { type ScenarioBuilder, scenario } from "../../simulator/scenario/build.ts";
-import { withBuilderFile } from "../../simulator/scenario/builder_files.ts";
-import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../simulator/scenario/manifest.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
-import { gapsOf } from "../../simulator/verdict/verdict.ts";
+import { createBuiltShareChecker, hasTimeForBids } from "../../chaos/checks/built_share.ts";
+import { type ScenarioBuilder, scenario } from "../../chaos/scenario/build.ts";
+import { withBuilderFile } from "../../chaos/scenario/builder_files.ts";
+import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { gapsOf } from "../../chaos/verdict/verdict.ts";
 import { readCorpus, runScenario } from "../support/simulator.ts";
 
 const VALIDATORS = 4;

@@ -1,8 +1,8 @@
 /** Validator 3 has a ledger thread and a disk that is slower than the chain's blocks, and returns after an outage. */
 
 import t from "tap";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
 
 t.setTimeout(600_000);
 

@@ -1,14 +1,14 @@
 /** Several clusters in one scenario: the file format, and runs under one clock. */
 
 import t from "tap";
-import { renderHtmlReport } from "../../simulator/report/html_report.ts";
+import { renderHtmlReport } from "../../chaos/report/html_report.ts";
+import { clustersOf } from "../../chaos/scenario/clusters.ts";
+import { purposeIn } from "../../chaos/scenario/library.ts";
+import { mistakesText, readScenario } from "../../chaos/scenario/read.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import { verdictOf } from "../../chaos/verdict/verdict.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { clustersOf } from "../../simulator/scenario/clusters.ts";
-import { purposeIn } from "../../simulator/scenario/library.ts";
-import { mistakesText, readScenario } from "../../simulator/scenario/read.ts";
-import { writeScenario } from "../../simulator/scenario/write.ts";
 import { shrink } from "../../simulator/shrink.ts";
-import { verdictOf } from "../../simulator/verdict/verdict.ts";
 import { modules } from "../support/simulator.ts";
 
 const read = (text: string) => readScenario(`version: 1\n${text}`, { format: "yaml" });

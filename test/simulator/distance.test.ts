@@ -2,14 +2,14 @@
 
 import t from "tap";
 import { parse } from "yaml";
+import { seedWithDistance } from "../../chaos/scenario/distance.ts";
+import { expandEpochSeed, expandSeed } from "../../chaos/scenario/expand.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import { compareSpeed, distantBaselineOf, findSpeedViolation } from "../../chaos/speed/comparison.ts";
+import { leastShareOf } from "../../chaos/speed/leader_shares.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { seedWithDistance } from "../../simulator/scenario/distance.ts";
-import { expandEpochSeed, expandSeed } from "../../simulator/scenario/expand.ts";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
-import { writeScenario } from "../../simulator/scenario/write.ts";
-import { compareSpeed, distantBaselineOf, findSpeedViolation } from "../../simulator/speed/comparison.ts";
-import { leastShareOf } from "../../simulator/speed/leader_shares.ts";
 import { atDistance, NODE_TIMEOUTS, scenarioOfSetup } from "../../simulator/speed/setup.ts";
 import { withoutRelays } from "./no_relays.ts";
 

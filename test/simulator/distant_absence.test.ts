@@ -2,7 +2,7 @@
  *  and fails as the victim's substitute, which counts as the victim's missed turn. */
 
 import t from "tap";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
 import { runScenario } from "../support/simulator.ts";
 import { withoutRelays } from "./no_relays.ts";
 

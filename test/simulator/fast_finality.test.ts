@@ -1,20 +1,20 @@
 /** Whole runs with fast finality: the option, the plan, the strategies against it, and forks. */
 
 import t from "tap";
-import { createAttributionChecker } from "../../simulator/checks/attribution.ts";
-import { createCommitDistanceChecker } from "../../simulator/checks/commit_distance.ts";
-import { createFinalClaims } from "../../simulator/checks/final_claims.ts";
-import { createQuorum } from "../../simulator/checks/quorum.ts";
-import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
+import { createAttributionChecker } from "../../chaos/checks/attribution.ts";
+import { createCommitDistanceChecker } from "../../chaos/checks/commit_distance.ts";
+import { createFinalClaims } from "../../chaos/checks/final_claims.ts";
+import { createQuorum } from "../../chaos/checks/quorum.ts";
+import { createShownCertificates } from "../../chaos/checks/shown_certificates.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import { expandSeed } from "../../chaos/scenario/expand.ts";
+import { hasFastFinality, seedWithFastFinality } from "../../chaos/scenario/finality.ts";
+import { FAST_STRATEGIES, type Scenario, type StrategyName } from "../../chaos/scenario/manifest.ts";
+import { readScenario } from "../../chaos/scenario/read.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import type { CoveragePoint } from "../../chaos/trace/coverage.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import { expandSeed } from "../../simulator/scenario/expand.ts";
-import { hasFastFinality, seedWithFastFinality } from "../../simulator/scenario/finality.ts";
-import { FAST_STRATEGIES, type Scenario, type StrategyName } from "../../simulator/scenario/manifest.ts";
-import { readScenario } from "../../simulator/scenario/read.ts";
-import { writeScenario } from "../../simulator/scenario/write.ts";
-import type { CoveragePoint } from "../../simulator/trace/coverage.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { isSkip } from "../../types/votes/skip.ts";
 import { createFixture, readCorpusScenario, runScenario } from "../support/simulator.ts";
 

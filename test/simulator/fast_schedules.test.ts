@@ -1,9 +1,9 @@
 /** The scripted scenarios of fast finality, on the simulated cluster. */
 
 import t from "tap";
+import { gapsOf } from "../../chaos/verdict/verdict.ts";
 import { FAST_CATALOG } from "../../simulator/fast_finality/catalog.ts";
 import { playFastScenario } from "../../simulator/fast_finality/scenario.ts";
-import { gapsOf } from "../../simulator/verdict/verdict.ts";
 import { modules } from "../support/simulator.ts";
 
 t.test("FF1, FF3, FF4, FF5, FF6, FF7, FF8, FF10, FF13: each situation arises, and ends as the rules say", async (t) => {

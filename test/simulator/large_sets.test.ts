@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import t from "tap";
-import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
-import { planProcesses } from "../../testnet/chaos/plan.ts";
+import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
+import { planProcesses } from "../../testnet/scenarios/plan.ts";
 import { missedFaults, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 t.test("R3, KG10: sixteen validators pass every check while the odd ones broadcast each certificate, like release 0.5.0", async (t) => {
@@ -32,7 +32,7 @@ t.test("R3, KG10: sixteen validators pass every check while the odd ones broadca
 });
 
 t.test("validators_128.yaml: the file is read, and real processes refuse it", async (t) => {
-  const read = readScenarioFile(join(import.meta.dirname, "../../simulator/scenario/large/validators_128.yaml"));
+  const read = readScenarioFile(join(import.meta.dirname, "../../chaos/scenario/large/validators_128.yaml"));
   t.match(read, { ok: true, scenario: { weights: { length: 128 }, members: { seats: 128 } } });
   t.ok(planProcesses(read.scenario, [], {}).obstacles.includes("validators: more than 64 exist only in the simulator"));
 });

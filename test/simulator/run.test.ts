@@ -1,15 +1,15 @@
 /** Whole runs: what each expectation comes to, that a run is a function of its scenario, and that hearing it changes nothing. */
 
 import t from "tap";
+import { on, scenario } from "../../chaos/scenario/build.ts";
+import { expandSeed } from "../../chaos/scenario/expand.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { seedWithRevision } from "../../chaos/scenario/revision.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { ScenarioError } from "../../simulator/run.ts";
-import { on, scenario } from "../../simulator/scenario/build.ts";
-import { expandSeed } from "../../simulator/scenario/expand.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import { seedWithRevision } from "../../simulator/scenario/revision.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { modules, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 /** Seeds whose hashes are compared between processes: clusters of several sizes, with Byzantine validators and without. */

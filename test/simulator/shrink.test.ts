@@ -2,9 +2,9 @@
  *  that it is known exactly; real failures are shrunk the same way. */
 
 import t from "tap";
+import { scenario } from "../../chaos/scenario/build.ts";
+import type { Fault, Scenario } from "../../chaos/scenario/manifest.ts";
 import { realise } from "../../simulator/realise.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import type { Fault, Scenario } from "../../simulator/scenario/manifest.ts";
 import { countActions, shrink } from "../../simulator/shrink.ts";
 import { withoutValidator } from "../../simulator/shrink_validators.ts";
 import { modules, runScenario } from "../support/simulator.ts";

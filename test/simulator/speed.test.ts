@@ -2,11 +2,11 @@
 
 import t from "tap";
 import { parse } from "yaml";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import { baselineOf, compareSpeed, findSpeedViolation } from "../../chaos/speed/comparison.ts";
+import { createSpeedMeter } from "../../chaos/speed/meter.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
-import { writeScenario } from "../../simulator/scenario/write.ts";
-import { baselineOf, compareSpeed, findSpeedViolation } from "../../simulator/speed/comparison.ts";
-import { createSpeedMeter } from "../../simulator/speed/meter.ts";
 
 const MODULES = [];
 

@@ -5,11 +5,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { readScenario } from "../../chaos/scenario/read.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
 import { PRELOAD } from "../../simulator/mutants/test_run.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { readScenario } from "../../simulator/scenario/read.ts";
 
 const CHAIN = `
 version: 1

@@ -2,17 +2,17 @@
 
 import t from "tap";
 import { parse } from "yaml";
+import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { writeScenario } from "../../chaos/scenario/write.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { HEIGHT_DISTANCES, replicaConfig } from "../../node/limits.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
-import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
-import { parseScenario } from "../../simulator/scenario/schema.ts";
-import { writeScenario } from "../../simulator/scenario/write.ts";
 import { expandAttackSeed, varyAttack } from "../../simulator/speed/attacks.ts";
 import { searchAttacks } from "../../simulator/speed/search.ts";
 import { NODE_TIMEOUTS, scenarioOfSetup } from "../../simulator/speed/setup.ts";
 import { measureStrategies, renderStrategyTable, strategyCases } from "../../simulator/speed/strategy_table.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
 
 const START = scenarioOfSetup({ seed: 1, validators: 7, finality: "fast", hasSealing: true, hasBuilders: true });
 const rulesOf = ({ byzantine }) => byzantine.flatMap(({ schedule = [] }) => schedule);

@@ -1,8 +1,8 @@
 /** A sealed cluster with a builder, played by the test: user BUILDER is registered, and a test bids for it with whatever it likes. */
 
+import { composeBid } from "../../chaos/byzantine/compose_bid.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
 import { groupHashOf } from "../../crypto/group.ts";
-import { composeBid } from "../../simulator/byzantine/compose_bid.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { BidContent, BundleContent, OfferedBid } from "../../types/blocks/bid.ts";

@@ -1,16 +1,16 @@
 /** The simulator's cluster for tests that lead it step by step: no faults, workload or Byzantine validators but those of the test, which sees what every machine
  *  asks for and may hold back, change or make messages. Writes take no time, so between two runs nothing is half done. */
 
+import { type ScenarioOptions, scenario } from "../../chaos/scenario/build.ts";
+import type { Observer } from "../../chaos/trace/events.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { FinalityEntry, FinalizedBlock, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../../simulator/cluster/cluster.ts";
 import type { SimulatedDisk } from "../../simulator/cluster/disk.ts";
-import type { Fixture } from "../../simulator/cluster/fixture.ts";
 import type { Passing } from "../../simulator/cluster/hooks.ts";
 import { signProposal, signVote } from "../../simulator/cluster/signing.ts";
-import { type ScenarioOptions, scenario } from "../../simulator/scenario/build.ts";
-import type { Observer } from "../../simulator/trace/events.ts";
 import type { Application } from "../../types/application.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { Genesis } from "../../types/genesis.ts";

@@ -1,10 +1,10 @@
 /** The simulator's cluster over the ledger, where funded users send open and sealed transactions. */
 
+import type { SealingPlan } from "../../chaos/scenario/manifest.ts";
+import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { createFastEd25519 } from "../../simulator/cluster/fast_signatures.ts";
-import type { Fixture } from "../../simulator/cluster/fixture.ts";
-import type { SealingPlan } from "../../simulator/scenario/manifest.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";

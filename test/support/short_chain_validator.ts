@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { runValidator } from "../../node/operator/validator_process.ts";
-import { withDistances } from "../../testnet/state_sync_distances.ts";
+import { withDistances } from "../../testnet/processes/state_sync_distances.ts";
 import { MODULES } from "./modules.ts";
 
 const [configFile, passphraseFile, flag] = process.argv.slice(2);

@@ -1,15 +1,15 @@
 /** The simulator's entry points, bound to the modules of this release. */
 
+import { loadModules } from "../../chaos/module_sim.ts";
+import * as corpus from "../../chaos/scenario/corpus.ts";
+import * as library from "../../chaos/scenario/library.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { Observer } from "../../chaos/trace/events.ts";
+import { gapsOf } from "../../chaos/verdict/verdict.ts";
 import * as fixture from "../../simulator/cluster/fixture.ts";
 import * as epochs from "../../simulator/epochs/run_scenario.ts";
 import type { EpochScenario } from "../../simulator/epochs/scenario.ts";
-import { loadModules } from "../../simulator/module_sim.ts";
 import * as run from "../../simulator/run.ts";
-import * as corpus from "../../simulator/scenario/corpus.ts";
-import * as library from "../../simulator/scenario/library.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Observer } from "../../simulator/trace/events.ts";
-import { gapsOf } from "../../simulator/verdict/verdict.ts";
 import { MODULES } from "./modules.ts";
 
 export const modules = await loadModules(MODULES);

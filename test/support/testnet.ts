@@ -1,7 +1,7 @@
 /** The testnet's command line, bound to the modules of this release. */
 
-import { loadTestnetModules } from "../../testnet/module_testnet.ts";
-import * as options from "../../testnet/options.ts";
+import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
+import * as options from "../../testnet/options/options.ts";
 import { MODULES } from "./modules.ts";
 
 export const testnetModules = await loadTestnetModules(MODULES);

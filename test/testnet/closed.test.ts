@@ -6,7 +6,7 @@ import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../client/m
 import { createTrader } from "../../client/trader.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { DEPOSIT, FIRST_PRICE } from "../../testnet/modules/market_parameters.ts";
-import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { useOwnRegistry } from "./own_registry.ts";
 
 t.setTimeout(300_000);

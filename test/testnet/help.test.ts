@@ -9,9 +9,9 @@ import { EXPORT_USAGE } from "../../testnet/export/options.ts";
 import { commandHelpOf, commandRowOf } from "../../testnet/help/commands.ts";
 import { overviewOf } from "../../testnet/help/overview.ts";
 import { listWorkloads } from "../../testnet/help/workloads.ts";
-import { loadTestnetModules } from "../../testnet/module_testnet.ts";
+import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
 import { moduleOptionsOf } from "../../testnet/modules/workload_keys.ts";
-import { testnetOptionsOf } from "../../testnet/options.ts";
+import { testnetOptionsOf } from "../../testnet/options/options.ts";
 import { MODULES } from "../support/modules.ts";
 
 const modules = await loadTestnetModules(MODULES);

@@ -13,7 +13,7 @@ import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { findNames } from "../../testnet/control/directories.ts";
 import { hostPlanOf, upOptionsOf } from "../../testnet/control/up_options.ts";
 import { embeddedPlanOf } from "../../testnet/embedded.ts";
-import { loadTestnetModules } from "../../testnet/module_testnet.ts";
+import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
 import { MODULES } from "../support/modules.ts";
 import { useOwnRegistry } from "./own_registry.ts";
 

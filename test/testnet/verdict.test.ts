@@ -1,12 +1,12 @@
 /** The verdict of a measured run and of a script, and their wait for a restarted validator. No process is started. */
 
 import t from "tap";
+import { type Check, checkOf, verdictOf } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import { type Check, checkOf, verdictOf } from "../../simulator/verdict/verdict.ts";
-import { describeScenario, stageOf } from "../../testnet/chaos/process_scenarios/stage.ts";
-import type { Monitor } from "../../testnet/monitor.ts";
-import { createRpcClient } from "../../testnet/rpc_client.ts";
-import type { RunResult } from "../../testnet/summary.ts";
+import type { Monitor } from "../../testnet/monitor/monitor.ts";
+import { createRpcClient } from "../../testnet/monitor/rpc_client.ts";
+import type { RunResult } from "../../testnet/run/summary.ts";
+import { describeScenario, stageOf } from "../../testnet/scenarios/process_scenarios/stage.ts";
 import { CheckFailure, violationsOf } from "../../testnet/verdict/failures.ts";
 import { type Activity, awaitParticipation, watchActivity } from "../../testnet/verdict/participation.ts";
 import { createEvidence, type Evidence, outcomeOf } from "../../testnet/verdict/run_verdict.ts";

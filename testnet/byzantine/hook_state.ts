@@ -1,7 +1,7 @@
 /** The state that one validator's hooks share: the active Byzantine strategies, and the functions through which they send. */
 
-import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_validator.ts";
-import type { WireMessage } from "../../simulator/trace/events.ts";
+import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 
 export interface HookState {

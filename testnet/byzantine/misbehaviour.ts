@@ -4,10 +4,10 @@
  *  They use the validator's own keys, links and machine state. Colluding strategies know the other colluding validators, and their shared
  *  memory is replicated between the processes. */
 
+import type { ByzantineParts } from "../../chaos/byzantine/byzantine_validator.ts";
+import type { ByzantineSealing } from "../../chaos/byzantine/strategy.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Machine } from "../../node/machine/machine.ts";
-import type { ByzantineParts } from "../../simulator/byzantine/byzantine_validator.ts";
-import type { ByzantineSealing } from "../../simulator/byzantine/strategy.ts";
 import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { OpenNetwork } from "../faults/faulty_network.ts";
@@ -135,7 +135,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
         hookState.strategies = undefined;
         return tell("is honest again");
       }
-      const { createByzantineValidator } = await import("../../simulator/byzantine/byzantine_validator.ts");
+      const { createByzantineValidator } = await import("../../chaos/byzantine/byzantine_validator.ts");
       await joined;
       // The requested strategies may have changed while these were loading.
       if (wanted !== ids) return;

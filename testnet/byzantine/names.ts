@@ -1,8 +1,8 @@
 /** Reads strategy names on the command line, where any spelling and any unambiguous prefix will do. */
 
+import { FAST_STRATEGIES, STRATEGIES, type StrategyName } from "../../chaos/scenario/manifest.ts";
+import { snakeCase, suggestionFor } from "../../chaos/scenario/spelling.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import { FAST_STRATEGIES, STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest.ts";
-import { snakeCase, suggestionFor } from "../../simulator/scenario/spelling.ts";
 
 /** Ends all strategies of a validator. */
 export const HONEST = "honest";

@@ -3,12 +3,12 @@
  *  Strategies know only validators, so messages from full nodes and builders, and gossip to them, pass unchanged. Unsolicited responses
  *  cannot be sent, since between real nodes each response belongs to a request. */
 
+import type { Outgoing } from "../../chaos/byzantine/strategy.ts";
+import { kindOf } from "../../chaos/network/wire.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import { messageOf } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
-import type { Outgoing } from "../../simulator/byzantine/strategy.ts";
-import { kindOf } from "../../simulator/cluster/wire.ts";
-import type { WireMessage } from "../../simulator/trace/events.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";

@@ -1,9 +1,9 @@
 /** Signs anything with a validator's own keys, without the signer's double-sign protection. */
 
+import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
-import type { ByzantineContext } from "../../simulator/byzantine/strategy.ts";
 import type { BlsBackend } from "../../types/backends.ts";
 import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { Standpoint } from "./standpoint.ts";

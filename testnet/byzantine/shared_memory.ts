@@ -1,7 +1,7 @@
 /** Replicates the memory that a run's Byzantine validators share across their processes. An entry that one of them adds reaches the
  *  others a moment later. */
 
-import type { FifoMap } from "../../simulator/byzantine/memory.ts";
+import type { FifoMap } from "../../chaos/byzantine/memory.ts";
 
 export interface SharedEntry {
   readonly shelf: string;

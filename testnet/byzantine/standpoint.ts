@@ -1,9 +1,9 @@
 /** Maps between link numbers (E12) and the numbers that strategies use. A strategy knows the current epoch's validators by their
  *  validator indices, and all other validators by the numbers after those. */
 
+import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { SignerIdentity } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
-import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_validator.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 

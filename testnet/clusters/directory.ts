@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
-import { attempt, keptNetworkIn, removeCreated } from "../directory.ts";
+import { attempt, keptNetworkIn, removeCreated } from "../network/directory.ts";
 
 export const clusterFolderOf = (path: string, cluster: number): string => join(path, `c${cluster}`);
 

@@ -1,13 +1,13 @@
 /** A measured run with several clusters: an ordinary run for each, which end together. TN33 Its summary is that of cluster 0, with the
  *  verdict of all and each cluster's own summary under `clusters`. */
 
+import { describeVerdict } from "../../chaos/verdict/describe.ts";
+import { mergeChecks, verdictOf } from "../../chaos/verdict/verdict.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
-import { describeVerdict } from "../../simulator/verdict/describe.ts";
-import { mergeChecks, verdictOf } from "../../simulator/verdict/verdict.ts";
+import type { RunContext } from "../run/parts.ts";
+import { headlineOf, type Summary } from "../run/summary.ts";
 import { type Run, startRun } from "../run.ts";
-import type { RunContext } from "../run_parts.ts";
-import { headlineOf, type Summary } from "../summary.ts";
 import { clusterFolderOf, prepareClustersDirectory } from "./directory.ts";
 import { createClusterGroups } from "./group.ts";
 import { labelled, splitOutput } from "./output.ts";

@@ -1,8 +1,8 @@
 /** The actions that each state of a validator allows. */
 
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { ProcessAct } from "./commands.ts";
-import type { ValidatorState } from "./status.ts";
 
 const GONE = ["stopped", "killed", "ended", "refused"] as const satisfies readonly ValidatorState[];
 

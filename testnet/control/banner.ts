@@ -3,7 +3,7 @@
 import { TESTNET_ACCOUNTS } from "../../client/testnet.ts";
 import { formatTable } from "../../node/command/result.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
-import { describeRegions } from "../regions.ts";
+import { describeRegions } from "../options/regions.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";
 
 export interface TestnetAccess {

@@ -6,9 +6,9 @@ import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failur
 import { integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
 import { CONTROL_OPTIONS, commandHelpOf } from "../help/commands.ts";
-import type { TestnetModule } from "../module_testnet.ts";
+import type { TestnetModule } from "../modules/module_testnet.ts";
 import { namingKeys } from "../modules/workload_keys.ts";
-import { HELP_OPTIONS } from "../options.ts";
+import { HELP_OPTIONS } from "../options/options.ts";
 import { describeClusters, type ShownCluster } from "./banner.ts";
 import {
   clearClusters,

@@ -1,11 +1,11 @@
 /** The commands of a testnet's control socket. Those for faults come from `faults/live_command.ts`. */
 
 import * as z from "zod";
+import { actionsOf, rolesOf } from "../../chaos/scenario/fault_actions.ts";
+import { byzantineSchema, faultSchema, isByzantine } from "../../chaos/scenario/fault_schema.ts";
+import { either } from "../../chaos/scenario/fields.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pathText } from "../../node/config/json_file.ts";
-import { actionsOf, rolesOf } from "../../simulator/scenario/fault_actions.ts";
-import { byzantineSchema, faultSchema, isByzantine } from "../../simulator/scenario/fault_schema.ts";
-import { either } from "../../simulator/scenario/fields.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import { type FaultInForce, PROCESS_FAULTS } from "../faults/in_force.ts";
 import type { LinkFault } from "../faults/port.ts";

@@ -1,11 +1,11 @@
 /** The final checks of a chaos run. The load stops, every submitted transaction must get its outcome, and all validators must report the
  *  same final blocks and state roots. */
 
-import type { Violation } from "../../simulator/checks/checker.ts";
-import type { Cluster } from "../cluster.ts";
-import type { Load } from "../load.ts";
-import { describeWaiting, type Monitor } from "../monitor.ts";
-import { describeDivergence } from "../observed_agreement.ts";
+import type { Violation } from "../../chaos/checks/checker.ts";
+import type { Load } from "../load/load.ts";
+import { describeWaiting, type Monitor } from "../monitor/monitor.ts";
+import type { Cluster } from "../processes/cluster.ts";
+import { describeDivergence } from "../verdict/observed_agreement.ts";
 
 /** A violation, named like the simulator's invariants. */
 export type Finding = Pick<Violation, "invariant" | "kind" | "validators" | "detail" | "counterexample"> & {

@@ -11,7 +11,7 @@ import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
 import { CLUSTERS_MAX } from "../clusters/options.ts";
-import { runningMs } from "../running_time.ts";
+import { runningMs } from "../processes/running_time.ts";
 
 export interface TestnetDirectory {
   readonly name: string;

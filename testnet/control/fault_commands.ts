@@ -1,6 +1,6 @@
 /** The commands that inject a fault. Keep this file light: every testnet command loads it first. */
 
-import { camelCase } from "../../simulator/scenario/spelling.ts";
+import { camelCase } from "../../chaos/scenario/spelling.ts";
 
 interface FaultSyntax {
   /** The fields of the fault that the words after its name stand for. `links` is `from`, `to` and `bothWays` in one word. */

@@ -1,8 +1,8 @@
 /** Reads a fault from a command line, such as `delay 0-3 200ms` or `kill 2 unsynced=torn`. It only assigns words to fields; the reader of
  *  scenario files validates their values. */
 
+import type { FaultInput } from "../../chaos/scenario/vocabulary.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import type { FaultInput } from "../../simulator/scenario/vocabulary.ts";
 import { HONEST, strategiesOf } from "../byzantine/names.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import { liveCommandOf } from "../faults/live_command.ts";

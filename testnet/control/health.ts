@@ -1,6 +1,6 @@
 /** Which validators a testnet's address may send its requests to (TN16). */
 
-import { isQuorumOf } from "../../simulator/checks/quorum.ts";
+import { isQuorumOf } from "../../chaos/checks/quorum.ts";
 import type { LiveStatus } from "./status.ts";
 
 export interface Health {

@@ -5,7 +5,7 @@ import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
 import { END_SIGNALS } from "../../node/command/run.ts";
 import { type HostedClusters, hostClusters } from "../clusters/hosted.ts";
-import type { TestnetModule } from "../module_testnet.ts";
+import type { TestnetModule } from "../modules/module_testnet.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";
 import type { HostPlan } from "./up_options.ts";
 

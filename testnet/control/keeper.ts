@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
-import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
+import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
 import { type Dashboard, type DashboardOptions, openDashboard } from "../dashboard/server.ts";
 import type { TestnetAccess } from "./banner.ts";

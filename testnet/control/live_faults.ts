@@ -1,7 +1,7 @@
 /** The active faults of a live testnet by slot, and which validators can reach each other under them. */
 
+import { createSimulatedNetwork } from "../../chaos/network/network.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
-import { createSimulatedNetwork } from "../../simulator/cluster/network.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { FaultCommand } from "./commands.ts";
 

@@ -1,8 +1,8 @@
 /** The modules' workload on a testnet that stays up: what genesis needs for it, and its start and stop. */
 
 import { setTimeout as wait } from "node:timers/promises";
-import type { ClusterOptions } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
+import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
 import {
   clusterNeedsOf,
   type ModulePlan,
@@ -11,11 +11,11 @@ import {
   type RunningChain,
   startModules,
   type TestnetModule,
-} from "../module_testnet.ts";
-import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
+} from "../modules/module_testnet.ts";
 import { reportOf } from "../modules/shutdown.ts";
-import { accountRangesOf } from "../parameters.ts";
-import { runningMs } from "../running_time.ts";
+import { accountRangesOf } from "../network/parameters.ts";
+import type { ClusterOptions } from "../processes/cluster.ts";
+import { runningMs } from "../processes/running_time.ts";
 import type { TestnetVenue } from "../venue/testnet_venue.ts";
 
 export interface LiveModules {

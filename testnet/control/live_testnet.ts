@@ -2,11 +2,25 @@
  *  changing the load. No failure of a validator ends it. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
+import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
+import { allowsSmallDisks } from "../disk/small_disk.ts";
+import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
+import type { ActiveFault } from "../faults/port.ts";
+import { createGuests } from "../guests/guests.ts";
+import type { Load } from "../load/load.ts";
+import type { GivenParameters } from "../modules/activation.ts";
+import { createMonitor, describeWaiting, type Monitor } from "../monitor/monitor.ts";
+import { createRpcClient } from "../monitor/rpc_client.ts";
+import { prepareDirectory } from "../network/directory.ts";
+import type { ApplicationName, GivenChain, NetworkFiles } from "../network/network_files.ts";
+import { type RegionsChoice, type RegionsTopology, topologyOf } from "../options/regions.ts";
+import type { SignaturesChoice } from "../options/signatures_option.ts";
 import {
   type ChainTiming,
   type Cluster,
@@ -14,27 +28,14 @@ import {
   createCluster,
   type ServingBuilder,
   type ServingValidator,
-} from "../cluster.ts";
-import { prepareDirectory } from "../directory.ts";
-import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
-import { allowsSmallDisks } from "../disk/small_disk.ts";
-import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
-import type { ActiveFault } from "../faults/port.ts";
-import { createGuests } from "../guests/guests.ts";
-import type { Load } from "../load.ts";
-import type { GivenParameters } from "../modules/activation.ts";
-import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
-import type { ApplicationName, GivenChain, NetworkFiles } from "../network_files.ts";
-import { describeExit, type ProcessExit } from "../processes.ts";
+} from "../processes/cluster.ts";
+import { describeExit, type ProcessExit } from "../processes/processes.ts";
+import { runningMs } from "../processes/running_time.ts";
+import type { StateSyncDistances } from "../processes/state_sync_distances.ts";
 import { createConnections } from "../proxy/connections.ts";
-import { type RegionsChoice, type RegionsTopology, topologyOf } from "../regions.ts";
-import { createRpcClient } from "../rpc_client.ts";
-import { runningMs } from "../running_time.ts";
-import type { SignaturesChoice } from "../signatures_option.ts";
 import { resolveCommand } from "../signers/commands.ts";
 import type { SignersChoice } from "../signers/options.ts";
 import { createSigners } from "../signers/signers.ts";
-import type { StateSyncDistances } from "../state_sync_distances.ts";
 import type { Watch } from "../trace/watches.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX } from "./commands.ts";
@@ -43,7 +44,7 @@ import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
 import { performProcessAct } from "./process_acts.ts";
-import type { LiveStatus, ValidatorState } from "./status.ts";
+import type { LiveStatus } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
 export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, SignersChoice, FinalityChoice, RevisionChoice, RegionsChoice {
@@ -180,7 +181,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
   async function startLoad(files: NetworkFiles): Promise<void> {
-    const { createWorkload } = await import("../run_workload.ts");
+    const { createWorkload } = await import("../run/workload.ts");
     const { application, applicationFile, validators } = options;
     const memory = chaos === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
@@ -203,7 +204,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
 
   async function registerBuilders(files: NetworkFiles): Promise<void> {
     options.onProgress("starting and registering the builders");
-    const { startBuilders } = await import("../builders.ts");
+    const { startBuilders } = await import("../builders/builders.ts");
     const wait = (ms: number): Promise<void> => pause(ms, undefined, { signal: shutdown.signal });
     await startBuilders({ files, cluster, client, finalHeight, nowMs: runningMs, pause: wait });
   }

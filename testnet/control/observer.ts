@@ -1,16 +1,17 @@
 /** Polls the validators of a live testnet, and derives its status and the health of each validator. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import type { Cluster } from "../cluster.ts";
-import type { ModulePlan } from "../module_testnet.ts";
-import type { Monitor } from "../monitor.ts";
-import { describeDivergence } from "../observed_agreement.ts";
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
+import type { ModulePlan } from "../modules/module_testnet.ts";
+import type { Monitor } from "../monitor/monitor.ts";
+import { createRecentLatency } from "../monitor/recent_latency.ts";
+import type { Cluster } from "../processes/cluster.ts";
 import type { createConnections } from "../proxy/connections.ts";
-import { createRecentLatency } from "../recent_latency.ts";
 import type { Signers } from "../signers/signers.ts";
+import { describeDivergence } from "../verdict/observed_agreement.ts";
 import { createHealth } from "./health.ts";
 import type { createLiveFaults } from "./live_faults.ts";
-import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
+import { type LiveStatus, statusOf } from "./status.ts";
 
 export interface Observer {
   look(): Promise<LiveStatus>;

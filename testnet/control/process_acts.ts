@@ -1,14 +1,14 @@
 /** Stops, kills, pauses and restarts the processes of a live testnet, and backs up or replaces their stores. */
 
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import type { Cluster } from "../cluster.ts";
 import { damageStore } from "../disk/damage.ts";
-import type { Load } from "../load.ts";
-import type { Monitor } from "../monitor.ts";
-import { ProcessEnded } from "../processes.ts";
+import type { Load } from "../load/load.ts";
+import type { Monitor } from "../monitor/monitor.ts";
+import type { Cluster } from "../processes/cluster.ts";
+import { ProcessEnded } from "../processes/processes.ts";
 import type { ResolvedCommand } from "../signers/commands.ts";
 import { requireState } from "./allowed_acts.ts";
-import type { ValidatorState } from "./status.ts";
 import { storeFaultsOf, storeOf } from "./store_faults.ts";
 
 type ProcessCommand = Extract<ResolvedCommand, { readonly type: "process" }>;

@@ -1,14 +1,11 @@
 /** The status of a live testnet: whether it finalizes, who is behind, which faults are active, and why finality has stopped. It combines
  *  one poll of all validators with the testnet's own actions. */
 
-import { isQuorumOf } from "../../simulator/checks/quorum.ts";
+import { isQuorumOf } from "../../chaos/checks/quorum.ts";
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import type { GuestRow } from "../guests/guests.ts";
-import type { ClusterSample } from "../monitor.ts";
+import type { ClusterSample } from "../monitor/monitor.ts";
 import { describeSignerRow, type SignerRow } from "../signers/rows.ts";
-
-/** absent: not started yet. ended: exited by itself. refused: does not start, because its store is damaged or an old copy. byzantine: up,
- *  with an active strategy. */
-export type ValidatorState = "up" | "byzantine" | "paused" | "stopped" | "killed" | "ended" | "refused" | "starting" | "absent";
 
 export interface ValidatorRow {
   readonly validator: number;

@@ -13,7 +13,7 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { defaultNodeUrl, defaultPort } from "../../node/command/testnet_registry.ts";
 import { assert } from "../../types/assert.ts";
 import { describeWorkload } from "../modules/workload.ts";
-import { readLogTail } from "../processes.ts";
+import { readLogTail } from "../processes/processes.ts";
 import { describeClusters, type TestnetAccess } from "./banner.ts";
 import { claimDirectory, clearClusters, findNames, type TestnetDirectory, testnetDirectoryOf } from "./directories.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";

@@ -7,7 +7,7 @@ import { createConnection, createServer, type Server, type Socket } from "node:n
 import * as z from "zod";
 import { CommandFailure, EXIT_CODES, type FailureCode, failureOf, messageOf } from "../../node/command/failure.ts";
 import type { FaultFeed, FaultInForce } from "../faults/in_force.ts";
-import { afterRunning } from "../running_time.ts";
+import { afterRunning } from "../processes/running_time.ts";
 
 const LINE_BYTES_MAX = 1_024 * 1_024;
 

@@ -1,8 +1,8 @@
 /** Parses the typed commands of a running testnet. Every error message says what is allowed. */
 
+import { suggestionFor } from "../../chaos/scenario/spelling.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { OptionValues } from "../../node/command/options.ts";
-import { suggestionFor } from "../../simulator/scenario/spelling.ts";
 import { namesRole } from "../signers/options.ts";
 import { LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";

@@ -6,8 +6,8 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import type { OpenStore } from "../../node/machine/recovery_start.ts";
-import { createStream, type Stream } from "../../simulator/trace/streams.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
 import type { Store } from "../../storage/interface.ts";

@@ -16,11 +16,11 @@ import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { withTestnetSymbols } from "../dev_chain.ts";
-import type { ModuleService, TestnetModule } from "../module_testnet.ts";
 import { activatedOf, activationPlanOf } from "../modules/activation.ts";
-import { accountsJson, deriveAccounts } from "../network_files.ts";
-import { FEE_ASSET, PREFUNDED_AMOUNT, parametersFor } from "../parameters.ts";
+import type { ModuleService, TestnetModule } from "../modules/module_testnet.ts";
+import { withTestnetSymbols } from "../network/dev_chain.ts";
+import { accountsJson, deriveAccounts } from "../network/network_files.ts";
+import { FEE_ASSET, PREFUNDED_AMOUNT, parametersFor } from "../network/parameters.ts";
 import { type NewNetwork, startHint, writeDeployment } from "./deployment.ts";
 import { EXPORT_USAGE, type ExportOptions, parseExportOptions } from "./options.ts";
 

@@ -16,7 +16,7 @@ import { publicPartOf } from "../../node/operator/new_genesis.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
-import type { SignaturesChoice } from "../signatures_option.ts";
+import type { SignaturesChoice } from "../options/signatures_option.ts";
 import { composeFiles } from "./compose.ts";
 import { buildCommandOf } from "./image.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";

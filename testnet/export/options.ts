@@ -9,11 +9,11 @@ import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWord
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { CLOSED_OPTION, type ClosedChoice, closedOf } from "../closed_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { examplesSection, optionsSection, paragraph } from "../help/layout.ts";
-import type { ApplicationName } from "../network_files.ts";
-import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
+import type { ApplicationName } from "../network/network_files.ts";
+import { CLOSED_OPTION, type ClosedChoice, closedOf } from "../options/closed_option.ts";
+import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../options/signatures_option.ts";
 import { FIRST_PORTS, type Ports, perHostOf } from "./placement.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;

@@ -2,9 +2,9 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { listedBy } from "../closed_option.ts";
-import type { ModuleService } from "../module_testnet.ts";
-import type { SignaturesChoice } from "../signatures_option.ts";
+import type { ModuleService } from "../modules/module_testnet.ts";
+import { listedBy } from "../options/closed_option.ts";
+import type { SignaturesChoice } from "../options/signatures_option.ts";
 import { addressOf, folderOf, type PlacedValidator, prefixOf } from "./placement.ts";
 
 export interface NetworkParts extends SignaturesChoice {

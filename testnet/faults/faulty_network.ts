@@ -5,11 +5,11 @@
  *  TN8: the port is only for a cluster on one machine. With any other configuration the node does not start, unless its namespace
  *  is one of `chaos --kernel`. KN4: there the port leaves the loss of packets to the kernel. */
 
+import type { WireMessage } from "../../chaos/trace/events.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
-import type { WireMessage } from "../../simulator/trace/events.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import { isInNodeNamespace } from "../kernel/addresses.ts";

@@ -1,6 +1,6 @@
 /** The active faults of a live testnet, as they are sent to each validator: link faults, and faults inside one validator's process. */
 
-import type { ByzantineRole, FaultAction } from "../../simulator/scenario/manifest.ts";
+import type { ByzantineRole, FaultAction } from "../../chaos/scenario/manifest.ts";
 import type { ActiveFault, LinkFault } from "./port.ts";
 
 export type RoleFault = { readonly type: "byzantine" } & ByzantineRole;

@@ -1,16 +1,16 @@
-/** Turns a fault as users write it (simulator/scenario/vocabulary.ts) into a command for a running testnet. The command line, the dashboard
+/** Turns a fault as users write it (chaos/scenario/vocabulary.ts) into a command for a running testnet. The command line, the dashboard
  *  and `startTestnet` all come through here. */
 
 import type * as z from "zod";
+import { actionsOf, type Direction, directionsOf, rolesOf } from "../../chaos/scenario/fault_actions.ts";
+import { byzantineSchema, faultSchema, isByzantine, type ReadFault } from "../../chaos/scenario/fault_schema.ts";
+import { validatorIndex } from "../../chaos/scenario/fields.ts";
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
+import { suggestionFor } from "../../chaos/scenario/spelling.ts";
+import type { FaultInput } from "../../chaos/scenario/vocabulary.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pathText } from "../../node/config/json_file.ts";
-import { actionsOf, type Direction, directionsOf, rolesOf } from "../../simulator/scenario/fault_actions.ts";
-import { byzantineSchema, faultSchema, isByzantine, type ReadFault } from "../../simulator/scenario/fault_schema.ts";
-import { validatorIndex } from "../../simulator/scenario/fields.ts";
-import type { FaultAction } from "../../simulator/scenario/manifest.ts";
-import { suggestionFor } from "../../simulator/scenario/spelling.ts";
-import type { FaultInput } from "../../simulator/scenario/vocabulary.ts";
 import { HONEST, typedName } from "../byzantine/names.ts";
 import { checkCommand, type FaultCommand, type LiveCommand } from "../control/commands.ts";
 

@@ -3,9 +3,9 @@
  *
  *  Beyond `DELAYED_MAX` messages in flight, further ones are dropped, as by a full buffer. A stalled link has its own bound. */
 
-import { createSimulatedNetwork, type NetworkAction } from "../../simulator/cluster/network.ts";
-import { kindOf, sizeOf, viewOf } from "../../simulator/cluster/wire.ts";
-import type { WireMessage } from "../../simulator/trace/events.ts";
+import { createSimulatedNetwork, type NetworkAction } from "../../chaos/network/network.ts";
+import { kindOf, sizeOf, viewOf } from "../../chaos/network/wire.ts";
+import type { WireMessage } from "../../chaos/trace/events.ts";
 
 /** The link faults of scenarios, except those on single messages, which only a replayed run can name. */
 export type LinkFault = Exclude<NetworkAction, { readonly type: "message" }>;

@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
-import { feeParametersOf, offerOf } from "../offers.ts";
-import { createRpcClient, RpcUnreachable } from "../rpc_client.ts";
-import { createTransferSource, type FundedAccount } from "../transactions.ts";
+import { feeParametersOf, offerOf } from "../load/offers.ts";
+import { createTransferSource, type FundedAccount } from "../load/transactions.ts";
+import { createRpcClient, RpcUnreachable } from "../monitor/rpc_client.ts";
 import { watchSink } from "./sink.ts";
 
 export interface FloodContext {

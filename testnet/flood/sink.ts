@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../client/rpc.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { FEE_ASSET } from "../parameters.ts";
+import { FEE_ASSET } from "../network/parameters.ts";
 
 const POLL_MS = 500;
 const REQUEST_DEADLINE_MS = 5_000;

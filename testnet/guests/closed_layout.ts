@@ -5,7 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { chooseFreePorts } from "../ports.ts";
+import { chooseFreePorts } from "../network/ports.ts";
 import { listedFullNodes, type Reach } from "./guest_routes.ts";
 
 export interface ClosedLayout {

@@ -9,8 +9,8 @@ import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { writeKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
-import { TESTNET_PASSPHRASE } from "../parameters.ts";
-import { chooseFreePorts } from "../ports.ts";
+import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
+import { chooseFreePorts } from "../network/ports.ts";
 
 export interface GuestPlan {
   /** The directory of the network, which has `validators` validators. */

@@ -1,6 +1,6 @@
 /** TN46: leads the connections of full nodes and twins through the relay, so that they have the delays of their regions. */
 
-import { listedBy } from "../closed_option.ts";
+import { listedBy } from "../options/closed_option.ts";
 import type { Route } from "../proxy/connections.ts";
 
 /** A node by the name of its folder. The k-th of each kind runs in the region of validator k, and a twin has its validator's number. */

@@ -1,6 +1,6 @@
 /** The help of `testnet up`, and of each command for a running testnet (TN40). */
 
-import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
+import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
 import { assert } from "../../types/assert.ts";
 import { HONEST } from "../byzantine/names.ts";
 import { LIVE_LOAD_MAX } from "../control/commands.ts";

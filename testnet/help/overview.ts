@@ -2,7 +2,7 @@
 
 import { FAULT_COMMANDS, type FaultName, LINK_HELP } from "../control/fault_commands.ts";
 import { EXPORT, NAMES, WORKLOADS } from "../control/names.ts";
-import { testnetOptionsOf } from "../options.ts";
+import { testnetOptionsOf } from "../options/options.ts";
 import { commandRowOf } from "./commands.ts";
 import { examplesSection, optionsSection, paragraph, type Row, section } from "./layout.ts";
 

@@ -1,9 +1,9 @@
 /** `sealstone testnet workloads`: lists what the modules declare for `--workload` (TN41). */
 
 import { JSON_OPTION, readOptions } from "../../node/command/options.ts";
-import type { TestnetModule } from "../module_testnet.ts";
+import type { TestnetModule } from "../modules/module_testnet.ts";
 import { ALL, type NamedWorkload, type WorkloadKey, workloadsOf } from "../modules/workload_keys.ts";
-import { HELP_OPTIONS } from "../options.ts";
+import { HELP_OPTIONS } from "../options/options.ts";
 import { examplesSection, optionsSection, paragraph, type Row, section } from "./layout.ts";
 
 const OPTIONS = { json: JSON_OPTION, ...HELP_OPTIONS } as const;

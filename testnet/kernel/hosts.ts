@@ -2,8 +2,8 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
 import type { CommandLine } from "../../node/command/runtimes.ts";
-import type { FaultAction } from "../../simulator/scenario/manifest.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import type { Pair } from "../proxy/relay.ts";
 import { addressOf, dnsNameOf } from "./addresses.ts";

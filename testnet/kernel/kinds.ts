@@ -1,9 +1,9 @@
 /** KN4: the kinds of faults that the kernel makes in place of those of `chaos/kinds/`. A full disk needs none: the validator fills its own.
  *  KN8 Each counts what the kernel has done, and no command that was sent. */
 
-import { isPowerCut } from "../../simulator/scenario/kernel_faults.ts";
-import type { FaultAction } from "../../simulator/scenario/manifest.ts";
-import type { ActionOf, FaultActs, FaultKind } from "../chaos/kinds/kind.ts";
+import { isPowerCut } from "../../chaos/scenario/kernel_faults.ts";
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
+import type { ActionOf, FaultActs, FaultKind } from "../faults/kinds/kind.ts";
 import type { KernelAction, KernelCommand } from "./hosts.ts";
 import { isPacketLoss } from "./packet_loss.ts";
 

@@ -1,9 +1,9 @@
 /** TN10: what `--kernel` cannot do, beyond what no real process can. */
 
-import type { Fault, FaultType, Scenario } from "../../simulator/scenario/manifest.ts";
-import { unfoldFaults } from "../../simulator/scenario/unfold.ts";
-import { kindOf } from "../chaos/kinds/all.ts";
-import { obstacleIf } from "../chaos/parts/part.ts";
+import type { Fault, FaultType, Scenario } from "../../chaos/scenario/manifest.ts";
+import { unfoldFaults } from "../../chaos/scenario/unfold.ts";
+import { kindOf } from "../faults/kinds/all.ts";
+import { obstacleIf } from "../scenarios/parts/part.ts";
 
 /** One line each, as `path: why`. */
 export function kernelObstacles(scenario: Scenario): readonly string[] {

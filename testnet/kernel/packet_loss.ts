@@ -1,6 +1,6 @@
 /** KN4: which faults between validators the kernel makes. Keep this file light: every validator of a testnet loads it. */
 
-import type { FaultAction } from "../../simulator/scenario/manifest.ts";
+import type { FaultAction } from "../../chaos/scenario/manifest.ts";
 
 /** The kernel sees encrypted packets, so it cannot pick kinds of messages. Delays would need netem, which many kernels lack. */
 export function isPacketLoss(action: FaultAction): boolean {

@@ -1,8 +1,8 @@
 /** KN1: runs a plan of ordinary chaos with each node on a machine of its own. Clients, checks and verdict stay as they are. */
 
-import { topologyCommandsOf } from "../chaos/parts/topology.ts";
-import { type ProcessRunOptions, runProcesses } from "../chaos/process_run.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
+import { topologyCommandsOf } from "../scenarios/parts/topology.ts";
+import { type ProcessRunOptions, runProcesses } from "../scenarios/process_run.ts";
 import { type Hosts, type KernelCommand, openHosts } from "./hosts.ts";
 import { dropOf, type LossAction } from "./kinds.ts";
 import { isPacketLoss } from "./packet_loss.ts";

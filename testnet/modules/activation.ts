@@ -9,7 +9,7 @@ import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
-import type { ModulePlan, TestnetModule } from "../module_testnet.ts";
+import type { ModulePlan, TestnetModule } from "./module_testnet.ts";
 
 export const MODULE_OPTION = {
   module: { type: "string", value: "NAME", about: "activate this declared module in genesis; the load is then its operations" },
@@ -91,8 +91,8 @@ export async function activationPlanOf(
   if (name === undefined) return undefined;
   const [{ plannedModuleOf }, { createValueSampler }, { createStream }] = await Promise.all([
     import("../../crypto/table_proof.ts"),
-    import("../../simulator/modules/random_values.ts"),
-    import("../../simulator/trace/streams.ts"),
+    import("../../chaos/modules/random_values.ts"),
+    import("../../chaos/trace/streams.ts"),
   ]);
   const draw = createValueSampler({
     stream: createStream(0, "parameters"),

@@ -2,12 +2,12 @@
  *  an error of the application, and are final all the same. */
 
 import { randomInt } from "node:crypto";
+import { createOperationDrawer } from "../../chaos/modules/random_operations.ts";
+import { createStream } from "../../chaos/trace/streams.ts";
+import { encodeTransaction } from "../../chaos/workload/transaction_bytes.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { usageFailure } from "../../node/command/failure.ts";
-import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
-import { createStream } from "../../simulator/trace/streams.ts";
-import { encodeTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { assert } from "../../types/assert.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -17,10 +17,10 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
-import { offerOf } from "../offers.ts";
-import type { TestnetOptions } from "../options.ts";
-import { SENDER_UNFINISHED_MAX } from "../parameters.ts";
-import { createListSource, type FundedAccount, type TransactionSource } from "../transactions.ts";
+import { offerOf } from "../load/offers.ts";
+import { createListSource, type FundedAccount, type TransactionSource } from "../load/transactions.ts";
+import { SENDER_UNFINISHED_MAX } from "../network/parameters.ts";
+import type { TestnetOptions } from "../options/options.ts";
 
 export interface ApplicationLoad {
   /** No transaction has more slots. */

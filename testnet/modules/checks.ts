@@ -1,9 +1,9 @@
 /** TV4 The checks of a module's workload. Lost money violates one. A chain that cannot be read leaves it unchecked. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Check, type Counted, checkOf } from "../../chaos/verdict/verdict.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import { type Check, type Counted, checkOf } from "../../simulator/verdict/verdict.ts";
 
 /** What a check compares. Its name is such as `margin.conserved`. */
 export type Subject = Counted & { readonly name: string };

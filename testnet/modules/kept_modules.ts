@@ -4,8 +4,8 @@ import { createRpc } from "../../client/rpc.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import { modulesRoute } from "../../types/rpc/module_routes.ts";
-import type { MonitorTarget } from "../monitor.ts";
-import type { TestnetOptions } from "../options.ts";
+import type { MonitorTarget } from "../monitor/monitor.ts";
+import type { TestnetOptions } from "../options/options.ts";
 
 const REQUEST_DEADLINE_MS = 60_000;
 

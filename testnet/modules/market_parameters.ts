@@ -1,6 +1,6 @@
 /** The markets of a testnet: market m trades asset m + 1 against the fee asset. */
 
-import { FEE_ASSET } from "../parameters.ts";
+import { FEE_ASSET } from "../network/parameters.ts";
 
 export const baseAssetOf = (market: number): number => FEE_ASSET + market;
 

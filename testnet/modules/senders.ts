@@ -10,11 +10,11 @@ import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pause } from "../../node/command/pause.ts";
 import type { Fields } from "../../types/modules/declaration.ts";
-import type { ModuleContext } from "../module_testnet.ts";
-import { retryAfterStandstill, runningMs } from "../running_time.ts";
-import type { FundedAccount } from "../transactions.ts";
+import type { FundedAccount } from "../load/transactions.ts";
+import { retryAfterStandstill, runningMs } from "../processes/running_time.ts";
 import { Unreadable } from "./checks.ts";
 import { lightPauseMs } from "./light_pace.ts";
+import type { ModuleContext } from "./module_testnet.ts";
 
 export type Operations = Parameters<Client["send"]>[0];
 

@@ -1,11 +1,11 @@
 /** Stops and concludes the modules' workload. One that fails does not cost a long run the reports of the others. */
 
+import type { Check } from "../../chaos/verdict/verdict.ts";
 import { failureOf } from "../../node/command/failure.ts";
-import type { Check } from "../../simulator/verdict/verdict.ts";
-import type { ModuleReport, ModuleRun } from "../module_testnet.ts";
-import { RunEnded } from "../run_pauses.ts";
+import { RunEnded } from "../run/pauses.ts";
 import { type NamedViolation, violationsOf } from "../verdict/failures.ts";
 import { isUnreadable, moduleCheckOf } from "./checks.ts";
+import type { ModuleReport, ModuleRun } from "./module_testnet.ts";
 
 type Runs = ReadonlyMap<string, ModuleRun>;
 

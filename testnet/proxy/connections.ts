@@ -3,7 +3,7 @@
 import { Worker } from "node:worker_threads";
 import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
-import { oneWayMsOf, type RegionsTopology } from "../regions.ts";
+import { oneWayMsOf, type RegionsTopology } from "../options/regions.ts";
 import type { Pair } from "./relay.ts";
 import type { RelayOrder, RelayRequest, RelayResponse } from "./relay_worker.ts";
 

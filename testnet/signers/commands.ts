@@ -1,12 +1,12 @@
 /** TN43: what the commands of a live testnet mean for a validator with a signer. `active0`, `standby0` and `signer0` name the processes of
  *  validator 0. Its index names the active node in a fault of a process, and both nodes in a fault of connections. */
 
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import type { ConnectionCommand, LiveCommand } from "../control/commands.ts";
 import { faultNameOf } from "../control/fault_commands.ts";
 import { validatorOf } from "../control/fault_words.ts";
-import type { ValidatorState } from "../control/status.ts";
 import type { Signers } from "./signers.ts";
 
 export interface SignersContext {

@@ -6,9 +6,9 @@ import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import type { ConfigFile } from "../../node/config/config.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
 import { createSignerFolder } from "../../node/signer/folder.ts";
-import type { NetworkFiles } from "../network_files.ts";
-import { TESTNET_PASSPHRASE } from "../parameters.ts";
-import { chooseFreePorts } from "../ports.ts";
+import type { NetworkFiles } from "../network/network_files.ts";
+import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
+import { chooseFreePorts } from "../network/ports.ts";
 import type { Process, SignedValidator } from "./layout.ts";
 
 const NODE_KEY_FILE = "node.key";

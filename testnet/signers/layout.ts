@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { commandLineOf, type RuntimeName } from "../../node/command/runtimes.ts";
-import type { ProcessPlan } from "../processes.ts";
+import type { ProcessPlan } from "../processes/processes.ts";
 import type { SignersPlan } from "./options.ts";
 
 export interface Process {

@@ -2,11 +2,11 @@
  *  load, the dashboard and the checks follow a takeover by themselves. */
 
 import { mkdirSync } from "node:fs";
+import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
-import type { Cluster, MoreProcesses } from "../cluster.ts";
-import type { ValidatorState } from "../control/status.ts";
-import type { RpcClient } from "../rpc_client.ts";
-import { fetchStatus } from "../rpc_shapes.ts";
+import type { RpcClient } from "../monitor/rpc_client.ts";
+import { fetchStatus } from "../monitor/rpc_shapes.ts";
+import type { Cluster, MoreProcesses } from "../processes/cluster.ts";
 import { layoutOf, type SignedValidator, type SignerNode, signerPlanOf } from "./layout.ts";
 import type { SignersPlan } from "./options.ts";
 import type { SignerNodeRow, SignerRow } from "./rows.ts";

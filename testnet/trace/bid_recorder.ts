@@ -2,9 +2,9 @@
  *  It does not change the builder's behaviour. */
 
 import { dirname } from "node:path";
+import type { BundleInside } from "../../chaos/trace/events.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import type { BundleInside } from "../../simulator/trace/events.ts";
 import { decodeBundle } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";

@@ -1,11 +1,11 @@
 /** Derives the cluster description that the simulator's checkers need from a real genesis. */
 
+import type { CheckedCluster } from "../../chaos/checks/checker.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, genesisBlockHash, validatorSetContext } from "../../crypto/hashes.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
-import type { CheckedCluster } from "../../simulator/checks/checker.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { MemberKeys } from "../../types/members/members.ts";

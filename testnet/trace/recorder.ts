@@ -1,14 +1,14 @@
-/** Records what a real validator does as the simulator's trace events (`simulator/trace/events.ts`), so that the simulator's checkers can
+/** Records what a real validator does as the simulator's trace events (`chaos/trace/events.ts`), so that the simulator's checkers can
  *  check it. It wraps the machine's parts without changing them, and records inputs, durable writes, and each effect when it is
  *  performed. */
 
 import { dirname } from "node:path";
+import { kindOf, viewOf } from "../../chaos/network/wire.ts";
+import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DriverEffect } from "../../node/driver/driver.ts";
 import type { NodeEpochs } from "../../node/machine/epochs.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
-import { kindOf, viewOf } from "../../simulator/cluster/wire.ts";
-import type { TraceEvent, WireMessage } from "../../simulator/trace/events.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";

@@ -1,19 +1,19 @@
 /** Runs the simulator's checkers on a real cluster, over the validators' trace events and the testnet's faults. A Byzantine validator's own
  *  trace events prove nothing, so its signatures count as honest validators received them. */
 
-import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
-import type { Offence } from "../../simulator/checks/attribution.ts";
-import type { CheckedCluster, Checker, Invariant, Violation } from "../../simulator/checks/checker.ts";
-import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
-import { createParticipationChecker, type ParticipationChecker } from "../../simulator/checks/participation.ts";
-import { checksOf } from "../../simulator/checks/results.ts";
-import { createSets, holderOf } from "../../simulator/checks/sets.ts";
-import { createStallChecker } from "../../simulator/checks/stall.ts";
-import { createStateSyncChecker } from "../../simulator/checks/state_synced.ts";
-import { createSubjectCounter } from "../../simulator/checks/subjects.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { TraceEvent, TraceEventType } from "../../simulator/trace/events.ts";
-import type { Check } from "../../simulator/verdict/verdict.ts";
+import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../chaos/checks/all.ts";
+import type { Offence } from "../../chaos/checks/attribution.ts";
+import type { CheckedCluster, Checker, Invariant, Violation } from "../../chaos/checks/checker.ts";
+import { createDispatcher } from "../../chaos/checks/dispatcher.ts";
+import { createParticipationChecker, type ParticipationChecker } from "../../chaos/checks/participation.ts";
+import { checksOf } from "../../chaos/checks/results.ts";
+import { createSets, holderOf } from "../../chaos/checks/sets.ts";
+import { createStallChecker } from "../../chaos/checks/stall.ts";
+import { createStateSyncChecker } from "../../chaos/checks/state_synced.ts";
+import { createSubjectCounter } from "../../chaos/checks/subjects.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
+import type { Check } from "../../chaos/verdict/verdict.ts";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";

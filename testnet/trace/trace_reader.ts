@@ -2,7 +2,7 @@
 
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import type { TraceEvent, TraceEventType } from "../../simulator/trace/events.ts";
+import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
 import { hasStoppedRecording, listTraceFiles, retireTraceFile, type TraceFile } from "./trace_files.ts";
 import { eventFromText } from "./trace_text.ts";
 

@@ -1,7 +1,7 @@
 /** Converts a trace event to one line of JSON and back without loss. Bytes and bigints have their own encoding. */
 
 import { Buffer } from "node:buffer";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 
 /** Without its line feed. The type comes first, since a reader selects lines by their beginning. */
 export function eventToText({ type, ...rest }: TraceEvent): string {

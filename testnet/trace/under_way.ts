@@ -3,8 +3,8 @@
 
 import { existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
 import type { Store } from "../../storage/interface.ts";
 import { listTraceFiles } from "./trace_files.ts";
 import { eventFromText } from "./trace_text.ts";

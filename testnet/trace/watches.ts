@@ -1,9 +1,9 @@
 /** Watches a validator for a scenario's triggers and notifies the testnet of them. At a durable write the validator waits until the
  *  testnet has acted, so that a kill falls exactly between the record and the signature. */
 
-import type { Trigger } from "../../simulator/scenario/manifest.ts";
-import { isReachedBy, isReachedBySaving, type Saving, timesOf } from "../../simulator/scenario/triggers.ts";
-import type { TraceEvent } from "../../simulator/trace/events.ts";
+import type { Trigger } from "../../chaos/scenario/manifest.ts";
+import { isReachedBy, isReachedBySaving, type Saving, timesOf } from "../../chaos/scenario/triggers.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
 
 export interface Watch {
   /** The index of the fault that waits for this trigger. */

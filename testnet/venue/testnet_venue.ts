@@ -12,12 +12,12 @@ import { readVenue } from "../../node/venue_file/read.ts";
 import type { Venue, VenueAsset } from "../../node/venue_file/venue.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { createDevSeeds } from "../dev_chain.ts";
-import type { ModulePlan, RunningChain, TestnetModule } from "../module_testnet.ts";
-import type { VenueChain } from "../network_files.ts";
-import { FEE_ASSET } from "../parameters.ts";
-import { runningMs } from "../running_time.ts";
-import { FIRST_NONCE, type FundedAccount } from "../transactions.ts";
+import { FIRST_NONCE, type FundedAccount } from "../load/transactions.ts";
+import type { ModulePlan, RunningChain, TestnetModule } from "../modules/module_testnet.ts";
+import { createDevSeeds } from "../network/dev_chain.ts";
+import type { VenueChain } from "../network/network_files.ts";
+import { FEE_ASSET } from "../network/parameters.ts";
+import { runningMs } from "../processes/running_time.ts";
 import { type VenueContext, type VenueWorkload, walkFrom } from "./workload.ts";
 
 export interface TestnetVenue extends VenueChain {

@@ -2,6 +2,10 @@
  *  their blocks again, audits the state after each (MK51), and counts the results of the operations (VD3). */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { operationsOf } from "../../chaos/combined/operations.ts";
+import { createTally, type Tally, type TallySummary } from "../../chaos/modules/tally.ts";
+import { checkOperations } from "../../chaos/verdict/operations.ts";
+import { type Check, checkOf, withViolations } from "../../chaos/verdict/verdict.ts";
 import { createRpc } from "../../client/rpc.ts";
 import { auditWith } from "../../ledger/modules/ledger_audit.ts";
 import { readConfig } from "../../node/config/config.ts";
@@ -11,17 +15,13 @@ import { type LoadedApplication, loadApplication, withApplication } from "../../
 import type { NodeModuleEntry } from "../../node/modules/entry.ts";
 import { loadNodeParts } from "../../node/modules/host.ts";
 import { createVerifiers } from "../../node/modules/proofs/verifiers.ts";
-import { operationsOf } from "../../simulator/combined/operations.ts";
-import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
-import { checkOperations } from "../../simulator/verdict/operations.ts";
-import { type Check, checkOf, withViolations } from "../../simulator/verdict/verdict.ts";
 import { decodeReplayBlocks, type ReplayBlock } from "../../storage/logs/replay_codec.ts";
 import { BLOCK_BYTES_MAX } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { replayRoute } from "../../types/rpc/replay.ts";
-import type { RunningChain, TestnetModule } from "../module_testnet.ts";
-import { runningMs } from "../running_time.ts";
+import type { RunningChain, TestnetModule } from "../modules/module_testnet.ts";
+import { runningMs } from "../processes/running_time.ts";
 import type { NamedViolation } from "./failures.ts";
 
 export interface AuditOptions extends Pick<RunningChain, "files" | "targets"> {

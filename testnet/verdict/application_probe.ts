@@ -1,11 +1,11 @@
 /** TV5 A testnet's validators inherit one environment, so they agree on a handler that reads it. The replay in a fresh process (DB3) does
  *  not. */
 
-import { loadChoice, withChosen } from "../../simulator/modules/choice.ts";
-import { runProbe } from "../../simulator/modules/probe.ts";
-import { scenario } from "../../simulator/scenario/build.ts";
-import type { Check } from "../../simulator/verdict/verdict.ts";
-import type { TestnetModule } from "../module_testnet.ts";
+import { loadChoice, withChosen } from "../../chaos/modules/choice.ts";
+import { runProbe } from "../../chaos/modules/probe.ts";
+import { scenario } from "../../chaos/scenario/build.ts";
+import type { Check } from "../../chaos/verdict/verdict.ts";
+import type { TestnetModule } from "../modules/module_testnet.ts";
 import { entriesOf } from "./application_audit.ts";
 
 /** Call it after the measurement: it blocks the thread, and wraps the clocks of this process. */

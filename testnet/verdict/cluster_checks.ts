@@ -1,6 +1,6 @@
 /** TV1 The checks that every run on real processes has, from what the validators' RPC shows. */
 
-import { type Check, checkOf } from "../../simulator/verdict/verdict.ts";
+import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
 
 export interface ClusterCounts {
   readonly validators: number;

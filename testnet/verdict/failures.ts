@@ -1,8 +1,8 @@
 /** TV1 A failure that ends a run violates one of its checks, unless the command line or the machine is at fault. */
 
+import type { ViolationKind } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import type { ViolationKind } from "../../simulator/verdict/verdict.ts";
-import { ProcessEnded } from "../processes.ts";
+import { ProcessEnded } from "../processes/processes.ts";
 
 export class CheckFailure extends CommandFailure {
   readonly check: string;

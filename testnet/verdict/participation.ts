@@ -2,9 +2,9 @@
  *  that. The limits count blocks as well as time, so that a slow machine causes no violation. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
-import type { MonitorTarget } from "../monitor.ts";
-import type { RpcClient } from "../rpc_client.ts";
-import { fetchProposers, fetchStatus, fetchVoters } from "../rpc_shapes.ts";
+import type { MonitorTarget } from "../monitor/monitor.ts";
+import type { RpcClient } from "../monitor/rpc_client.ts";
+import { fetchProposers, fetchStatus, fetchVoters } from "../monitor/rpc_shapes.ts";
 import { CheckFailure } from "./failures.ts";
 
 /** What has happened in the views after the first look. */

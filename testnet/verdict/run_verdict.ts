@@ -1,6 +1,5 @@
 /** TV1, TV2 The verdict of a measured run, its exit code, and the failure that the summary names. */
 
-import { type CommandFailure, EXIT_CODES, type FailureCode } from "../../node/command/failure.ts";
 import {
   type Check,
   checkOf,
@@ -9,11 +8,12 @@ import {
   type Verdict,
   verdictOf,
   withViolations,
-} from "../../simulator/verdict/verdict.ts";
-import type { KillOneReport } from "../kill_one.ts";
-import type { LoadCounters } from "../load.ts";
-import type { Monitor } from "../monitor.ts";
-import type { TestnetOptions } from "../options.ts";
+} from "../../chaos/verdict/verdict.ts";
+import { type CommandFailure, EXIT_CODES, type FailureCode } from "../../node/command/failure.ts";
+import type { LoadCounters } from "../load/load.ts";
+import type { Monitor } from "../monitor/monitor.ts";
+import type { TestnetOptions } from "../options/options.ts";
+import type { KillOneReport } from "../run/kill_one.ts";
 import { clusterChecksOf } from "./cluster_checks.ts";
 import type { NamedViolation } from "./failures.ts";
 

@@ -1,9 +1,9 @@
 /** The validators' holders in a simulated cluster. Each runs the node's code on its own validator's ledger, so it lags, crashes and
  *  replays with it. A write takes a while, and is lost if the validator stops before. */
 
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import type { SimulatedNodes } from "../../../chaos/workload/module_workload.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import type { SimulatedNodes } from "../../../simulator/workload/module_workload.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import { blobReaderOf } from "../node/chain.ts";

@@ -1,7 +1,7 @@
 /** The part of blobs in the simulator: a sender, the validators' holders, readers, a model, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { blobs } from "../api.ts";
 import { model } from "./model.ts";
 import { BlobWorkload, PARAMETERS, senderOf } from "./workload.ts";

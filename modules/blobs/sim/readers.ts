@@ -1,6 +1,6 @@
 /** DA11: without any f validators, all readers of a certified blob get its bytes, or all get `void`. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { totalWeightOf, type ValidatorSet } from "../../../types/votes/validator_set.ts";
 import { type ErasureCode, rebuildBlob } from "../crypto/coding.ts";

@@ -1,13 +1,13 @@
 /** A sender of blobs on a simulated chain. Some blobs are badly encoded, some reach only a bare quorum, and some certificates are forged,
  *  late or repeated. On real nodes, `testnet --blobs` and the chaos scenarios of DA11 take its place. */
 
-import { actorsFrom, type Clients, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, type Clients, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";

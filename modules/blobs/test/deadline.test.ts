@@ -1,9 +1,9 @@
 /** The periods of a blob, on the real ledger and on the model. The module sees four validators, and takes their signature as verified. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { validatorsOf } from "../../../test/ledger/modules/module_fixture.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";

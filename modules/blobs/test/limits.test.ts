@@ -3,9 +3,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Hono } from "hono";
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { mountRoutes } from "../../../node/rpc/http/serve.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { activeOf, idOf, MarginFixture } from "../../margin/sim/fixture.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";

@@ -1,6 +1,6 @@
 /** Checks each block of one end: the invariants across both chains, and then every result, event and balance against the model (BR58). */
 
-import { FUNDS } from "../../../simulator/workload/genesis.ts";
+import { FUNDS } from "../../../chaos/workload/genesis.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { localErrorOf } from "../../../types/modules/result_codes.ts";

@@ -1,9 +1,9 @@
 /** The accounts and constants of a scenario's bridge. Each chain is the source chain of its second asset, and has vouchers for the other's.
  *  So both routes have the same `homeAsset`, and an end that confuses them is found. */
 
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { type Actor, actorOf, type ModuleGenesis, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { NO_THAW } from "../api.ts";
 

@@ -1,11 +1,11 @@
 /** What an honest node of one cluster would tell a client: final headers with their certificates, epoch boundaries, and the state with its
  *  proofs. Headers come from what honest validators saved, and the state from the auditor's ledger (DM8). */
 
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import type { Fixture } from "../../../chaos/workload/fixture.ts";
+import type { TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, FrozenModules } from "../../../ledger/modules/interface.ts";
-import type { Fixture } from "../../../simulator/cluster/fixture.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import type { TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block_header.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";

@@ -1,10 +1,10 @@
 /** The users of the simulated bridge send transfers and calls both ways. Some of their packets must fail: they are too small, come too
  *  late, pay a stranger, or spend more than they carry. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { bridges } from "../api.ts";

@@ -1,8 +1,8 @@
 /** Connects clusters 0 and 1 of a scenario that has a `bridge` (SIM9): it starts the venue, the clients and the relayers, and audits both
  *  ends. */
 
-import type { ClusterHooks, ConnectedClusters } from "../../../simulator/module_sim.ts";
-import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import type { ClusterHooks, ConnectedClusters } from "../../../chaos/module_sim.ts";
+import type { WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { EndAudit } from "./audit.ts";
 import { ChainView } from "./chain_view.ts";
 import { startClients } from "./clients.ts";

@@ -1,6 +1,6 @@
 /** The events of the bridges module, decoded. */
 
-import { type SourcedEventOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
+import { type SourcedEventOf, sourcedEventsOf } from "../../../chaos/modules/reading.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { bridges } from "../api.ts";
 

@@ -1,11 +1,11 @@
 /** Whoever holds the keys of a quorum of the peer signs a second chain. On it the users send all their vouchers back to the source chain to
  *  a thief, while they keep them on the true one. Its state is that of a real ledger, so every proof holds. */
 
+import type { Fixture } from "../../../chaos/workload/fixture.ts";
+import { type Actor, feeOf } from "../../../chaos/workload/genesis.ts";
+import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { hashHeader, validatorSetContext } from "../../../crypto/hashes.ts";
-import type { Fixture } from "../../../simulator/cluster/fixture.ts";
 import { signVote } from "../../../simulator/cluster/signing.ts";
-import { type Actor, feeOf } from "../../../simulator/workload/genesis.ts";
-import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
 import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";

@@ -1,9 +1,9 @@
 /** The bridges' part of the simulator: clients and relayers between two clusters, a model, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { ModuleSim, SimulatedModule } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
+import { findScenario } from "../../../chaos/scenario/library.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { findScenario } from "../../../simulator/scenario/library.ts";
 import { bridgeGenesis, PARAMETERS } from "./cast.ts";
 import { connectBridge } from "./connect.ts";
 import { limitAndPause } from "./scripts.ts";

@@ -1,7 +1,7 @@
 /** What the simulated clients mean by each of their operations. The model reads these in place of the bytes, so it checks no proof or
  *  signature: it is told who lied. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";

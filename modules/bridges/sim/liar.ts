@@ -1,7 +1,7 @@
 /** A relayer that tries to get a packet paid twice, paid and refunded, or accepted from a retired set, and to freeze a sound bridge. Some of
  *  what it sends is true but old or out of order, and the model decides what that must do. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { TimestampMs } from "../../../types/ids.ts";
 import type { BridgeRecord } from "../api.ts";
 import type { Evidence, Finality, RelayProofs } from "../wire/evidence.ts";

@@ -1,9 +1,9 @@
 /** Pledges from cluster 0 to margin accounts on cluster 1 (BR11, BR12). The pledger borrows all that it can against those in its even
  *  subaccounts, and releases those in the odd ones. A buyer bids for the collateral, and redeems on the source chain what it gets. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { linked } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { linked } from "../../../chaos/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";

@@ -1,10 +1,10 @@
 /** The simulated relayers (BR10). Each works on its own timer and knows nothing of the others, so they race. An honest one reports forks,
  *  follows the peer's validator sets, relays, and has claims paid. */
 
+import type { RelayerPlan } from "../../../chaos/scenario/manifest.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
-import type { RelayerPlan } from "../../../simulator/scenario/manifest.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { Finality } from "../wire/evidence.ts";
 import { BRIDGE } from "./cast.ts";
 import { type ChainView, headerOf } from "./chain_view.ts";

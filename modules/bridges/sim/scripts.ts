@@ -1,8 +1,8 @@
 /** CM6: the guardian confirms a route's limit, and pauses a second bridge, which leads nowhere. Neither changes what the model predicts. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";

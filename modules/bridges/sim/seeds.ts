@@ -1,8 +1,8 @@
 /** What `--module bridges` makes of a seed: its cluster gets a peer that is drawn like any other, and a bridge to it. */
 
-import { expandEpochSeed, expandSeed } from "../../../simulator/scenario/expand.ts";
-import type { BridgePlan, RelayerPlan, Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { expandEpochSeed, expandSeed } from "../../../chaos/scenario/expand.ts";
+import type { BridgePlan, RelayerPlan, Scenario } from "../../../chaos/scenario/manifest.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 
 /** It has no fork: the faults of a seed can keep a report from the chain for longer than the hold, so BR57 need not hold. */
 export function extendSeed(home: Scenario, withModules: (scenario: Scenario) => Scenario): Scenario {

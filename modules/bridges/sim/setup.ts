@@ -1,10 +1,10 @@
 /** The venue opens its end of the bridge, the routes and the clients' accounts, and lists the voucher as collateral where there are
  *  pledges. It sends whatever is still missing, so it also waits for a plan that activates the modules. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, FEE_ASSET } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";

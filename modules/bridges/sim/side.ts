@@ -1,11 +1,11 @@
 /** One end of the simulated bridge as its clients use it: they read its chain, and send it transactions. */
 
-import type { ConnectedClusters } from "../../../simulator/module_sim.ts";
-import { type Clients, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { BridgePlan } from "../../../simulator/scenario/manifest.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import type { ConnectedClusters } from "../../../chaos/module_sim.ts";
+import { type Clients, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { BridgePlan } from "../../../chaos/scenario/manifest.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { bridges } from "../api.ts";
 import { type Cast, castOf } from "./cast.ts";
 import type { ChainView } from "./chain_view.ts";

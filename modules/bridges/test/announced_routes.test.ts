@@ -1,8 +1,8 @@
 /** Announced routes. Anybody can register assets before they run. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { openAccount, registerAsset } from "../../../client/operations.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { venue } from "../../venue/api.ts";

@@ -1,11 +1,11 @@
 /** Calls as remote accounts, and pledges, between two ledgers with signed headers. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { admitAsset, openMarket } from "../../../client/market_operations.ts";
 import { linked, openAccount, pend, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";

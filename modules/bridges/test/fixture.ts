@@ -2,11 +2,11 @@
  *  markets, a venue with one key, margin and lending. After each step of a pair, the source chain's money must cover the vouchers. */
 
 import { strict as assert } from "node:assert";
+import { postedOf } from "../../../chaos/modules/posted.ts";
 import { openAccount } from "../../../client/operations.ts";
 import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
 import { PLAIN_BLOCK } from "../../../types/blocks/block_header.ts";
 import { asciiBytes } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";

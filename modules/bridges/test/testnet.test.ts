@@ -1,12 +1,12 @@
 /** The bridges' part of the testnet: its options, its checks, and one short run on real processes. */
 
 import t from "tap";
-import { loadModules } from "../../../simulator/module_sim.ts";
-import { purposeIn } from "../../../simulator/scenario/library.ts";
+import { loadModules } from "../../../chaos/module_sim.ts";
+import { purposeIn } from "../../../chaos/scenario/library.ts";
+import { readScenario } from "../../../scripts/chaos/cases.ts";
 import { parseOptions } from "../../../test/support/testnet.ts";
 import { runTestnet } from "../../../test/testnet/run_testnet.ts";
-import { readScenario } from "../../../testnet/chaos/cases.ts";
-import { planProcesses } from "../../../testnet/chaos/plan.ts";
+import { planProcesses } from "../../../testnet/scenarios/plan.ts";
 import { MODULES } from "../../index.ts";
 import { testnet } from "../sim/testnet/index.ts";
 import { type Books, findImbalance } from "../sim/testnet/link.ts";

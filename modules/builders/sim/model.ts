@@ -1,11 +1,11 @@
 /** Builders in the ledger model: registration, bonds and payments, written from rules L17 to L20 and L26. Like the rest of the model it
  *  collects all conditions that fail. Shares only result codes with the implementation. */
 
+import type { LedgerModel } from "../../../chaos/workload/ledger_model.ts";
+import { isFunded, type ModelAccount } from "../../../chaos/workload/ledger_model_records.ts";
+import { layOut, type RootParts, record } from "../../../chaos/workload/ledger_model_root.ts";
+import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../chaos/workload/module_model.ts";
 import type { LedgerLimits } from "../../../ledger/limits.ts";
-import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
-import { isFunded, type ModelAccount } from "../../../simulator/workload/ledger_model_records.ts";
-import { layOut, type RootParts, record } from "../../../simulator/workload/ledger_model_root.ts";
-import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";

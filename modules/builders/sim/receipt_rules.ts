@@ -1,6 +1,6 @@
 /** The money that builders move, recomputed from reported receipts: bonds, bids and the proposer's share. Assumes that no account overflows. */
 
-import type { ReceiptBank, ReceiptRules } from "../../../simulator/workload/module_model.ts";
+import type { ReceiptBank, ReceiptRules } from "../../../chaos/workload/module_model.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";

@@ -1,9 +1,9 @@
 /** CM6: the builders' operations by name, and a builder that registers and leaves. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import type { LegacyOperations } from "../../../simulator/modules/declared.ts";
-import { BUILDER_BOND_MIN } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import type { LegacyOperations } from "../../../chaos/modules/declared.ts";
+import { BUILDER_BOND_MIN } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 

@@ -1,8 +1,8 @@
 /** CH10: a seeded dispute between the real parties. One is honest, has a tower, and is restored from a backup of any age. The other
  *  cheats with the states that both have signed, and is then gone. The check looks only at the honest party's balances. */
 
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { expectClientError } from "../client/errors.ts";
 import type { ChannelLink } from "../client/ports.ts";
 import { createTower } from "../client/tower.ts";

@@ -1,9 +1,9 @@
 /** The part of channels in the simulator: parties who dispute, a model, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import { channels } from "../api.ts";
 import { DISPUTE_SEEDS, runDispute } from "./disputes.ts";
 import { model } from "./model.ts";

@@ -1,8 +1,8 @@
 /** The chain of a channel's parties on the real ledger in this process, for tests and benchmarks. Each move is a block of its own. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { type ModuleChain, type ModuleChainOptions, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as rekey } from "../../rekey/state/index.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";

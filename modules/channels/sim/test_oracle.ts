@@ -1,9 +1,9 @@
 /** CH10: checks the channels' invariants after each block. */
 
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 

@@ -1,12 +1,12 @@
 /** Parties on a simulated chain, also on real processes. They open one channel after another. Each then gets old, new, expired and forged
  *  states from both parties and a tower, in any order, until it is paid out. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { channels } from "../api.ts";

@@ -1,7 +1,7 @@
 /** A client, a provider and a tower on the real ledger, with a clock that only sleeping moves, and stores that can kill their process. */
 
 import { setImmediate as turn } from "node:timers/promises";
-import { postedOf } from "../../../simulator/modules/posted.ts";
+import { postedOf } from "../../../chaos/modules/posted.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { ClientSide } from "../client/client_side.ts";

@@ -1,10 +1,10 @@
 /** The chain's rules of channels, on the real ledger. */
 
 import t from "tap";
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { toHex } from "../../../types/bytes.ts";

@@ -1,6 +1,8 @@
 /** A ledger whose genesis has no money, with custody, rent and the latest revision. A second ledger runs the model beside it. Its
  *  transactions are not signed, since the ledger checks no signature. */
 
+import { eventsOf } from "../../../chaos/modules/reading.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";
@@ -12,8 +14,6 @@ import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { successorOfLedger } from "../../../ledger/successor.ts";
 import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { eventsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, StateSnapshot } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";

@@ -1,11 +1,11 @@
 /** Custody's fixture with a venue around it: a guardian, a spot market, a perpetual and a lending pool. In both markets a lot is worth a
  *  dollar at the fair price of 10,000 ticks. */
 
+import { query, rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { query, rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";

@@ -1,9 +1,9 @@
 /** A chain without money at genesis, the model of its contract, and the witnesses and the relayer between them. `check` is CU14. */
 
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Values } from "../../../types/modules/declaration.ts";

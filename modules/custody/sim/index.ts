@@ -1,9 +1,9 @@
 /** Custody's part of the simulator: witnesses and customers beside a model of the EVM side, the module's model, and seeded runs in which
  *  the EVM side fails. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { custody } from "../api.ts";
 import { parametersOf } from "../wire/parameters.ts";
 import { model } from "./model.ts";

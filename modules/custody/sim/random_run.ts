@@ -1,10 +1,10 @@
 /** A seeded run of customers, witnesses and failures on both chains. CU14 and the model are checked after every step. In the end the
  *  failures stop, and every deposit must be applied and every withdrawal paid. */
 
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";

@@ -1,7 +1,7 @@
 /** Reads custody on a ledger. */
 
+import { type OutputOf, query } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { type OutputOf, query } from "../../../simulator/modules/reading.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { type CustodyState, custody, type SignedRecord, type SignedVoid } from "../api.ts";
 import { addressOf, NOBODY } from "../wire/terms.ts";

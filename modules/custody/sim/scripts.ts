@@ -1,10 +1,10 @@
 /** CM6: a witness stops and resumes credits, and the workload's debt is repaid or its withheld deposit reimbursed. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { custody } from "../api.ts";
 import { stateOf } from "./reads.ts";
 import { ASSET, castOf, DEBT } from "./workload.ts";

@@ -1,8 +1,8 @@
 /** Checks a ledger after each block: it equals a ledger that runs the model, and its books add up (CU14). */
 
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { custody } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
 import { deficitOf } from "../wire/books.ts";

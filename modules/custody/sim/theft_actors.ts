@@ -1,8 +1,8 @@
 /** The customers and thieves of a seeded theft. They keep their own accounts of what each is worth, without reading the repair's. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { lending } from "../../lending/api.ts";
 import { linkSteps } from "../crypto/hashes.ts";

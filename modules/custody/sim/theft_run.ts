@@ -1,7 +1,7 @@
 /** CU29: a seeded theft on a venue, and the recovery by the steps of docs/operate/custody-version-2.md, while the thieves go on acting. Then
  *  everybody withdraws everything. Each honest customer must get its money, less at most its gain since the false entry. */
 
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { REVISIONS } from "../../../types/revisions.ts";

@@ -1,8 +1,8 @@
 /** What a simulated witness sends next. Like the real one it keeps nothing, and decides from its node's state and its provider's log. */
 
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { custody } from "../api.ts";

@@ -1,14 +1,14 @@
 /** Custody in a simulated cluster: four witnesses without accounts, one of them with a lying provider, customers, a relayer, and the model
  *  of the contract. The asset is the module's own, since the workload's fee asset has an issuer. */
 
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { choicesOf, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { Height, ZERO_HASH } from "../../../types/ids.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { type CustodyState, custody } from "../api.ts";

@@ -2,8 +2,8 @@
  *  GOAL --seed N --runs 1` plays. Any change to the drawing of steps changes the plans of all seeds, and needs new ones here. */
 
 import t from "tap";
-import { loadModules } from "../../../simulator/module_sim.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { loadModules } from "../../../chaos/module_sim.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MODULES } from "../../index.ts";
 import { boundsTarget } from "../sim/bounds/target.ts";

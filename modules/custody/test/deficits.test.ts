@@ -1,8 +1,8 @@
 /** Version 3: what a deficit closes, what a deposit replaces, and how both end. The daily limit is 1,000 dollars. */
 
 import t from "tap";
-import { query } from "../../../simulator/modules/reading.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { query } from "../../../chaos/modules/reading.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { custody } from "../api.ts";
 import { BLANK_STEP } from "../commands/earlier/collection.ts";

@@ -2,9 +2,9 @@
 
 import { createHash } from "node:crypto";
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";

@@ -13,7 +13,7 @@ import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { addToJson, startLocal } from "../../../test/released/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
+import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";
 import { MODULES } from "../../index.ts";
 import { ask, readContract } from "../client/contract.ts";
 import { custody } from "../client/index.ts";

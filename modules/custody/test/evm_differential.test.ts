@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import t from "tap";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { ask } from "../client/contract.ts";
 import { ownerCalls, payCall } from "../commands/evm/calls.ts";
 import { addressOfSigner } from "../commands/evm/signer.ts";

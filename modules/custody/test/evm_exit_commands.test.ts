@@ -3,9 +3,9 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import t from "tap";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { generateSeed } from "../../../client/index.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { addToJson, startLocal } from "../../../test/released/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";

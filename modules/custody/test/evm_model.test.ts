@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { windDownOf } from "../client/claims.ts";
 import { REFUSALS } from "../client/evm_error.ts";
 import { ownerCalls, pauseCall, payCall, requestCall } from "../commands/evm/calls.ts";

@@ -1,7 +1,7 @@
 /** What stolen keys and money in circles achieve against the real programs and the contract on anvil. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { custody } from "../api.ts";
 import { ask } from "../client/contract.ts";
 import { ownerCalls, payCall } from "../commands/evm/calls.ts";

@@ -1,10 +1,10 @@
 /** A venue for tests: the real module on a ledger without validators, the real contract on anvil, and the real programs between them. The
  *  programs' client is replaced by direct calls to that ledger, and a test runs their tasks one at a time. */
 
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";

@@ -1,9 +1,9 @@
 /** A log that is longer than the entries which the module keeps. One witness is the quorum, and no model runs. */
 
 import t from "tap";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";

@@ -1,8 +1,8 @@
 /** A repair with a thief on the chain: who is charged what, and what stays closed meanwhile. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";

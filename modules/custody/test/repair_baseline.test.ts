@@ -2,8 +2,8 @@
  *  withdrawal and the repair compares with a state from before it, the thief shows no gain and keeps both. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { custody } from "../api.ts";
 import { logHashesOf, withdrawalIdOf } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";

@@ -1,10 +1,10 @@
 /** A repair beside the deadlines of other modules. Only version 2 below revision 3 vetoes their operations. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { venue } from "../../../types/venue/venue.ts";

@@ -1,9 +1,9 @@
 /** A thief puts false money where a repair might not reach it: behind guards, into an insurance fund, or into accounts without a key. */
 
 import t from "tap";
+import { query } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { query } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";

@@ -1,8 +1,8 @@
 /** Voids, forged payments, exit addresses, the fee, stops and moves, against the models of module and contract. */
 
 import t from "tap";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { custody } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
 import { DOLLAR } from "../sim/chain.ts";

@@ -1,7 +1,7 @@
 /** What the tests of custody's rules share. */
 
-import { eventsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { eventsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { custody } from "../api.ts";
 import { ACCOUNT_DEPOSIT, DOLLAR, idOf, RENT } from "../sim/chain.ts";

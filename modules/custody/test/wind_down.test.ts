@@ -1,7 +1,7 @@
 /** The holdings and claims of a wind-down, on real ledgers, and their file. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";

@@ -1,7 +1,7 @@
 /** Who gets what when a venue winds down after a theft. The thief has no money of its own, and the daily limit is 1,000. */
 
 import t from "tap";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { sumOf } from "../commands/wind_down/amounts.ts";
 import { computeClaims } from "../commands/wind_down/claims.ts";
 import { DOLLAR, FEE_ASSET, idOf } from "../sim/chain.ts";

@@ -1,8 +1,8 @@
 /** Withdrawals, new lists, repairs and successor chains, against the model of the contract. */
 
 import t from "tap";
-import { query } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { query } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { custody } from "../api.ts";
 import { DOLLAR } from "../sim/chain.ts";
 import { signatureOf } from "../sim/contract.ts";

@@ -5,16 +5,16 @@ import t from "tap";
 import { finalityOf } from "../../../crypto/planned_finality.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../../node/operator/command_line.ts";
+import { readCases } from "../../../scripts/chaos/cases.ts";
+import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { makeKeys, said } from "../../../test/released/local_nodes.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { modules } from "../../../test/support/simulator.ts";
-import { readCases } from "../../../testnet/chaos/cases.ts";
-import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
-import { planProcessScenario } from "../../../testnet/chaos/process_scenarios/plan.ts";
 import { embeddedPlanOf } from "../../../testnet/embedded.ts";
 import { exportTestnet } from "../../../testnet/export/command.ts";
 import { parseExportOptions } from "../../../testnet/export/options.ts";
+import { planProcessScenario } from "../../../testnet/scenarios/process_scenarios/plan.ts";
 
 const FAST = ["--finality", "fast"];
 const sourceOf = (id: number): string =>

@@ -1,6 +1,6 @@
 /** The fees' part of the simulator: spam, a model with invariants, and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import { besideModel } from "./beside_model.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./workload.ts";

@@ -2,11 +2,11 @@
  *  accepts. Fees and use are computed from the transactions and their result codes. Only the gas of hooks and handlers, and the part
  *  that other shards have run, is taken from the ledger. */
 
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
+import { readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
-import { readTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
 import { gasOfOperations, weightsOf } from "../../../types/fees/gas.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";

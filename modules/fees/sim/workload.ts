@@ -1,14 +1,14 @@
 /** Spam on a simulated chain with moving prices. For the first third of the run it is ten times the target. Then it falls below the
  *  target, so that prices fall while offers of all heights keep arriving. The scenario's other clients offer the floors. */
 
-import { actorsFrom, clientsOf, LATE } from "../../../simulator/modules/clients.ts";
-import { choicesOf, isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { type Actor, FEE_ASSET, feeOf, WORKLOAD_FEES } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { actorsFrom, clientsOf, LATE } from "../../../chaos/modules/clients.ts";
+import { choicesOf, isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { type Actor, FEE_ASSET, feeOf, WORKLOAD_FEES } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import { sealOperations } from "../../../chaos/workload/sealed_workload.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
+import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { fees } from "../api.ts";

@@ -3,9 +3,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import { ADMISSION_LIMITS } from "../../../node/limits.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { accuracyOnSeries } from "../forecast/accuracy.ts";
 import { Forecaster, GATE_STEPS } from "../forecast/forecaster.ts";

@@ -1,6 +1,6 @@
 /** The guards' events of a block, decoded. */
 
-import { eventsOf } from "../../../simulator/modules/reading.ts";
+import { eventsOf } from "../../../chaos/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { guards } from "../api.ts";

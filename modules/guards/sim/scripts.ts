@@ -1,8 +1,8 @@
 /** CM6: an owner names a second key, which then uses each of its rights. */
 
-import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send } from "../../../chaos/combined/script.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { opening } from "../../margin/sim/workload.ts";
 import { guards } from "../api.ts";
 import { encodeDailyLimits } from "../wire/limits.ts";

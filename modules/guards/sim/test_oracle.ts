@@ -2,9 +2,9 @@
  *  spot fill and no spot order from the next block on. Nobody is paused within its limit or by a stranger's transaction, and margin's money
  *  is conserved. */
 
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";

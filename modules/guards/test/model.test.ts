@@ -2,7 +2,7 @@
  *  snapshots. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, TRADERS, USD } from "../../margin/test/margin_fixture.ts";
 import { model } from "../sim/model.ts";
 import { createTestOracle } from "../sim/test_oracle.ts";

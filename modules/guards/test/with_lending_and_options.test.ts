@@ -2,9 +2,9 @@
  *  the invariants of margin and lending, no handler may fail, and a twin from a recent snapshot must reach the same root. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { linked } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { Books } from "../../lending/sim/books.ts";
 import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/fixture.ts";

@@ -1,6 +1,6 @@
 /** What simulated owners do in a pool. They trade close to their limits, half of them never renew, and all cheat now and then. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";

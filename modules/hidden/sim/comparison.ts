@@ -3,8 +3,8 @@
  *  the second has a midpoint pool too, and the third gets one with an upgrade from version 1. The first leaves more of the bucket to the
  *  other pools. */
 
+import { revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { BTC, ETH, type Plan, START_PRICE } from "../../margin/sim/fixture.ts";
 import { hidden } from "../api.ts";
 import { encodeScalar } from "../crypto/scalars.ts";

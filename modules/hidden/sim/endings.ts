@@ -1,8 +1,8 @@
 /** HO45, HO46 as an outcome: a margin pool ends at the market's price, which for a settled contract is its final mark. This compares the
  *  events of margin with those of the pools, and calls no rule. */
 
+import { rowsOf, sourcedEventsOf } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import { margin } from "../../margin/api.ts";
 import { check, percent } from "./rules.ts";

@@ -1,13 +1,13 @@
 /** What tests and planted bugs share: margin's fixture with hidden and rekey, an auction pool, a margin pool, and four holders of a
  *  sealing key, who answer when a test says so. The model follows every block. */
 
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { verifyEd25519 as verifyPlanSignature } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { createFastBls } from "../../../simulator/cluster/fast_signatures.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import type { ExecutableBlock, ParsedTransaction } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex } from "../../../types/bytes.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";

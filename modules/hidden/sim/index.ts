@@ -1,8 +1,8 @@
 /** The hidden module's part of the simulator: owners with tokens in place of proofs, the model, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { compareHidden } from "./comparison.ts";
 import { openAndRetire, openMidpoint } from "./scripts.ts";
 import { HiddenTestOracle } from "./test_oracle.ts";

@@ -1,8 +1,8 @@
 /** CM6: the venue opens a midpoint pool. It also opens a pool for the second perpetual, and retires it.
  *  The owners who have joined it then leave. */
 
-import { type Script, type ScriptContext, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { type Script, type ScriptContext, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";

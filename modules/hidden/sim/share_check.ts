@@ -1,9 +1,9 @@
 /** HO13: watches the shares that honest simulated validators send. */
 
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import type { SimulatedNodes } from "../../../chaos/workload/module_workload.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import type { SimulatedNodes } from "../../../simulator/workload/module_workload.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { HiddenInput, RequestRecord } from "../api.ts";

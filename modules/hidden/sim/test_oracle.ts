@@ -1,9 +1,9 @@
 /** HO13: follows a ledger block by block with the model, and checks the invariants. */
 
+import { readRun } from "../../../chaos/modules/model_runs.ts";
+import { query as queryOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { readRun } from "../../../simulator/modules/model_runs.ts";
-import { query as queryOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";

@@ -1,6 +1,6 @@
 /** Version 1 in the simulator, for a scenario that names it. Traffic and model are those of index.ts, which serve both versions. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import { firstVersionWithTokens } from "./tokens.ts";
 import { FIRST_VERSION_PARAMETERS } from "./workload.ts";
 

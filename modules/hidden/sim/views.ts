@@ -1,8 +1,8 @@
 /** Reads the hidden module of a ledger in the caller's process. */
 
+import * as reading from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { hidden } from "../api.ts";

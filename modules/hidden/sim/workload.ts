@@ -1,12 +1,12 @@
 /** Owners of hidden accounts on a simulated chain, with tokens, and on real processes, with real proofs. The spot market is lending's, and
  *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's workload. */
 
-import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { queryRouteOf } from "../../../types/rpc/module_routes.ts";

@@ -1,7 +1,7 @@
 /** Hidden auctions at the oracle's mid, on the real ledger. The model checks every block too. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { BTC, DOLLAR, ETH, op, SPOT } from "../../margin/sim/fixture.ts";
 import { oracles } from "../../oracles/api.ts";
 import { venue } from "../../venue/api.ts";

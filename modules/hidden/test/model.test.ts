@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import t from "tap";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { compareHidden } from "../sim/comparison.ts";
 
 const [seed = 1, seconds = 22] = process.argv.slice(2).map(Number);

@@ -1,8 +1,8 @@
 /** The state of lending and of margin in BigInt, read from the tables as any client can. It shares no code with the module. */
 
+import * as reading from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";

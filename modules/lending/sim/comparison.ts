@@ -1,9 +1,9 @@
 /** Runs random lenders, debtors, traders and prices on a ledger, with the test oracle behind every block. Each operation has a block of its
  *  own, so that the model can say what it must do. A twin from a snapshot must reach the same roots. */
 
+import { revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { linked } from "../../../client/operations.ts";
-import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import * as margin from "../../margin/sim/fixture.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";

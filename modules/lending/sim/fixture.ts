@@ -1,8 +1,8 @@
 /** What tests and benchmarks of lending share: margin's fixture, in which the coin of the spot market is collateral. It follows the feed
  *  ETH/USD, so a lot begins at a dollar and counts for 80 cents. */
 
+import * as reading from "../../../chaos/modules/reading.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import * as fixture from "../../margin/sim/fixture.ts";

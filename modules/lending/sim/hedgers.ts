@@ -2,11 +2,11 @@
  *  position in both perpetuals, whose prices are inverse, or a short position against collateral that uses the pool's credit. So a jump
  *  bankrupts hedges (X400), and takes debts to the bound of the pool (X403). They predict no result. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";

@@ -1,7 +1,7 @@
 /** Lending's part of the simulator: lenders and debtors, the model with its invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
 import { LENDING_LIMITS } from "../limits.ts";
 import { compareLending, STEPS_OF_SEED } from "./comparison.ts";
 import { scripts } from "./scripts.ts";

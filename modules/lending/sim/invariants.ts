@@ -1,9 +1,9 @@
 /** What holds after every block, from the tables in BigInt: margin's MC1, MC4 and MC5 with collateral, the module's custody of that
  *  collateral, the sum of the shares, and queries that equal a full scan. */
 
+import { activeOf } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";

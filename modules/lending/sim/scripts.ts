@@ -1,7 +1,7 @@
 /** CM6: the terms of the listed collateral change, and a debtor without debt takes its own back. */
 
-import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { type Script, type ScriptContext, send } from "../../../chaos/combined/script.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { opening } from "../../margin/sim/workload.ts";
 import { guardianOf } from "../../venue/sim/people.ts";

@@ -1,9 +1,9 @@
 /** Follows a ledger block by block, checks the invariants, and compares what the hooks did with the model. The model needs the state
  *  before a step. So a step is not compared if something that the model does not know came before it in its block. */
 
+import { activeOf } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";

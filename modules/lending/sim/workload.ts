@@ -2,13 +2,13 @@
  *  margin's workload. A lender supplies and redeems, a buyer bids below the index, and debtors open one account after another and borrow
  *  all that they can. All predict no result, and their operations fail until the module is active. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";

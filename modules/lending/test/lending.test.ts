@@ -1,8 +1,8 @@
 /** The rules of collateral, debts and pools on a real ledger, as traders with an edge would try them. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { Debts } from "../../margin/state/collateral.ts";

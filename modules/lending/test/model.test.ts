@@ -1,8 +1,8 @@
 /** The module against its BigInt model: on random operations, and in a simulated cluster. Each test shows what its run has reached. */
 
 import t from "tap";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import "../../../test/support/native_routines.ts";
 import { findScenario, modules, readCorpusScenario } from "../../../test/support/simulator.ts";
 import { nameOf } from "../../margin/sim/invariants.ts";

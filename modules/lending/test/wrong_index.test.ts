@@ -2,9 +2,9 @@
  *  twin runs the oracles' model. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { activeOf, DOLLAR, ETH, op, order, SPOT, slotsOf } from "../../margin/sim/fixture.ts";
 import { state as margin } from "../../margin/state/index.ts";
 import { state as markets } from "../../markets/state/index.ts";

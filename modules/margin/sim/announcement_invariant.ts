@@ -1,8 +1,8 @@
 /** X501 as an outcome: within the waiting limit, no announcement ends or changes a contract whose traders have had no live price since a
  *  gap. It reads block times, events and queries, and calls no rule. */
 
-import { query, rowsOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
+import { query, rowsOf, sourcedEventsOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";
 import { margin } from "../api.ts";

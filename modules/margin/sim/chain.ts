@@ -1,6 +1,9 @@
 /** A chain with perpetuals in the caller's process, for the comparison, the scenarios and the crash: the real ledger without validators,
  *  signatures or transaction fees. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
+import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { chainIdOf, hashTransaction, sha256 } from "../../../crypto/hashes.ts";
 import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";
@@ -9,9 +12,6 @@ import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";

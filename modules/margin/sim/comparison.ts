@@ -1,12 +1,12 @@
 /** Runs the same random blocks through the module and its model, with sealed lanes, linked operations, bundles that are taken back, dry runs
  *  in between, and restores of the module's ledger from a snapshot. */
 
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";

@@ -6,8 +6,8 @@
  *  interest. Buyers bid for a fixed share of that open interest every second, 0.5 % below the index, and offer as much above it. A
  *  backstop stands by with ten seconds of theirs. */
 
+import { createStream } from "../../../chaos/trace/streams.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";

@@ -1,7 +1,7 @@
 /** The traders of a replayed crash (crash.ts): their accounts, the transactions that open their positions, and the buyers' quotes. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";

@@ -1,6 +1,8 @@
 /** What tests and benchmarks of margin share: a real ledger with markets, venue, oracles and margin, two perpetuals, and reporters whose
  *  prices a test sets. Transactions have no fees and no signatures. */
 
+import { eventsOf } from "../../../chaos/modules/reading.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
@@ -9,8 +11,6 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { eventsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";

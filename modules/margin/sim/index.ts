@@ -1,8 +1,8 @@
 /** Margin's part of the simulator: traders, the model with its invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import { isScripted, scriptedGenesisOf } from "../../venue/sim/scripted_run.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { createAnnouncementInvariant } from "./announcement_invariant.ts";

@@ -1,8 +1,8 @@
 /** X427: no account holds two products that must stay apart. It reads the tables as any client can, and shares no code with the module. */
 
+import { activeOf, rowsIn } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import { activeOf, rowsIn } from "../../../simulator/modules/reading.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { contractsOutput } from "../wire/query_outputs.ts";
 import { marginOf, readTable } from "./tables.ts";

@@ -1,6 +1,6 @@
 /** Random operations of version 3 for the comparison with the model: amendments of triggers (X340), and cancels by id (X342). */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Sending } from "./chain.ts";
 import { op } from "./fixture.ts";

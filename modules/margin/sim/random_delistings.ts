@@ -1,7 +1,7 @@
 /** Random changes of tick (X274), settlements at a named price (X275) and withdrawals of funds (X335). Its feeds have two decimals. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { margin } from "../api.ts";
 import { type Sending, VENUE } from "./chain.ts";

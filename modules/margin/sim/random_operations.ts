@@ -1,8 +1,8 @@
 /** Random operations for the comparison. They look at the model's state, so that most succeed and many lie exactly at a bound. Accounts
  *  borrow as much as they may, and two rich traders make the markets. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";

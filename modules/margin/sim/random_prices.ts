@@ -1,6 +1,6 @@
 /** Random indices and block times for the comparison: calm stretches, slides, jumps, silent feeds, absurd prices and gaps. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import type { Store } from "./model/store.ts";
 

@@ -1,7 +1,7 @@
 /** Random switches to segregated margin (X425) and listings of isolated contracts (X423). */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
 import { GUARDIAN, type Sending, VENUE } from "./chain.ts";

@@ -1,9 +1,9 @@
 /** Margin's clients in a scripted scenario: the reporters, and the script of `margin_scripted_halt` (X501). */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { query } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { query } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";

@@ -1,10 +1,10 @@
 /** CM6: the life of a margin account, and that of a contract on a feed of its own. */
 
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";

@@ -1,11 +1,11 @@
 /** Scenarios with `modules.segregateAtMs`: the venue begins with segregated margin or switches to it, and has an isolated contract. */
 
-import { clientsOf } from "../../../simulator/modules/clients.ts";
-import { choicesOf } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { clientsOf } from "../../../chaos/modules/clients.ts";
+import { choicesOf } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";

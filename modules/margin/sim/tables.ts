@@ -1,8 +1,8 @@
 /** Reads the margin module's tables and events from a ledger, as any client can. */
 
+import * as reading from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import { margin } from "../api.ts";
 

@@ -1,9 +1,9 @@
 /** Follows a ledger block by block with a second one, which runs the model in place of the module. Codes, the events of markets and margin,
  *  every row of margin's tables and the query `health` must be equal, and the invariants must hold. */
 
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState } from "../../../ledger/modules/interface.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult, TransactionReceipt } from "../../../types/application.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";

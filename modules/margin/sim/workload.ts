@@ -2,13 +2,13 @@
  *  account after another at nearly full leverage. Prices slide, jump and return, so that every step of a liquidation happens within
  *  seconds. All wait until the module is active, and predict no result. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, type ModuleGenesis, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";

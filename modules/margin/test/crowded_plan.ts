@@ -1,6 +1,6 @@
 /** X310: random steps in one crowded perpetual. Random traders seldom build a wall, reach the cap in an auction, or send 17 closes. */
 
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import type { Step } from "../sim/harm/steps.ts";
 import { range } from "../sim/harm/venue.ts";
 

@@ -1,7 +1,7 @@
 /** A change of tick (X274), a named settlement price (X275) and a change of decimals (X276), with open positions. */
 
 import t from "tap";
-import { query } from "../../../simulator/modules/reading.ts";
+import { query } from "../../../chaos/modules/reading.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";

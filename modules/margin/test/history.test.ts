@@ -1,7 +1,7 @@
 /** The history of margin accounts, read through the routes, against the ledger's own figures. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { appOf, call, isFailure } from "../../../test/node/rpc/fake_core.ts";
 import { orderHistoryRoute } from "../../../types/markets/history_routes.ts";
 import { orderRoute } from "../../../types/markets/routes.ts";

@@ -3,8 +3,8 @@
 
 import { existsSync } from "node:fs";
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { openSubaccount, placeOrder } from "../../../client/market_operations.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { decide } from "../commands/maker/strategy.ts";

@@ -1,7 +1,7 @@
 /** The module against its model, which was written from the rules alone. `npm run margin` runs as long as one likes. */
 
 import t from "tap";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES, BRANCHES_OF_DELISTING, BRANCHES_OF_TURNS, BRANCHES_OF_VERSIONS } from "../sim/model/branches.ts";

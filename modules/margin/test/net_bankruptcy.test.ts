@@ -2,7 +2,7 @@
  *  Carol in ETH. The model follows every block. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { BTC, DOLLAR, ETH, MarginFixture, op, order, USD } from "../sim/fixture.ts";

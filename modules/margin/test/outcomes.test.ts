@@ -1,7 +1,7 @@
 /** The checks of every block, in a crowded perpetual. No model runs here, so a planted bug that fails this test was seen in outcomes. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { margin } from "../api.ts";

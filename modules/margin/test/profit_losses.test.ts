@@ -2,8 +2,8 @@
  *  --revision 2 --seed N --runs 1` prints. Any change to the drawing of steps changes the plans of all seeds, and needs new ones here. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { climb } from "../../../simulator/profit/climb.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { lossesTarget } from "../sim/profit/losses/target.ts";
 

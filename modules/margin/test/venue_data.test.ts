@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { readVectors, vectorPath } from "../../../test/support/vectors.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { margin } from "../api.ts";

@@ -1,8 +1,8 @@
 /** Version 2 beside version 1: the old encodings, the new operations and events, and the migration. */
 
 import t from "tap";
+import { rowsIn } from "../../../chaos/modules/reading.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { rowsIn } from "../../../simulator/modules/reading.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";

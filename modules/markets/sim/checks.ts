@@ -2,7 +2,7 @@
  *  MC1 Subaccounts hold exactly what was deposited and not withdrawn, and the vault covers it. MC2 Reserves equal what open orders need.
  *  MC3 No book is crossed outside an auction, and no balance is negative. */
 
-import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import type { LedgerModel } from "../../../chaos/workload/ledger_model.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_funds.ts";

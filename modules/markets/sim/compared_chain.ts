@@ -1,10 +1,10 @@
 /** The chain on which the markets are compared with their model: its accounts, and the setup before trading starts. */
 
+import { operation } from "../../../chaos/workload/sending.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { plannedMarketsOf, withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, TimestampMs } from "../../../types/ids.ts";

@@ -1,10 +1,10 @@
 /** Runs the same random blocks through the ledger and its model, with sealed lanes, bundles that are rolled back, dry runs in between,
  *  and restores at any block. Codes, events and roots must be equal, and the invariants must hold. */
 
+import type { SimulatedModule } from "../../../chaos/module_sim.ts";
+import { revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";
-import type { SimulatedModule } from "../../../simulator/module_sim.ts";
-import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import {
   ASSETS,

@@ -1,12 +1,12 @@
 /** A flood on a simulated chain (FE6). Traders place orders, spammers fill many blocks with transfers, and meanwhile the traders cancel: in
- *  ways that have priority, and in ways that only look so. simulator/checks/priority.ts checks who gets through. */
+ *  ways that have priority, and in ways that only look so. chaos/checks/priority.ts checks who gets through. */
 
-import { LATE } from "../../../simulator/modules/clients.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, type Ed25519Keys, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
+import { LATE } from "../../../chaos/modules/clients.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { type Actor, actorOf, type Ed25519Keys, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import { compose } from "../../../chaos/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
 import { marketsSectionOf } from "./compared_chain.ts";

@@ -1,7 +1,7 @@
 /** The markets' part of the simulator: model, invariants, traders, scenarios and planted bugs. */
 
-import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { ModuleSim, SimulatedModule } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
 import { compareMarkets, versionsOfSeed } from "./comparison.ts";
 import { floodGenesis, startFloodWorkload } from "./flood_workload.ts";
 import { MarketsModuleModel } from "./module_model.ts";

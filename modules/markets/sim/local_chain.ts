@@ -1,12 +1,12 @@
 /** One ledger with markets, without a cluster: the caller says what each block holds. Nothing is signed or sealed, since the ledger never
  *  looks at either. */
 
+import type { SimulatedModule } from "../../../chaos/module_sim.ts";
+import type { ModelBlockContent } from "../../../chaos/workload/ledger_model.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
+import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import type { SimulatedModule } from "../../../simulator/module_sim.ts";
-import type { ModelBlockContent } from "../../../simulator/workload/ledger_model.ts";
-import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Genesis } from "../../../types/genesis.ts";

@@ -1,7 +1,7 @@
 /** Reads the fields of a market operation from its 64 bytes by the table in the rules, and detects set bytes that its kind does not use.
  *  Shares no code with `state/`. */
 
-import { slotBytes } from "../../../simulator/modules/model_runs.ts";
+import { slotBytes } from "../../../chaos/modules/model_runs.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 

@@ -1,7 +1,7 @@
 /** Market operations in the model (X9 to X19). Each returns all conditions that fail. If there are none, it has been executed. Shares
  *  only result codes with `state/`. */
 
-import type { ModelRow } from "../../../simulator/modules/model_deposits.ts";
+import type { ModelRow } from "../../../chaos/modules/model_deposits.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";

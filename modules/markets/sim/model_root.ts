@@ -2,8 +2,8 @@
  *  code with `ledger/`. */
 
 import { ContainerType, ListCompositeType } from "@chainsafe/ssz";
+import { type Field, layOut, leaf, record } from "../../../chaos/workload/ledger_model_root.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { type Field, layOut, leaf, record } from "../../../simulator/workload/ledger_model_root.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";

@@ -1,8 +1,8 @@
 /** A local chain beside its model. After each block their codes, events, books and roots must be equal, and the invariants must hold. */
 
+import { LedgerModel } from "../../../chaos/workload/ledger_model.ts";
+import type { ModelReceipt } from "../../../chaos/workload/ledger_model_records.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
-import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
-import type { ModelReceipt } from "../../../simulator/workload/ledger_model_records.ts";
 import type { ExecutionResult, TransactionReceipt } from "../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import { decodeMarketEvents, encodeMarketEvent, type MarketEvent } from "../../../types/markets/market_event.ts";

@@ -1,10 +1,10 @@
 /** Connects the markets' model to the ledger model: block hooks, operations, events, the root, and access to accounts. */
 
+import type { LedgerModel } from "../../../chaos/workload/ledger_model.ts";
+import { isFunded, type Parties } from "../../../chaos/workload/ledger_model_records.ts";
+import type { RootParts } from "../../../chaos/workload/ledger_model_root.ts";
+import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../chaos/workload/module_model.ts";
 import type { LedgerLimits } from "../../../ledger/limits.ts";
-import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
-import { isFunded, type Parties } from "../../../simulator/workload/ledger_model_records.ts";
-import type { RootParts } from "../../../simulator/workload/ledger_model_root.ts";
-import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
 import { assert } from "../../../types/assert.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";

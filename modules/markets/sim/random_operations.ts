@@ -1,6 +1,6 @@
 /** Draws random market operations from one stream. Most succeed on the model's state, and the rest fail in every possible way. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../types/markets/market_operation.ts";
 import {

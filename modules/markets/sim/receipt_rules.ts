@@ -1,6 +1,6 @@
 /** The money that successful market operations move between ledger accounts. Trades move none: all deposits lie in one account. */
 
-import type { ReceiptBank, ReceiptRules, Transfer } from "../../../simulator/workload/module_model.ts";
+import type { ReceiptBank, ReceiptRules, Transfer } from "../../../chaos/workload/module_model.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { decodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";

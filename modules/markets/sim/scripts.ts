@@ -1,8 +1,8 @@
 /** CM6: the markets' operations by name, and the life of a subaccount, which uses all that traders have. */
 
-import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
-import type { LegacyOperations } from "../../../simulator/modules/declared.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send } from "../../../chaos/combined/script.ts";
+import type { LegacyOperations } from "../../../chaos/modules/declared.ts";
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import * as operations from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 

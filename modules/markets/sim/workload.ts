@@ -1,12 +1,11 @@
 /** Market traffic on a simulated chain. The venue opens the markets, traders deposit, and then all send random operations, sealed or open.
  *  Traders remember only what they sent, and predict no result. */
 
-import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
-import { LATE } from "../../../simulator/modules/clients.ts";
-import { isCombined } from "../../../simulator/modules/declared.ts";
-import { startPlanWorkload } from "../../../simulator/modules/plan_workload.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { LATE } from "../../../chaos/modules/clients.ts";
+import { isCombined } from "../../../chaos/modules/declared.ts";
+import { startPlanWorkload } from "../../../chaos/modules/plan_workload.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import {
   type Actor,
   actorOf,
@@ -15,11 +14,12 @@ import {
   feeOf,
   type ModuleGenesis,
   SECOND_ASSET,
-} from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+} from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import { sealOperations } from "../../../chaos/workload/sealed_workload.ts";
+import { compose } from "../../../chaos/workload/sending.ts";
+import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
+import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";

@@ -12,8 +12,8 @@ import { createSender } from "../../../client/sender.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { jsonOf, until } from "../../../test/released/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
-import { createDevAccounts } from "../../../testnet/dev_chain.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { createDevAccounts } from "../../../testnet/network/dev_chain.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 
 t.setTimeout(240_000);
 

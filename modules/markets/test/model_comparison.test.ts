@@ -1,7 +1,7 @@
 /** The ledger's markets against their model, which was written from the rules alone. `npm run markets` runs as long as one likes. */
 
 import t from "tap";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { compareMarkets } from "../sim/comparison.ts";
 

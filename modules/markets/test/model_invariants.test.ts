@@ -1,7 +1,7 @@
 /** What must hold in the markets after every block: each rule is noticed when it is broken. */
 
 import t from "tap";
-import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import { LedgerModel } from "../../../chaos/workload/ledger_model.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";

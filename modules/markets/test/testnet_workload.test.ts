@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import t from "tap";
 import { fakeCore } from "../../../test/node/rpc/fake_core.ts";
-import { deriveAccounts } from "../../../testnet/network_files.ts";
+import { deriveAccounts } from "../../../testnet/network/network_files.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { createMarketWorkload, type MarketWorkloadOptions } from "../sim/testnet/workload.ts";
 

@@ -16,8 +16,8 @@ import { notes, notesState, PLANNED_NOTES, write } from "../../../test/ledger/mo
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "../../../test/released/released_network.ts";
 import { MODULES } from "../../../test/support/modules.ts";
-import { writeNetworkFiles } from "../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { markets } from "../api.ts";

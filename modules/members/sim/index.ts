@@ -1,7 +1,7 @@
 /** The members' part of the simulator: model, owners' requests and planted bugs. Epochs belong to the engine, so their scenarios are in
  *  `simulator/epochs/`. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import { createMembersModel } from "./module_model.ts";
 import { RECEIPT_RULES, readMemberRequest } from "./requests.ts";
 import { legacyOperations, scripts } from "./scripts.ts";

@@ -1,11 +1,11 @@
 /** Members in the ledger model: the codes of requests, readiness proofs and reports, and their fields of the meta record. Admission by
  *  votes moves no money, so this runs after the open lane and corrects its receipts, which show whether a request has paid its fee. */
 
+import type { Field } from "../../../chaos/workload/ledger_model_root.ts";
+import type { ModelContext, ModuleModel } from "../../../chaos/workload/module_model.ts";
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { epochStateCodec } from "../../../engine/replica/epochs/epoch_state.ts";
-import type { Field } from "../../../simulator/workload/ledger_model_root.ts";
-import type { ModelContext, ModuleModel } from "../../../simulator/workload/module_model.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { Codec } from "../../../types/codec.ts";

@@ -1,10 +1,10 @@
 /** A member's request as the auditor sees it: a transaction with one operation that moves no money, and the usual fee and nonce.
  *  `member_model.ts` has its effect on the table of members. */
 
-import type { StandIn } from "../../../simulator/modules/model_gas.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { ModuleTransaction, ReceiptRules } from "../../../simulator/workload/module_model.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import type { StandIn } from "../../../chaos/modules/model_gas.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { ModuleTransaction, ReceiptRules } from "../../../chaos/workload/module_model.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 

@@ -1,8 +1,8 @@
 /** CM6: the members' requests by name, and those that change no validator set. */
 
-import type { Script, ScriptContext, Step } from "../../../simulator/combined/script.ts";
-import type { LegacyOperations } from "../../../simulator/modules/declared.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
+import type { Script, ScriptContext, Step } from "../../../chaos/combined/script.ts";
+import type { LegacyOperations } from "../../../chaos/modules/declared.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ownersOf, signRequest } from "./workload.ts";

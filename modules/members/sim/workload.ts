@@ -1,14 +1,14 @@
 /** CW5 The owners of members are clients that request the changes of the validator set that the scenario names, and track which are still
  *  due. Owners are accounts, so they act whatever happens to their validators. */
 
+import { LATE } from "../../../chaos/modules/clients.ts";
+import { choicesOf } from "../../../chaos/modules/declared.ts";
+import { lastingHonest } from "../../../chaos/scenario/check.ts";
+import type { MemberChange } from "../../../chaos/scenario/manifest.ts";
+import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../chaos/workload/genesis.ts";
+import type { KeyChangeOf, ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import { LATE } from "../../../simulator/modules/clients.ts";
-import { choicesOf } from "../../../simulator/modules/declared.ts";
-import { lastingHonest } from "../../../simulator/scenario/check.ts";
-import type { MemberChange } from "../../../simulator/scenario/manifest.ts";
-import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../simulator/workload/genesis.ts";
-import type { KeyChangeOf, ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import type { StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";

@@ -1,7 +1,7 @@
 /** The part of namespaces in the simulator: writers, a model, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { namespaces } from "../api.ts";
 import { model } from "./model.ts";
 import { createTestOracle } from "./test_oracle.ts";

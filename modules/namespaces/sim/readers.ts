@@ -2,10 +2,10 @@
  *  first node lies. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import type { RealNodes } from "../../../chaos/workload/module_workload.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
-import type { RealNodes } from "../../../simulator/workload/module_workload.ts";
 import { namespace } from "../client/index.ts";
 import type { BundleTally } from "./bundle_tally.ts";
 import { createLiar, LIES } from "./liar.ts";

@@ -1,8 +1,8 @@
 /** DM8: checks after each block that the entries which a node would serve are whole bundles (SQ4), and hash to the heads in the state (SQ2). */
 
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { namespaces } from "../api.ts";
 import { entriesOf } from "../node/recorder.ts";
 import { type ModelPart, modelBundleHash, modelHead, ZERO } from "./model.ts";

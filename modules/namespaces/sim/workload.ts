@@ -1,10 +1,10 @@
 /** Writers on a simulated chain, also on real processes. They send bundles, open and sealed, of which some have a part that must fail. */
 
-import { actorsFrom, clientsOf, type Done } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf, type Done } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { encodeParts } from "../wire/parts.ts";
 import { BundleTally } from "./bundle_tally.ts";

@@ -3,8 +3,8 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { declarationFromJson, declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";

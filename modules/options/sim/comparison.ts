@@ -1,7 +1,7 @@
 /** Runs margin's comparison with the options module and its model added: random series, surfaces, portfolios and vaults. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { margin } from "../../margin/api.ts";
 import { GUARDIAN, REPORTERS, type Sending, VENUE } from "../../margin/sim/chain.ts";
 import { type Comparison, compareMargin } from "../../margin/sim/comparison.ts";

@@ -1,8 +1,8 @@
 /** The options module's part of the simulator: traders, the model with margin's invariants, scenarios and planted bugs.
  *  The liquidation of stale series (X158) is in margin's state and model. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import type { MutationCase } from "../../../chaos/modules/mutation_hooks.ts";
 import { MARGIN_LIMITS } from "../../margin/limits.ts";
 import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "../../margin/sim/test_oracle.ts";
 import { OPTIONS_LIMITS } from "../limits.ts";

@@ -1,8 +1,8 @@
 /** Random operations for the comparison, beside those of margin, which trade in series too. They look at the model's state, so that most
  *  succeed and many lie exactly at a bound. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";

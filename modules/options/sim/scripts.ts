@@ -1,8 +1,8 @@
 /** CM6: one expiry of the second perpetual is listed and settled before its time, and another is listed with its ceiling. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { FIRST_MARK } from "../../margin/sim/workload.ts";
 import { guardianOf, peopleOf } from "../../venue/sim/people.ts";

@@ -1,8 +1,8 @@
 /** What margin's test oracle compares beyond margin: every row of the options module's tables, and the losses and the cover of the query `portfolio`. */
 
+import { activeOf, rowsIn, rowsOf } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader } from "../../../ledger/modules/interface.ts";
-import { activeOf, rowsIn, rowsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { SeriesRow } from "../../margin/sim/invariants.ts";

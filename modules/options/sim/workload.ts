@@ -2,15 +2,15 @@
  *  again a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault
  *  sells near puts. Under segregated margin the traders sell near series instead, as many as their cash covers. All wait until the module is active, and predict no result. */
 
-import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { Actor, ModuleGenesis } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import type { Actor, ModuleGenesis } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";

@@ -1,7 +1,7 @@
 /** Series in a simulated cluster. The test watches the auditor's ledger, to show that the scenario reaches what it is meant to. */
 
 import t from "tap";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules, readCorpusScenario } from "../../../test/support/simulator.ts";
 import { eventsOf, marginOf } from "../../margin/sim/tables.ts";

@@ -2,7 +2,7 @@
  *  which gives their margin. They are then valued in steps of 0.05 %, now and later, with a pricing formula of this file's own. */
 
 import t from "tap";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
 import { BTC, DOLLAR, START_MS } from "../../margin/test/margin_fixture.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
 import { OptionsFixture } from "./options_fixture.ts";

@@ -1,7 +1,7 @@
 /** The module and margin against their models. `npm run margin -- --options` runs as long as one likes. */
 
 import t from "tap";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { options } from "../api.ts";
 import { compareOptions } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/store.ts";

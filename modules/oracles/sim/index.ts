@@ -1,8 +1,8 @@
 /** The oracles' part of the simulator: reporters, a model with invariants, and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import type { FeedPrice } from "../wire/feeds.ts";
 import { parametersOf, reportersOf, startReporters } from "./reporters.ts";
 import { scripts } from "./scripts.ts";

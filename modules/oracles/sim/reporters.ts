@@ -1,11 +1,11 @@
 /** The reporters of a simulated chain, also on real processes. Four are honest. The fifth reports half or twice the price. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import type { WorkloadBase } from "../../../simulator/workload/sending.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import type { WorkloadBase } from "../../../chaos/workload/sending.ts";
 import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
 

@@ -1,8 +1,8 @@
 /** Checks a ledger after each block: it equals a ledger that runs the model, and its indices keep the invariants of X49 and X87. */
 
+import { type OutputOf, query } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { type OutputOf, query } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { oracles } from "../api.ts";
 import { model } from "./model.ts";
 

@@ -1,7 +1,7 @@
 /** The oracles on the real ledger, with the modules that they need. */
 
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";

@@ -2,7 +2,7 @@
 
 import { gzipSync } from "node:zlib";
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { decodePriceFile } from "../node/price_file.ts";
 import { parsePriceTable } from "../prices/price_table.ts";
 import { planFeeds } from "../sim/testnet/options.ts";

@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";

@@ -1,6 +1,6 @@
 /** The part of programs in the simulator: callers, a model, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import { scripts } from "./scripts.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { callersOf, hasOwnWorkload, parametersOf, startProgramWorkload } from "./workload.ts";

@@ -1,7 +1,7 @@
 /** The slots with which tests and workloads deploy and call programs. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";

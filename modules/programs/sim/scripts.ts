@@ -1,9 +1,9 @@
 /** CM6: programs among other modules. One trades perpetuals until the guards stop it, and a keeper tries to evict another. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";

@@ -1,10 +1,10 @@
 /** VM13: after each block, checks the invariants of programs, and compares results, events, tables and balances with the model's. */
 
 import { isDeepStrictEqual } from "node:util";
+import { activeOf, rowsIn } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
-import { activeOf, rowsIn } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";

@@ -1,12 +1,12 @@
 /** A deployer and callers on a simulated chain, also on real processes. They use a vault, scripts of random host calls that often fail at
  *  their end, and mutated code. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import { isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { encodeDeployers, programs } from "../api.ts";

@@ -1,8 +1,8 @@
 /** What revision 1 changes for programs: reserved places, and the work of uploads and timers. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";

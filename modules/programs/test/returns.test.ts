@@ -1,8 +1,8 @@
 /** How a program's money comes back from another shard and from settlement, before and from revision 1. The shards' model follows. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";

@@ -2,9 +2,9 @@
  *  follows most tests, and must reach the same roots. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../../types/bytes.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";

@@ -1,7 +1,7 @@
 /** The part of key changes in the simulator: owners and a thief, a model with invariants, and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { rekey } from "../api.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { ownersOf, startKeyWorkload } from "./workload.ts";

@@ -1,8 +1,8 @@
 /** DM8: follows each block with the model. No retired key may act, a present key acts as its account, and the tables equal the model. */
 
+import { rowsOf, sourcedEventsOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";

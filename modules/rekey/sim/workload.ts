@@ -1,11 +1,11 @@
 /** Owners who change their keys again and again. A thief goes on using each old key, and some changes lack consent or reuse a key. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, actorOf, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { linked, operation } from "../../../simulator/workload/sending.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, actorOf, FEE_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
+import { linked, operation } from "../../../chaos/workload/sending.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { keyChangeSigningBytes, rekey } from "../api.ts";
 

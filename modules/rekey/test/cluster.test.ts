@@ -1,7 +1,7 @@
 /** Changes of keys beside the modules that take signatures outside transactions, in a simulated cluster. */
 
 import t from "tap";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";

@@ -1,12 +1,12 @@
 /** What each module makes of a changed key, on real ledgers of the last revision without `presentKeys` and of the latest one. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { linked } from "../../../chaos/workload/sending.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { linked } from "../../../simulator/workload/sending.ts";
 import { ALICE, BOB, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { fromHex } from "../../../types/bytes.ts";

@@ -1,12 +1,12 @@
 /** Key changes on a real ledger, beside perpetuals and guards. Transactions are unsigned, since nodes check that before the ledger. */
 
 import t from "tap";
+import { query } from "../../../chaos/modules/reading.ts";
+import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
-import { query } from "../../../simulator/modules/reading.ts";
-import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";

@@ -1,11 +1,11 @@
 /** Rent's part of the simulator: sleepers and their keeper, the model without eviction, and planted bugs. */
 
-import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { choicesOf } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send } from "../../../chaos/combined/script.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { choicesOf } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";

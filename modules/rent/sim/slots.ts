@@ -1,7 +1,7 @@
 /** The operations of rent as slots, and its queries on a ledger. */
 
+import { query } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { query } from "../../../simulator/modules/reading.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";

@@ -2,7 +2,7 @@
  *  eviction. On real processes the successors must then serve each leaf with its proof. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ProvenLeaf } from "../../../types/rent/leaf.ts";
 import { queryRouteOf } from "../../../types/rpc/module_routes.ts";

@@ -1,14 +1,14 @@
 /** Sleepers, whose accounts a keeper evicts one segment after the other. Later every account is revived twice at once, its fee account by the
  *  owner and by a stranger. The clients compute leaves and proofs themselves, so these must match the validators' bit for bit. */
 
+import { actorsFrom, clientsOf, type Done, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { type Actor, FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { hashPair } from "../../../crypto/hashes.ts";
 import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
-import { actorsFrom, clientsOf, type Done, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";

@@ -1,9 +1,9 @@
 /** RW4 as an invariant, for runs in which a real ledger stands in for the kernel's model (DM8). In all others that model computes each
  *  deposit by itself. */
 
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Page, TableReader } from "../../../ledger/modules/interface.ts";
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { DEPOSITS_PER_PAGE } from "../../../types/modules/revision.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { REVISION_MODULES } from "../api.ts";

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import t from "tap";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../chaos/scenario/revision_turns.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { withFinality } from "../../../crypto/planned_finality.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";
@@ -11,7 +12,6 @@ import { findStepError, revisionAt } from "../../../ledger/upgrades/revision_ste
 import { createApplication } from "../../../node/machine/application.ts";
 import { warnOfOlderRevision } from "../../../node/machine/upgrade_watch.ts";
 import { describeOlderRevision, genesisModulesOf } from "../../../node/operator/revision_text.ts";
-import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture, PLANNED_NOTES } from "../../../test/ledger/modules/module_fixture.ts";
 import { MODULES, STATES } from "../../../test/support/modules.ts";

@@ -4,7 +4,7 @@ import t from "tap";
 import { createClient, pend, voidPending } from "../../../client/index.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 
 t.test("RW2, RW4: a user sees a deposit before paying it, and gets it back", async (t) => {
   const { node, accounts } = await startShopChain(t);

@@ -10,8 +10,8 @@ import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { writeNetworkFiles } from "../../../testnet/network_files.ts";
-import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
+import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
+import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
 import { toHex } from "../../../types/bytes.ts";
 
 t.setTimeout(240_000);

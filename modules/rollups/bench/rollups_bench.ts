@@ -2,13 +2,13 @@
  *  on replay, and both on refuting a false claim. Round trips are counted, not timed. Run: node modules/rollups/bench/rollups_bench.ts */
 
 import process from "node:process";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256, useHashPairs } from "../../../crypto/hashes.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import { type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { nativePairHasher } from "../../../ledger/tables/pair_hasher_native.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";

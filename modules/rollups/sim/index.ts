@@ -1,8 +1,8 @@
 /** The part of rollups in the simulator: honest and dishonest parties, models, invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { rollups } from "../api.ts";
 import { castOf } from "./parties.ts";
 import { collectDebt } from "./scripts.ts";

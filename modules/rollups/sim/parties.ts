@@ -1,9 +1,9 @@
 /** What the parties of a simulated rollup send, given the chain's state: a sequencer that censors and goes away, users, an honest
  *  claimant, an honest verifier, a liar, and a challenger of everybody. */
 
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { createStream, type Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../types/schema/index.ts";

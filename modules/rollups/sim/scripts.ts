@@ -1,11 +1,11 @@
 /** CM6: a claimant closes its account before its bond returns, and collects the debt later. Nobody verifies its rollup. */
 
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { programs } from "../../programs/api.ts";
 import { rollups } from "../api.ts";

@@ -1,12 +1,12 @@
 /** OR14: gives each block's events to the models, and compares final roots, escrows and the module's money with theirs. */
 
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { activeOf, rowsOf } from "../../../chaos/modules/reading.ts";
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { activeOf, rowsOf } from "../../../simulator/modules/reading.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { rekey } from "../../../types/modules/rekey.ts";

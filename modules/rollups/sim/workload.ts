@@ -1,15 +1,15 @@
 /** Runs the parties of one rollup on a simulated chain. They read the ledger that is furthest ahead. On real nodes, the sequencer's and
  *  the verifiers' own processes take their place. */
 
+import { type Clients, clientsOf, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import type { QueryResult } from "../../../ledger/modules/reader.ts";
-import { type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";

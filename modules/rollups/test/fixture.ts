@@ -1,9 +1,9 @@
 /** One rollup of the bank program on the real ledger, beside rekey. A replica and the models follow every block. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";

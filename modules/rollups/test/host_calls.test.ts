@@ -2,8 +2,8 @@
  *  does not. Each method stores all that its host call has returned or written, so any difference reaches the root. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
 import { HOST_IMPORTS } from "../../programs/wire/wasm/abi.ts";

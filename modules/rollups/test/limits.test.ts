@@ -1,9 +1,9 @@
 /** What revision 1 changes for rollups, on the real ledger. The models follow every block. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { accountAt } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { encodeDeployers, programs } from "../../programs/api.ts";
 import { assemble } from "../../programs/vm/assembler.ts";

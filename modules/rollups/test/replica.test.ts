@@ -2,9 +2,9 @@
 
 import { ByteVectorType, ListCompositeType } from "@chainsafe/ssz";
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { callsRootOf, proveCall, provenCall } from "../crypto/calls_root.ts";

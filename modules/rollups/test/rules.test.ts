@@ -1,8 +1,8 @@
 /** Rollups on the real ledger. The fixture also checks every block against the models (OR14). */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { rollups } from "../api.ts";

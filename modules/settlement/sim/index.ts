@@ -1,8 +1,8 @@
 /** Settlement's part of the simulator: dealers and an issuer, a model with invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import { settlement } from "../api.ts";
 import { collectDebt } from "./scripts.ts";
 import { createTestOracle } from "./test_oracle.ts";

@@ -1,10 +1,10 @@
 /** CM6: a maker closes the account to which its leg would return, and collects the debt later (X116). */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { settlement } from "../api.ts";
 
 const asset = SECOND_ASSET;

@@ -1,11 +1,11 @@
 /** Checks a ledger after each block against the model, and the invariant of X116: the module's account has exactly what it owes. */
 
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import * as reading from "../../../chaos/modules/reading.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";

@@ -1,12 +1,12 @@
 /** Offers and dividends on a simulated chain, also on real processes. Two dealers make, accept and decline offers, some too late or on
  *  other terms. The issuer of the second asset pays one dividend after another, while the markets' traders move its holdings. */
 
-import { actorsFrom, clientsOf, type Done, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, createCast, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf, type Done, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { isCombined, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, createCast, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { settlement } from "../api.ts";
 

@@ -2,13 +2,13 @@
  *  that block must reach the same root. */
 
 import { strict as assert } from "node:assert";
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { pairHasher } from "../../../chaos/workload/pair_hasher.ts";
 import { admitAsset, openMarket, openSubaccount } from "../../../client/market_operations.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
 import { revisionStateOf } from "../../revision/state/index.ts";

@@ -1,12 +1,12 @@
 /** The rules of settlement on the real ledger, with the model behind every block. */
 
 import t from "tap";
+import { postedOf } from "../../../chaos/modules/posted.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { admitAsset, closeSubaccount, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
 import { closeAccount, linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { t as field } from "../../../types/schema/index.ts";

@@ -1,10 +1,10 @@
 /** No offer and no earlier hook keeps a dividend from being paid. The test chain throws when a hook fails. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { deposit } from "../../../client/market_operations.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { accountAt } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { announcementOf, encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";

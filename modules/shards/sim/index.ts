@@ -1,7 +1,7 @@
 /** The shards' part of the simulator: traders and a planner, a model with invariants, scenarios and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { shards } from "../api.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { actorsOf, parametersOf, startShardsWorkload } from "./workload.ts";

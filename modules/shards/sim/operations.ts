@@ -1,8 +1,8 @@
 /** Random transactions of a trader on a chain with shards. They predict no result: ids collide, money is often on the wrong shard, and
  *  some links span shards. */
 
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";

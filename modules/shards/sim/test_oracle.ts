@@ -1,10 +1,10 @@
 /** Checks a ledger from outside after each block. SH10 The holdings of all shards add up to what was deposited. SH2 A market trades on one
  *  shard: only there do its orders reserve money. SH5 A moved order keeps its size and priority, or ends with its money free. */
 
+import * as reading from "../../../chaos/modules/reading.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import * as reading from "../../../simulator/modules/reading.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { type ExecutableBlock, type ExecutionResult, type ParsedTransaction, TRANSACTION_KINDS } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";

@@ -1,11 +1,11 @@
 /** Traders and a planner on a simulated chain. The planner moves the two markets of the markets' own workload at random, with the orders of
  *  those traders too. */
 
-import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { actorsFrom, clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";

@@ -2,6 +2,7 @@
  *  before each block, runs its shards only when the hub waits for them, as a slow thread would, and must give the same result. */
 
 import { strict as assert } from "node:assert";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, placeOrder } from "../../../client/market_operations.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
@@ -10,7 +11,6 @@ import { createLedger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";

@@ -1,8 +1,8 @@
 /** Random blocks against the model, against a restored twin, and against a chain without shards. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { setMarketState } from "../../../client/market_operations.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { sampleOrder, sampleTransaction } from "../sim/operations.ts";

@@ -1,6 +1,7 @@
 /** The rules of shards, one by one. The model checks every block of every test. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { validatorsOf } from "../../../client/genesis.ts";
 import * as market from "../../../client/market_operations.ts";
 import { verifyHoldings, verifyOpenOrder } from "../../../client/market_proof.ts";
@@ -8,7 +9,6 @@ import { linked } from "../../../client/operations.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { orderProofCodec, subaccountProofCodec } from "../../../types/markets/market_proof.ts";

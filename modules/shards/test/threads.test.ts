@@ -1,8 +1,8 @@
 /** Shards on real worker threads: the channel, equal roots, and workers that die. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { requireSuccess, ShardsFixture } from "../../../scripts/bench/shards_fixture.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { startShardWorkers, WORKER_OPTIONS } from "../node/threads/workers.ts";
 
 t.setTimeout(120_000);

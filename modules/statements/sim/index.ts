@@ -1,10 +1,10 @@
 /** The part of statements in the simulator: account holders, a model with invariants, scenarios and planted bugs. */
 
-import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send } from "../../../chaos/combined/script.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { statements } from "../api.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { holdersOf, PARAMETERS, startStatementWorkload } from "./workload.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
-import type { RealNodes } from "../../../simulator/workload/module_workload.ts";
+import type { RealNodes } from "../../../chaos/workload/module_workload.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
 import { submitBatchRoute } from "../../../types/rpc/transactions.ts";
 

@@ -1,8 +1,8 @@
 /** DM8, BR14: after each block, the events of a watched account must add up to the kernel's totals and hash to the head in the state. */
 
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import type { TestOracle } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { OPERATION_KINDS, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { statements } from "../api.ts";

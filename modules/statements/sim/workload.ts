@@ -1,14 +1,14 @@
 /** Account holders on a simulated chain, also on real processes. They watch and unwatch their accounts, pay with references, use the
  *  markets, try to close their accounts, and send linked chains that are rolled back. */
 
+import { clientsOf } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
 import { closeAccount, linked, transfer } from "../../../client/operations.ts";
-import { clientsOf } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { statements } from "../api.ts";
 

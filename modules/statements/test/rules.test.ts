@@ -3,11 +3,11 @@
 
 import { strict as assert } from "node:assert";
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { admitAsset, deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
 import { closeAccount, closeAsset, linked, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";

@@ -1,11 +1,11 @@
 /** The symbols' part of the simulator: parameters with which the module activates. The auditor runs the handlers on its
  *  own model of the kernel; an independent model of the rules is in the module's test. */
 
-import { type Script, type ScriptContext, scriptActorsOf, send } from "../../../simulator/combined/script.ts";
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { isCombined } from "../../../simulator/modules/declared.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, scriptActorsOf, send } from "../../../chaos/combined/script.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { isCombined } from "../../../chaos/modules/declared.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { symbols } from "../api.ts";
 
 export const sim: ModuleSim = {

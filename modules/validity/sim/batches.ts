@@ -1,6 +1,6 @@
 /** The batches of a simulated operator: honest ones, and one for each way in which it might cheat, alone or with an owner. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { AccountRecord } from "../api.ts";
 import { blindingOf, commitmentOf, maskBalance, type Transfer, totalOf, transferBatchHashOf, unmaskBalance } from "../crypto/accounts.ts";
 import { type BuiltBatch, buildBatch, type Member } from "../crypto/batch_builder.ts";

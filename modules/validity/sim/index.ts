@@ -1,8 +1,8 @@
 /** The part of validity in the simulator: owners and a cheating operator, tokens in place of proofs, a model, and planted bugs.
  *  Those that leak a secret are found by the test of observers (ZK27). */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { namesModule } from "../../../chaos/modules/named.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
 import { createAndRetire } from "./scripts.ts";

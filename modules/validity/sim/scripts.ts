@@ -1,8 +1,8 @@
 /** CM6: the venue creates a second rollup, whose only owner leaves it in both ways, and retires it. */
 
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { validity } from "../api.ts";

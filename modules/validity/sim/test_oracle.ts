@@ -1,8 +1,8 @@
 /** ZK13: compares each block with the model, and checks that the hidden balances add up to each escrow, and that each commitment has
  *  its account. */
 
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { viewOf } from "./chain_view.ts";
 import { type Balances, createModels, plainBalanceOf } from "./model.ts";
 

@@ -1,7 +1,7 @@
 /** Version 1 in the simulator, for scenarios that name it. The workload is that of index.ts. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { choicesOf } from "../../../simulator/modules/declared.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { choicesOf } from "../../../chaos/modules/declared.ts";
 import { validity } from "../api.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { verifyToken } from "./tokens.ts";

@@ -2,14 +2,14 @@
  *  scenario has version 1, the venue retires it near the end. On real
  *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
 
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../chaos/modules/clients.ts";
+import { choicesOf, type WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import { activeOf, rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
+import { type Actor, SECOND_ASSET } from "../../../chaos/workload/genesis.ts";
+import type { WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
-import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { activeOf, rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import type { Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";

@@ -1,7 +1,7 @@
 /** ZK14: admissions in each version, and across upgrades. The model follows every block. */
 
 import t from "tap";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";

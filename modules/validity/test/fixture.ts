@@ -1,13 +1,13 @@
 /** A rollup on the real ledger, beside rekey, with tokens for proofs. The model follows every block. */
 
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";

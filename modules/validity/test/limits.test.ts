@@ -1,7 +1,7 @@
 /** Who gets a rollup's ids, and how many proofs a block verifies, from revision 1. The model follows every block. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { PUBLIC_IDS, validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { encodeBatch } from "../wire/batch.ts";

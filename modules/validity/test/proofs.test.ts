@@ -1,8 +1,8 @@
 /** Real proofs: the pinned keys are those of the circuit, and nothing but a true statement with its own proof passes. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { buildBatch } from "../crypto/batch_builder.ts";
 import { exampleOf } from "../crypto/example.ts";
 import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../crypto/proof_codec.ts";

@@ -2,10 +2,10 @@
  *  bytes, which hold if the secrets that were handed to the prover satisfy the circuit. */
 
 import { Buffer } from "node:buffer";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { activeOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { usableVersionsOf } from "../../../types/modules/versions.ts";
 import { validity } from "../api.ts";

@@ -1,11 +1,11 @@
 /** The venue's part of the simulator: keys that announce and approve, a guardian, a model with invariants, and planted bugs. */
 
-import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { clientsOf } from "../../../simulator/modules/clients.ts";
-import { choicesOf, isCombined } from "../../../simulator/modules/declared.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import type { ModuleSim } from "../../../chaos/module_sim.ts";
+import { clientsOf } from "../../../chaos/modules/clients.ts";
+import { choicesOf, isCombined } from "../../../chaos/modules/declared.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
 import { actsAtOnce, peopleOf } from "./people.ts";

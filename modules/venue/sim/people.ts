@@ -1,8 +1,8 @@
 /** The venue's keys and its guardian on a simulated chain. */
 
-import { actorsFrom } from "../../../simulator/modules/clients.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import type { Actor } from "../../../simulator/workload/genesis.ts";
+import { actorsFrom } from "../../../chaos/modules/clients.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import type { Actor } from "../../../chaos/workload/genesis.ts";
 import { GUARDIAN, PEOPLE } from "./random_steps.ts";
 
 export const peopleOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "venue's keys", PEOPLE);

@@ -1,6 +1,6 @@
 /** Draws what the venue's keys, its guardian and a stranger send. They need no state: they guess the numbers of recent announcements. */
 
-import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";

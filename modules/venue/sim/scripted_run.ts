@@ -1,9 +1,9 @@
 /** For a corpus scenario in which one script takes the place of the random clients of margin and its layers. */
 
-import { type Script, type ScriptContext, scriptActorsOf, startScripts } from "../../../simulator/combined/script.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import type { ModuleGenesis } from "../../../simulator/workload/genesis.ts";
-import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { type Script, type ScriptContext, scriptActorsOf, startScripts } from "../../../chaos/combined/script.ts";
+import type { WorkloadKeys } from "../../../chaos/modules/declared.ts";
+import type { ModuleGenesis } from "../../../chaos/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import { peopleOf } from "./people.ts";
 
 const NAME = "scripted run";

@@ -1,11 +1,11 @@
 /** CM6: the venue's scripts, and the steps by which those of other modules act as the venue. */
 
+import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
+import { rowsOf } from "../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { type Actor, FEE_ASSET } from "../../../chaos/workload/genesis.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";

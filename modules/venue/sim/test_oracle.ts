@@ -1,8 +1,8 @@
 /** Checks a ledger after each block: its events keep the invariants of X64, and it equals a ledger that runs the model. */
 
+import { query } from "../../../chaos/modules/reading.ts";
+import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { query } from "../../../simulator/modules/reading.ts";
-import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import type { VenueState } from "../../../types/venue/venue.ts";
 import { venue } from "../api.ts";

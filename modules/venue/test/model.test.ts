@@ -1,10 +1,10 @@
 /** The venue module against its model and invariants, over random steps, with a ledger that is restored from a snapshot now and then. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";

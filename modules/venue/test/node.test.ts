@@ -17,8 +17,8 @@ import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts
 import { RELEASED_PASSPHRASE } from "../../../test/released/released_network.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { writeNetworkFiles } from "../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 
 t.setTimeout(240_000);

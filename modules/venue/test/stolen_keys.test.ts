@@ -1,7 +1,7 @@
 /** The scenario in which a thief has all keys of a venue with price feeds and perpetuals, and how the announcements read. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";

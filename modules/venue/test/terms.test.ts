@@ -2,10 +2,10 @@
  *  ledger that is restored from a snapshot before each. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/sending.ts";
 import { encodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { encodeMarketOperation as onMarkets } from "../../../types/markets/market_operation.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createRpc, type PreparedTransaction, type Rpc, signOpen, transfer } from "../../../client/index.ts";
 import { signerOfSeed } from "../../../client/runtime_ed25519.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { Height } from "../../../types/ids.ts";
 import type { SendOrder } from "./load.ts";
 import { describeResult, type Key, REQUEST_DEADLINE_MS, type Venue } from "./venue.ts";

@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { Account, Rpc } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
-import { createSupervisor, ProcessEnded, type Supervisor } from "../../../testnet/processes.ts";
+import { createSupervisor, ProcessEnded, type Supervisor } from "../../../testnet/processes/processes.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { inDirectory } from "../harness.ts";
@@ -52,10 +52,19 @@ const STOP_DEADLINE_MS = 3_000;
 const EARLIER_NAMES: Readonly<Record<string, readonly [path: string, today: string, earlier: string]>> = {
   "node/machine/bls_backend.ts": ["node/machine/bls_suite.ts", "loadBlsBackend", "loadBlsSuite"],
   "node/machine/sealing_backend.ts": ["node/machine/sealing_suite.ts", "loadSealingBackend", "loadSealingSuite"],
-  "testnet/sealed_workload.ts": ["testnet/sealed_traffic.ts", "waitForSealingKey", "waitForSealingKey"],
+  "testnet/load/sealed_workload.ts": ["testnet/sealed_traffic.ts", "waitForSealingKey", "waitForSealingKey"],
+};
+
+/** The paths that releases up to 0.6.0 have for files that have moved. */
+const EARLIER_PATHS: Readonly<Record<string, string>> = {
+  "testnet/network/network_files.ts": "testnet/network_files.ts",
+  "testnet/network/parameters.ts": "testnet/parameters.ts",
+  "testnet/load/sealed_workload.ts": "testnet/sealed_workload.ts",
 };
 
 export async function importFrom(root: string, path: string): Promise<unknown> {
+  const earlier = EARLIER_PATHS[path];
+  if (earlier !== undefined && existsSync(join(root, earlier))) return import(pathToFileURL(join(root, earlier)).href);
   const renamed = existsSync(join(root, path)) ? undefined : EARLIER_NAMES[path];
   const loaded = await import(pathToFileURL(join(root, renamed?.[0] ?? path)).href);
   return renamed === undefined ? loaded : { [renamed[1]]: loaded[renamed[2]] };
@@ -70,9 +79,9 @@ async function partsOf(root: string) {
     ...((await load("node/machine/bls_backend.ts")) as typeof import("../../../node/machine/bls_backend.ts")),
     ...((await load("node/machine/sealing_backend.ts")) as typeof import("../../../node/machine/sealing_backend.ts")),
     ...((await load("scripts/package/prebuild.ts")) as typeof import("../../package/prebuild.ts")),
-    ...((await load("testnet/network_files.ts")) as typeof import("../../../testnet/network_files.ts")),
-    ...((await load("testnet/parameters.ts")) as typeof import("../../../testnet/parameters.ts")),
-    ...((await load("testnet/sealed_workload.ts")) as typeof import("../../../testnet/sealed_workload.ts")),
+    ...((await load("testnet/network/network_files.ts")) as typeof import("../../../testnet/network/network_files.ts")),
+    ...((await load("testnet/network/parameters.ts")) as typeof import("../../../testnet/network/parameters.ts")),
+    ...((await load("testnet/load/sealed_workload.ts")) as typeof import("../../../testnet/load/sealed_workload.ts")),
   };
 }
 

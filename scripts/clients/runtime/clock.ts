@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import timers from "node:timers";
 import promises from "node:timers/promises";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 
 /** A simulated process. */
 export interface Program {

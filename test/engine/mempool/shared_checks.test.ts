@@ -1,9 +1,9 @@
 /** Shared signature checks of one validator, with a clock, workers and peers that the test plays. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { ATTESTATIONS_MAX, Attestations, LATE_VIEWS } from "../../../engine/mempool/attestations.ts";
 import { type BatchResult, type Forgery, HELD_BATCHES_MAX, SharedChecks } from "../../../engine/mempool/shared_checks.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
 import { type BatchId, Epoch, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";

@@ -2,8 +2,8 @@
  *  pools fill up, while the others order some of the same transactions, conflicting ones, and payments that empty accounts. */
 
 import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { BatchRows } from "../../../engine/mempool/batch_rows.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { operationOf, userOf } from "../../support/sealed_cluster.ts";

@@ -3,6 +3,7 @@
 
 import { createHash } from "node:crypto";
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { answerRequest } from "../../../engine/signer/requests.ts";
 import { parseSealedTransaction } from "../../../ledger/transactions/sealed_bytes.ts";
@@ -15,7 +16,6 @@ import { slotsOfAction } from "../../../modules/hidden/sim/actions.ts";
 import { AUCTION_POOL, COLLECT_MS, HiddenFixture, HOLDERS, NAMES, suite } from "../../../modules/hidden/sim/fixture.ts";
 import { idOf, USD } from "../../../modules/margin/sim/fixture.ts";
 import { balanceOf } from "../../../modules/margin/sim/invariants.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { buildEnvelope } from "../../../types/sealing/envelope.ts";

@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import t from "tap";
+import { loadModules } from "../../../chaos/module_sim.ts";
 import { compare } from "../../../integrations/indexer/compare.ts";
 import { Batch } from "../../../integrations/indexer/database/batch.ts";
 import { migrate } from "../../../integrations/indexer/database/schema.ts";
@@ -9,7 +10,6 @@ import { openSqlite } from "../../../integrations/indexer/database/sqlite.ts";
 import { Recorder } from "../../../integrations/indexer/rows/recorder.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { observeCombinedSeed } from "../../../simulator/combined/observe.ts";
-import { loadModules } from "../../../simulator/module_sim.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { dumpOf, rowsOf } from "./served_chain.ts";
 

@@ -11,7 +11,7 @@ import { withDatabase } from "../../../integrations/indexer/database/open.ts";
 import { findPostgres, startPostgres } from "../../../modules/statements/test/postgres_server.ts";
 import { findPeer } from "../../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
+import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { CASES, day, expected } from "./database_cases.ts";
 import { dumpOf, rowsOf } from "./served_chain.ts";
 

@@ -1,6 +1,7 @@
 /** The audit of modules' accounts and of applications' invariants, on test chains. */
 
 import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { linked, openAccount, transfer } from "../../../client/operations.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
@@ -8,7 +9,6 @@ import { applicationState, defineApplication } from "../../../ledger/modules/app
 import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { openModuleChain, openTestChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";

@@ -9,9 +9,9 @@ import { promisify } from "node:util";
 import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
-import { createSupervisor } from "../../../testnet/processes.ts";
+import { chooseFreePorts } from "../../../testnet/network/ports.ts";
+import { createSupervisor } from "../../../testnet/processes/processes.ts";
+import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";
 
 t.setTimeout(600_000);
 const READY_MS = 180_000;

@@ -8,9 +8,9 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t, { type Test } from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
-import { canBind, chooseFreePorts } from "../../../testnet/ports.ts";
-import { createSupervisor } from "../../../testnet/processes.ts";
+import { canBind, chooseFreePorts } from "../../../testnet/network/ports.ts";
+import { createSupervisor } from "../../../testnet/processes/processes.ts";
+import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";
 
 t.setTimeout(600_000);
 const [SIGNER, READY_MS, STOP_MS] = [4, 120_000, 20_000];

@@ -8,9 +8,9 @@ import process from "node:process";
 import { promisify } from "node:util";
 import type { Test } from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
-import { createSupervisor, type Supervisor } from "../../../testnet/processes.ts";
+import { chooseFreePorts } from "../../../testnet/network/ports.ts";
+import { createSupervisor, type Supervisor } from "../../../testnet/processes/processes.ts";
+import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";
 import { temporaryDirectory } from "../../released/releases.ts";
 
 export const TEST_MS = 900_000;

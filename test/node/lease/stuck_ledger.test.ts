@@ -3,7 +3,7 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import t from "tap";
-import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
+import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";
 import { editJson, SignedNetwork, TEST_MS, WAIT_MS } from "./signed_network.ts";
 
 t.setTimeout(TEST_MS);

@@ -2,14 +2,14 @@
 
 import { join } from "node:path";
 import t from "tap";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { readScenario } from "../../../chaos/scenario/read.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import { FAULT_UNITS, NO_EFFECT } from "../../../chaos/verdict/effects.ts";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { EVERY_FAULT_FILE, runEveryFault } from "../../../simulator/mutants/named_cases.ts";
 import { readMutants } from "../../../simulator/mutants/table.ts";
 import { realise } from "../../../simulator/realise.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { readScenario } from "../../../simulator/scenario/read.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { FAULT_UNITS, NO_EFFECT } from "../../../simulator/verdict/effects.ts";
 import { findScenario, modules, runScenario } from "../../support/simulator.ts";
 
 function scenarioOf(text: string): Scenario {

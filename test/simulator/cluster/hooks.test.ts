@@ -1,10 +1,10 @@
 /** What tests may set on a simulated cluster: that it does what it says, and that a cluster where all of it lets everything pass is one without. */
 
 import t from "tap";
+import { scenario } from "../../../chaos/scenario/build.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import { createTraceHash } from "../../../chaos/trace/hash.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../../../simulator/cluster/cluster.ts";
-import { scenario } from "../../../simulator/scenario/build.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { createTraceHash } from "../../../simulator/trace/hash.ts";
 import { payloadOf } from "../../support/chain.ts";
 import { createFixture } from "../../support/simulator.ts";
 

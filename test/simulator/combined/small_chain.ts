@@ -1,9 +1,9 @@
 /** A few seconds of some modules on one ledger. */
 
-import type { SimulatedModule } from "../../../simulator/module_sim.ts";
-import { createTally } from "../../../simulator/modules/tally.ts";
+import type { SimulatedModule } from "../../../chaos/module_sim.ts";
+import { createTally } from "../../../chaos/modules/tally.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { modules } from "../../support/simulator.ts";
 
 interface Setting {

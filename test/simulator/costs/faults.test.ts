@@ -1,12 +1,12 @@
 /** The check of costs on a module that has one fault of each kind, beside operations and tables without any. */
 
 import t from "tap";
+import { loadModules } from "../../../chaos/module_sim.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { checkCosts } from "../../../simulator/costs/check.ts";
 import { describeReport, withoutOthers } from "../../../simulator/costs/command.ts";
-import { loadModules } from "../../../simulator/module_sim.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as s } from "../../../types/schema/index.ts";
 

@@ -1,9 +1,9 @@
 /** The check of costs must find the faults that revision 1 mends, on a chain that lacks it. */
 
 import t from "tap";
+import { loadModules } from "../../../chaos/module_sim.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { checkCosts } from "../../../simulator/costs/check.ts";
-import { loadModules } from "../../../simulator/module_sim.ts";
 
 t.setTimeout(600_000);
 

@@ -1,22 +1,22 @@
 /** Seeds in which the validator set changes: what they draw, their files, and that the checkers of later epochs can fail. The gate runs a batch of them. */
 
 import t from "tap";
+import { createCheckers } from "../../../chaos/checks/all.ts";
+import type { Violation } from "../../../chaos/checks/checker.ts";
+import { createDispatcher } from "../../../chaos/checks/dispatcher.ts";
+import { scenarioMistakes } from "../../../chaos/scenario/check.ts";
+import { describeScenario } from "../../../chaos/scenario/describe.ts";
+import { expandEpochSeed } from "../../../chaos/scenario/expand.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { readValue } from "../../../chaos/scenario/read.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
+import { writeScenario } from "../../../chaos/scenario/write.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
+import { type AuditedHeight, difference } from "../../../chaos/workload/audited_height.ts";
+import { createAuditor } from "../../../chaos/workload/auditor.ts";
+import { KEYGEN_CODE } from "../../../chaos/workload/prediction.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
-import { createCheckers } from "../../../simulator/checks/all.ts";
-import type { Violation } from "../../../simulator/checks/checker.ts";
-import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
-import { scenarioMistakes } from "../../../simulator/scenario/check.ts";
-import { describeScenario } from "../../../simulator/scenario/describe.ts";
-import { expandEpochSeed } from "../../../simulator/scenario/expand.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { readValue } from "../../../simulator/scenario/read.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
-import { writeScenario } from "../../../simulator/scenario/write.ts";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { type AuditedHeight, difference } from "../../../simulator/workload/audited_height.ts";
-import { createAuditor } from "../../../simulator/workload/auditor.ts";
-import { KEYGEN_CODE } from "../../../simulator/workload/prediction.ts";
 import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";

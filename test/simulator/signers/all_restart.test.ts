@@ -1,8 +1,8 @@
 /** Every validator has a signer, and all nodes restart at once. The certificates that the next proposal needs are then only with the signers. */
 
 import t from "tap";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { createSimulatedCluster } from "../../../simulator/cluster/cluster.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { createFixture } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

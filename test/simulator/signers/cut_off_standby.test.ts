@@ -1,8 +1,8 @@
 /** What `expectTakeover` requires while a partition cuts the standby off. Node 4 is the standby of validator 0. */
 
 import t from "tap";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 
 const CUT_OFF = {
   type: "partition",

@@ -1,7 +1,7 @@
 /** One of four validators is down, and a hostile node of another has fast votes signed for invented blocks. */
 
 import t from "tap";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { VOTE_KINDS } from "../../../types/votes/vote.ts";
 import { runScenario } from "../../support/simulator.ts";
 

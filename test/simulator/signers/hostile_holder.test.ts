@@ -2,7 +2,7 @@
  *  fault phase ends, since its end would bring the other validators back. */
 
 import t from "tap";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../support/simulator.ts";
 
 const FAULTS_MS = 14_000;

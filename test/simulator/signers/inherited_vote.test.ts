@@ -2,7 +2,7 @@
  *  no blocks (RS21), so the standby has to ask its peers. */
 
 import t from "tap";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

@@ -1,8 +1,8 @@
 /** All active nodes of a sealed chain end an epoch and die, before any standby has decrypted its last blocks. */
 
 import t from "tap";
-import { expandLossSeed } from "../../../simulator/scenario/expand_loss.ts";
-import { validatorOfNode } from "../../../simulator/scenario/signer_plan.ts";
+import { expandLossSeed } from "../../../chaos/scenario/expand_loss.ts";
+import { validatorOfNode } from "../../../chaos/scenario/signer_plan.ts";
 import { runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

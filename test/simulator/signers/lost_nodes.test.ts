@@ -1,9 +1,9 @@
 /** Active nodes die for good, with blocks that only they and their signers have. */
 
 import t from "tap";
+import { expandLossSeed } from "../../../chaos/scenario/expand_loss.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { createSimulatedCluster } from "../../../simulator/cluster/cluster.ts";
-import { expandLossSeed } from "../../../simulator/scenario/expand_loss.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { createFixture, missedFaults, runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

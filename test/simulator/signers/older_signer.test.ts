@@ -1,7 +1,7 @@
 /** A node beside a signer that stores no blocks, as one of release 0.5.0, and beside today's. */
 
 import t from "tap";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

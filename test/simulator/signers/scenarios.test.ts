@@ -1,4 +1,4 @@
-/** The corpus scenarios with remote signers. Their checkers are those of simulator/checks/signers.ts and takeover.ts. */
+/** The corpus scenarios with remote signers. Their checkers are those of chaos/checks/signers.ts and takeover.ts. */
 
 import t from "tap";
 import { listCorpus, missedFaults, readCorpusScenario, runScenario } from "../../support/simulator.ts";

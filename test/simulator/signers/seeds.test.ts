@@ -1,15 +1,15 @@
 /** Seeds and files with remote signers. The gate runs a batch of the seeds. */
 
 import t from "tap";
+import { scenarioMistakes } from "../../../chaos/scenario/check.ts";
+import { expandEpochSeed, expandSeed } from "../../../chaos/scenario/expand.ts";
+import { expandLossSeed } from "../../../chaos/scenario/expand_loss.ts";
+import { seedWithSigners } from "../../../chaos/scenario/expand_signers.ts";
+import { readValue } from "../../../chaos/scenario/read.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
+import { SIGNER_FAULTS } from "../../../chaos/scenario/signer_plan.ts";
+import { writeScenario } from "../../../chaos/scenario/write.ts";
 import { parseSimulateOptions } from "../../../simulator/options.ts";
-import { scenarioMistakes } from "../../../simulator/scenario/check.ts";
-import { expandEpochSeed, expandSeed } from "../../../simulator/scenario/expand.ts";
-import { expandLossSeed } from "../../../simulator/scenario/expand_loss.ts";
-import { seedWithSigners } from "../../../simulator/scenario/expand_signers.ts";
-import { readValue } from "../../../simulator/scenario/read.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
-import { SIGNER_FAULTS } from "../../../simulator/scenario/signer_plan.ts";
-import { writeScenario } from "../../../simulator/scenario/write.ts";
 
 const SCENARIOS = Array.from({ length: 40 }, (_, index) => seedWithSigners((index % 2 === 0 ? expandSeed : expandEpochSeed)(index + 1)));
 

@@ -1,8 +1,8 @@
 /** One node of validator 0 gets no more replies from its ledger, while its consensus goes on. */
 
 import t from "tap";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 
 t.setTimeout(600_000);
 

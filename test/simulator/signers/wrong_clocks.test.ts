@@ -1,8 +1,8 @@
 /** A holder whose clock is wrong from its start, at round trips of 300 ms. */
 
 import t from "tap";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../simulator/run.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
 
 t.setTimeout(600_000);
 

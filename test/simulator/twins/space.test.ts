@@ -1,7 +1,7 @@
 /** The reduced space against brute force: all words listed, renamed in all ways by a second, plainer program, and counted. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { allPartitions, groupsOfPartition } from "../../../simulator/twins/partitions.ts";
 import type { TwinsRound, TwinsScenario } from "../../../simulator/twins/scenario.ts";
 import { createScenarioSpace, type SpaceShape } from "../../../simulator/twins/space.ts";

@@ -1,7 +1,7 @@
 /** The model's schedules for fast blocks, on real consensus cores. */
 
 import t from "tap";
-import { createStream } from "../../../simulator/trace/streams.ts";
+import { createStream } from "../../../chaos/trace/streams.ts";
 import { checkViews, outcomeOf, setupsOf } from "../../../simulator/view_model/check.ts";
 import { seenWithByzantine, statesOf, stepsOf } from "../../../simulator/view_model/explore.ts";
 import { RULES } from "../../../simulator/view_model/rules.ts";

@@ -2,12 +2,12 @@
  *  moved from index 2 to index 1. Links keep their numbers: 0 to 3 for "a" to "d", and 4 for "e". */
 
 import t from "tap";
+import type { StrategyName } from "../../../chaos/scenario/manifest.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import type { Network } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
-import type { StrategyName } from "../../../simulator/scenario/manifest.ts";
 import { createMisbehaviour } from "../../../testnet/byzantine/misbehaviour.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";

@@ -1,11 +1,11 @@
 /** The hooks of a real validator between parts that write down what reaches them, and strategies that the test makes up. */
 
 import t from "tap";
+import type { ByzantineMachine } from "../../../chaos/byzantine/byzantine_validator.ts";
 import type { Durable } from "../../../engine/replica/interface.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import type { Network, NetworkHandlers } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
-import type { ByzantineMachine } from "../../../simulator/byzantine/byzantine_validator.ts";
 import { createHookState } from "../../../testnet/byzantine/hook_state.ts";
 import { withMachineHooks } from "../../../testnet/byzantine/machine_hooks.ts";
 import { withNetworkHooks } from "../../../testnet/byzantine/network_hooks.ts";

@@ -1,7 +1,7 @@
 /** Strategies as people type them. */
 
 import t from "tap";
-import { STRATEGIES } from "../../../simulator/scenario/manifest.ts";
+import { STRATEGIES } from "../../../chaos/scenario/manifest.ts";
 import { strategiesOf, typedName } from "../../../testnet/byzantine/names.ts";
 
 t.test("strategiesOf: each name in any spelling, a beginning that says enough, lists, and honest", async (t) => {

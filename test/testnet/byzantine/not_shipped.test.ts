@@ -8,5 +8,5 @@ t.test("TN8: scripts/validator.ts loads nothing of the simulator or the testnet,
   const shipped = loadedFrom("scripts/validator.ts");
   t.ok(shipped.has("engine/replica/replica.ts"), "imports are followed");
   t.same([...shipped].filter(isFault), []);
-  t.ok(loadedFrom("scripts/programs/launcher.ts").has("simulator/byzantine/equivocating_leader.ts"));
+  t.ok(loadedFrom("scripts/programs/launcher.ts").has("chaos/byzantine/equivocating_leader.ts"));
 });

@@ -1,7 +1,7 @@
 /** Two memories that hear of each other. */
 
 import t from "tap";
-import { createFifoMap, type FifoMap } from "../../../simulator/byzantine/memory.ts";
+import { createFifoMap, type FifoMap } from "../../../chaos/byzantine/memory.ts";
 import { createSharedMemory, type SharedMemory } from "../../../testnet/byzantine/shared_memory.ts";
 
 t.test("createSharedMemory: what one puts on a shelf is on the other's, whoever made his first", async (t) => {

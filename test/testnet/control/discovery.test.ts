@@ -11,7 +11,7 @@ import { defaultNodeUrl, defaultPort, isNodeAt, mayPublish, publishAddress, regi
 import { claimDirectory, findNames, removeDirectory, testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { choosePorts } from "../../../testnet/dashboard/ports.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
+import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { runSealstone } from "../../support/run_sealstone.ts";
 import { useOwnRegistry } from "../own_registry.ts";
 

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { readableLine } from "../../../testnet/control/log_lines.ts";
-import { describeExit } from "../../../testnet/processes.ts";
+import { describeExit } from "../../../testnet/processes/processes.ts";
 
 t.test("readableLine: time, level, message and details; of an error what it says; other text as it is", async (t) => {
   const line = {

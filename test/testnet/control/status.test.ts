@@ -1,9 +1,10 @@
 /** The verdict on a testnet from one look at it: final or not, and why not. */
 
 import t from "tap";
+import type { ValidatorState } from "../../../chaos/report/validator_state.ts";
 import { createHealth } from "../../../testnet/control/health.ts";
-import { describeStatus, type LiveStatus, type StatusView, statusOf, type ValidatorState } from "../../../testnet/control/status.ts";
-import type { ValidatorStatus } from "../../../testnet/rpc_shapes.ts";
+import { describeStatus, type LiveStatus, type StatusView, statusOf } from "../../../testnet/control/status.ts";
+import type { ValidatorStatus } from "../../../testnet/monitor/rpc_shapes.ts";
 
 const WAITS = "view 9: waiting for v1 to propose";
 

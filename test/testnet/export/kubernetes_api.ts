@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ProcessResult, runProcess } from "../../../scripts/gate/processes.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
+import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { findProgram, startProgram } from "./programs.ts";
 
 export interface KubernetesApi {

@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import t, { type Test } from "tap";
+import { KEPT_VARIABLE } from "../../../chaos/kept/option.ts";
+import { INCONCLUSIVE_EXIT_CODE, type Verdict } from "../../../chaos/verdict/verdict.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
-import { KEPT_VARIABLE } from "../../../simulator/kept/option.ts";
-import { INCONCLUSIVE_EXIT_CODE, type Verdict } from "../../../simulator/verdict/verdict.ts";
 import { EVERY_FAULT, hostNetwork, skip, startKernel, tracesOf } from "./run_kernel.ts";
 
 t.setTimeout(900_000);

@@ -1,15 +1,15 @@
 /** What `chaos --kernel` plans, refuses and finds missing. Nothing here needs Linux or root. */
 
 import t from "tap";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
+import { writeFault } from "../../../chaos/scenario/write_fault.ts";
+import { readCases } from "../../../scripts/chaos/cases.ts";
+import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { ScenarioError } from "../../../simulator/run.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { parseScenario } from "../../../simulator/scenario/schema.ts";
-import { writeFault } from "../../../simulator/scenario/write_fault.ts";
-import { readCases } from "../../../testnet/chaos/cases.ts";
-import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
-import { planProcesses } from "../../../testnet/chaos/plan.ts";
 import { pairsOf } from "../../../testnet/kernel/hosts.ts";
 import { findMissing, type Machine, requireKernel } from "../../../testnet/kernel/requirements.ts";
+import { planProcesses } from "../../../testnet/scenarios/plan.ts";
 import { modules, runScenario } from "../../support/simulator.ts";
 
 const scenarioOf = (...faults: readonly object[]): Scenario =>

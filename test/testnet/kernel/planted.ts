@@ -16,6 +16,6 @@ applyMutant({
     { file: NETWORK, find: 'visitSockets(pairs, ["--kill"])', replace: "visitSockets(pairs, [])" },
     { file: "testnet/kernel/resolver.ts", find: "silenced.add(fault);", replace: "" },
     { file: "testnet/kernel/disk.ts", find: "renameSync(copy, image);", replace: "" },
-    { file: "testnet/chaos/kinds/inside.ts", find: "actions: [action]", replace: "actions: []" },
+    { file: "testnet/faults/kinds/inside.ts", find: "actions: [action]", replace: "actions: []" },
   ],
 });

@@ -2,10 +2,10 @@
 
 import { fileURLToPath } from "node:url";
 import t from "tap";
+import { scenario } from "../../../chaos/scenario/build.ts";
+import { readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { loadApplication } from "../../../node/modules/application_file.ts";
-import { scenario } from "../../../simulator/scenario/build.ts";
-import { readTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import { createApplicationSource, loadApplicationLoad } from "../../../testnet/modules/application_load.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";

@@ -11,10 +11,10 @@ import { conclude as concludeRent } from "../../../modules/rent/sim/testnet/run.
 import { findExitError } from "../../../modules/rollups/sim/testnet/outcomes.ts";
 import { checkSwaps } from "../../../modules/settlement/sim/testnet/run.ts";
 import { findError as findValidityError } from "../../../modules/validity/sim/testnet/run.ts";
-import type { ModuleRun } from "../../../testnet/module_testnet.ts";
 import { checkBooks, moduleCheckOf, Unreadable } from "../../../testnet/modules/checks.ts";
+import type { ModuleRun } from "../../../testnet/modules/module_testnet.ts";
 import { concludeModules } from "../../../testnet/modules/shutdown.ts";
-import { FEE_ASSET } from "../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 
 const SUBJECT = { name: "trial.conserved", count: 1, unit: "accounts" };
 const ok = async (value: unknown) => ({ ok: true, value });

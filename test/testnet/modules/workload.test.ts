@@ -2,17 +2,17 @@
 
 import t from "tap";
 import { hostPlanOf } from "../../../testnet/control/up_options.ts";
-import { createMemoryHistory, describeMemory } from "../../../testnet/memory_trend.ts";
+import { lightPauseMs } from "../../../testnet/modules/light_pace.ts";
 import {
   loadTestnetModules,
   type ModuleRun,
   type RunningChain,
   startModules,
   type TestnetModule,
-} from "../../../testnet/module_testnet.ts";
-import { lightPauseMs } from "../../../testnet/modules/light_pace.ts";
+} from "../../../testnet/modules/module_testnet.ts";
 import { concludeModules } from "../../../testnet/modules/shutdown.ts";
-import { parseOptions, type TestnetOptions } from "../../../testnet/options.ts";
+import { createMemoryHistory, describeMemory } from "../../../testnet/monitor/memory_trend.ts";
+import { parseOptions, type TestnetOptions } from "../../../testnet/options/options.ts";
 import { MODULES } from "../../support/modules.ts";
 
 const modules = await loadTestnetModules(MODULES);

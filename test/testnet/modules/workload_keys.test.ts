@@ -3,9 +3,9 @@
 import t from "tap";
 import { embeddedPlanOf } from "../../../testnet/embedded.ts";
 import { listWorkloads } from "../../../testnet/help/workloads.ts";
-import { loadTestnetModules } from "../../../testnet/module_testnet.ts";
+import { loadTestnetModules } from "../../../testnet/modules/module_testnet.ts";
 import { readWorkloads, workloadsOf } from "../../../testnet/modules/workload_keys.ts";
-import { parseOptions, type TestnetOptions } from "../../../testnet/options.ts";
+import { parseOptions, type TestnetOptions } from "../../../testnet/options/options.ts";
 import { MODULES } from "../../support/modules.ts";
 
 const modules = await loadTestnetModules(MODULES);

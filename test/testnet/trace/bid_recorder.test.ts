@@ -11,7 +11,7 @@ import { createTraceReader } from "../../../testnet/trace/trace_reader.ts";
 import { encodeBundle } from "../../../types/blocks/bid.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
-import { ALL_SAMPLES } from "../../simulator/report/sample_events.ts";
+import { ALL_SAMPLES } from "../../chaos/report/sample_events.ts";
 
 t.test("TN11: withBidTrace: every bid as it leaves, with what was sealed into its bundle", async (t) => {
   const own = await mkdtemp(join(tmpdir(), "bids-"));

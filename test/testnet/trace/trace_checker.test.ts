@@ -2,12 +2,12 @@
  *  as real validators write it, read back, and checked. */
 
 import t from "tap";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { TraceEvent, TraceEventOf } from "../../../chaos/trace/events.ts";
 import { createTraceChecker, type TraceChecker } from "../../../testnet/trace/trace_checker.ts";
 import { eventFromText, eventToText } from "../../../testnet/trace/trace_text.ts";
 import type { BlockHash, StateRoot } from "../../../types/ids.ts";
-import { ALL_SAMPLES } from "../../simulator/report/sample_events.ts";
+import { ALL_SAMPLES } from "../../chaos/report/sample_events.ts";
 import { createFixture, findScenario, runScenario } from "../../support/simulator.ts";
 
 function scenarioOf(name: string): Scenario {

@@ -4,7 +4,7 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import type { TraceEvent } from "../../../chaos/trace/events.ts";
 import { createTraceWriter, lacksBeginning, listTraceFiles } from "../../../testnet/trace/trace_files.ts";
 import { createTraceReader } from "../../../testnet/trace/trace_reader.ts";
 import { eventToText } from "../../../testnet/trace/trace_text.ts";

@@ -1,7 +1,7 @@
 /** Triggers, met in a validator's own process. */
 
 import t from "tap";
-import type { Trigger } from "../../../simulator/scenario/manifest.ts";
+import type { Trigger } from "../../../chaos/scenario/manifest.ts";
 import { createWatches } from "../../../testnet/trace/watches.ts";
 import { Epoch, ValidatorIndex, View } from "../../../types/ids.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";

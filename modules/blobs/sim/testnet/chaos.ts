@@ -2,12 +2,12 @@
 
 import { readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { createStream } from "../../../../chaos/trace/streams.ts";
 import { createClient } from "../../../../client/modules/client.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { createStream } from "../../../../simulator/trace/streams.ts";
-import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario, Stage } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";

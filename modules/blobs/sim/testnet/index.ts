@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { findErasureCode, INSTALL_CODE } from "../../node/erasure_code.ts";
 import { VALIDATORS_MIN } from "../../wire/layout.ts";
 import type { BlobSettings } from "./run.ts";

@@ -1,11 +1,11 @@
 /** BR64: the lying relayer and the forger of a chaos scenario on real processes, each with the check of what it has achieved. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Observation } from "../../../../chaos/verdict/verdict.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import type { Observation } from "../../../../simulator/verdict/verdict.ts";
-import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
 import { eventsSince } from "../../../../testnet/modules/senders.ts";
-import type { NetworkFiles } from "../../../../testnet/network_files.ts";
+import type { NetworkFiles } from "../../../../testnet/network/network_files.ts";
+import type { AcrossFinding } from "../../../../testnet/scenarios/across.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { readRecord } from "../../client/end.ts";
 import { type Evidence, evidenceCodec } from "../../wire/evidence.ts";

@@ -1,18 +1,18 @@
 /** BR63: the `bridge` of a chaos scenario on real processes, with the SDK's clients and relayers. */
 
+import type { BridgePlan, RelayerPlan } from "../../../../chaos/scenario/manifest.ts";
+import { createStream } from "../../../../chaos/trace/streams.ts";
+import { checkOf } from "../../../../chaos/verdict/verdict.ts";
+import { type Actor, FEE_ASSET } from "../../../../chaos/workload/genesis.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createClient } from "../../../../client/modules/client.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { BridgePlan, RelayerPlan } from "../../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../../simulator/trace/streams.ts";
-import { checkOf } from "../../../../simulator/verdict/verdict.ts";
-import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts";
-import type { AcrossClients, AcrossContext, AcrossResult, ChaosCluster } from "../../../../testnet/chaos/across.ts";
-import { ED25519 } from "../../../../testnet/chaos/chain.ts";
-import type { ScenarioClock } from "../../../../testnet/chaos/scenario_clock.ts";
-import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
 import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
+import type { AcrossClients, AcrossContext, AcrossResult, ChaosCluster } from "../../../../testnet/scenarios/across.ts";
+import { ED25519 } from "../../../../testnet/scenarios/chain.ts";
+import type { ScenarioClock } from "../../../../testnet/scenarios/scenario_clock.ts";
+import { sleepUntil } from "../../../../testnet/scenarios/waiting.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { peopleOf } from "../../../venue/sim/index.ts";
 import type { RelayerEvent } from "../../client/relayer/events.ts";

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import { NO_THAW } from "../../api.ts";
 import { HOLD_MS_DEFAULT } from "../../wire/terms.ts";

@@ -5,11 +5,11 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { createPacedClock } from "../../../../testnet/chaos/paced_clock.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
-import { runningMs } from "../../../../testnet/running_time.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/network/parameters.ts";
+import { runningMs } from "../../../../testnet/processes/running_time.ts";
+import { createPacedClock } from "../../../../testnet/scenarios/paced_clock.ts";
 import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../client/end.ts";
 import { isDelivery } from "../../wire/packet.ts";
 

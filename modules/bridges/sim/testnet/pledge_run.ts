@@ -2,12 +2,12 @@
  *  suspended. */
 
 import { admitAsset } from "../../../../client/market_operations.ts";
-import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { checkBooks, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport } from "../../../../testnet/modules/module_testnet.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { lending } from "../../../lending/api.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { runReporters } from "../../../oracles/sim/testnet/run.ts";

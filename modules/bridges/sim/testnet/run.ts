@@ -1,12 +1,12 @@
 /** BR60: opens the bridges of a testnet, runs their relayers and traffic, and checks the books of both ends when the run is over. */
 
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { checkBooks, describeMoney, isHeld, Unreadable } from "../../../../testnet/modules/checks.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, quantileOf, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
+import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/network/parameters.ts";
 import { symbols } from "../../../../types/assets/symbols.ts";
 import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
 import * as links from "./link.ts";

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "../../../../client/modules/client.ts";
-import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { channels } from "../../api.ts";
 
 /** More than a testnet's challenge period. */

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import type { ChannelSettings } from "./run.ts";
 
 const [UPDATES_MAX, CLIENT_UPDATES, CLIENTS_MAX] = [10_000, 50, 32];

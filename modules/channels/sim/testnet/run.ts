@@ -3,16 +3,16 @@
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Check } from "../../../../chaos/verdict/verdict.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { Check } from "../../../../simulator/verdict/verdict.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { systemClock } from "../../client/adapters.ts";
 import { expectClientError } from "../../client/errors.ts";
 import { type Channel, type ChannelsClient, channels } from "../../client/index.ts";

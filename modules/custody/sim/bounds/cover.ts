@@ -1,6 +1,6 @@
 /** CU138: the second way to end a plan. The venue replaces the keys, repairs and covers. Then everybody leaves, the thieves first. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import { custody } from "../../api.ts";
 import { sumOf } from "../../commands/wind_down/amounts.ts";
 import { uncoveredOf } from "../../wire/books.ts";

@@ -1,7 +1,7 @@
 /** What happens at the contract during a plan: witnesses report and sign, a relayer pays, a watcher pauses, and thieves forge. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../../simulator/modules/slots.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import { FREE_NONCE_MIN } from "../../../../types/sealing/key_holder.ts";
 import { custody } from "../../api.ts";
 import { isSameWithdrawal } from "../../commands/evm/relayer.ts";

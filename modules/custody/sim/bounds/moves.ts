@@ -1,8 +1,8 @@
 /** CU132: random plans. A plan is a few attacks, each a short series of steps that belong together, with random steps in between. Single
  *  random steps would hardly ever line up a lie, a repair, a reopening and a withdrawal. */
 
+import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { Moves } from "../../../../simulator/profit/target.ts";
-import type { Stream } from "../../../../simulator/trace/streams.ts";
 import { FORGERIES, HONEST, isThief, LIES, OPEN_PLACES, PEOPLE, PLACES, REPAIRS, type Step, type StepOf, THIEVES } from "./steps.ts";
 import type { Threat } from "./threats.ts";
 

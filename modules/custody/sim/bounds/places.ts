@@ -1,11 +1,11 @@
 /** CU132: where a customer can put dollars, in the other modules. */
 
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
+import { slotsOf } from "../../../../chaos/modules/slots.ts";
+import { operation } from "../../../../chaos/workload/sending.ts";
 import { sha256 } from "../../../../crypto/hashes.ts";
 import type { ModuleContext } from "../../../../ledger/modules/context.ts";
 import type { ModuleState } from "../../../../ledger/modules/interface.ts";
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
-import { slotsOf } from "../../../../simulator/modules/slots.ts";
-import { operation } from "../../../../simulator/workload/sending.ts";
 import { assert, unreachable } from "../../../../types/assert.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";

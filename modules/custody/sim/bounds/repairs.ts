@@ -1,6 +1,6 @@
 /** The parameter `repair` of a plan, for the venue and for thieves. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import { custody } from "../../api.ts";
 import type { CustodySettings } from "../../wire/parameters.ts";
 import type { Venue } from "./venue.ts";

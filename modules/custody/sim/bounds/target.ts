@@ -1,7 +1,7 @@
 /** CU131 to CU139: the goals of `simulate --profit` about a theft from custody. A score from 1 on is a violation. */
 
 import { z } from "zod";
-import type { SimulatedModule } from "../../../../simulator/module_sim.ts";
+import type { SimulatedModule } from "../../../../chaos/module_sim.ts";
 import type { Evaluation, SearchTarget } from "../../../../simulator/profit/target.ts";
 import { assert } from "../../../../types/assert.ts";
 import { dollarsOf } from "./books.ts";

@@ -1,9 +1,9 @@
 /** CU131: the first state of every plan: an exchange with all declared modules, whose only dollars are custody's. */
 
+import type { SimulatedModule } from "../../../../chaos/module_sim.ts";
+import { declaredOf } from "../../../../chaos/modules/declared.ts";
 import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
 import { combinedModulesOf } from "../../../../simulator/combined/seeds.ts";
-import type { SimulatedModule } from "../../../../simulator/module_sim.ts";
-import { declaredOf } from "../../../../simulator/modules/declared.ts";
 import type { ExecutionResult } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import { type CustodyState, custody } from "../../api.ts";

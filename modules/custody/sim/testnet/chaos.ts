@@ -1,8 +1,8 @@
 /** CU3, CU7: witnesses die with their validators while customers deposit and withdraw. CU112: the quorum then needs both independent ones. */
 
 import { createClient } from "../../../../client/modules/client.ts";
-import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { custody } from "../../client/index.ts";
 
 const custodyWitnesses: ProcessScenario = {

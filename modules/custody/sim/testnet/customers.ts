@@ -2,12 +2,12 @@
  *  are audited throughout, and at the end they are compared with the customers' tokens. */
 
 import { randomBytes, randomInt } from "node:crypto";
+import { checkOf } from "../../../../chaos/verdict/verdict.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import { checkOf } from "../../../../simulator/verdict/verdict.ts";
-import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
+import type { ModuleContext, ModuleReport } from "../../../../testnet/modules/module_testnet.ts";
 import { type EvmProvider, readContract } from "../../client/contract.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import { custodyWallet } from "../../client/wallet.ts";

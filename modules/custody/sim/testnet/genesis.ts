@@ -3,7 +3,7 @@
 
 import { ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
 import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
-import { createDevSeeds } from "../../../../testnet/dev_chain.ts";
+import { createDevSeeds } from "../../../../testnet/network/dev_chain.ts";
 import { assert } from "../../../../types/assert.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { Genesis } from "../../../../types/genesis.ts";

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleNeeds, ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { ANVIL_PEER } from "../../commands/evm/anvil.ts";
 import { COMPILER_PEERS } from "../../commands/evm/compile.ts";
 import { requirePeers } from "../../commands/evm/libraries.ts";

@@ -7,7 +7,7 @@ import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { assert } from "../../../../types/assert.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";

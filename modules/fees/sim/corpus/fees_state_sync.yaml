@@ -1,7 +1,7 @@
 # A plan activates congestion fees during a flood. While prices rise and fall, a builder builds blocks, one validator returns by
 # state sync and one is replaced. Every fee and price must be the model's.
 # Covers: FE2, FE3, FE4, FE15
-# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: fees_state_sync
 seed: 3102

@@ -1,10 +1,10 @@
 /** FE9: the load teaches the validators' forecasts one pattern, and then turns against it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { createStream } from "../../../../chaos/trace/streams.ts";
 import { createRpc } from "../../../../client/rpc.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { createStream } from "../../../../simulator/trace/streams.ts";
-import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
+import type { ProcessScenario, Stage } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
 
 const STEP_MS = 20;
 /** Noise around a constant mean, which the model averages out and the last value does not. */

@@ -2,8 +2,8 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
-import { TESTNET_PARAMETERS } from "../../../../testnet/parameters.ts";
+import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
+import { TESTNET_PARAMETERS } from "../../../../testnet/network/parameters.ts";
 import { parametersFrom } from "../../parameters.ts";
 import { withLoadSeries } from "./load_series_options.ts";
 import type { FeeSettings } from "./run.ts";

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { readLoadSeries } from "../../node/load_series.ts";
 import type { SeriesSettings } from "./load_series.ts";
 

@@ -2,8 +2,8 @@
 
 import { createRpc } from "../../../../client/rpc.ts";
 import { CommandFailure, usageFailure } from "../../../../node/command/failure.ts";
-import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
-import { feeParametersOf } from "../../../../testnet/offers.ts";
+import { feeParametersOf } from "../../../../testnet/load/offers.ts";
+import type { ModuleContext, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { costAt } from "../../../../types/fees/prices.ts";
 import { openProbes, type Timings } from "./probes.ts";
 

@@ -2,10 +2,10 @@
 
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
 import { guards } from "../../api.ts";

@@ -4,12 +4,12 @@
 import { formatPrice, formatSize } from "../../../../client/catalog.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { checkBooks, describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleReport } from "../../../../testnet/modules/module_testnet.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { markets } from "../../../../types/markets/declaration.ts";
 import { oracles } from "../../../oracles/api.ts";

@@ -1,8 +1,8 @@
 /** HO24 on real processes: a holder of the sealing key dies while hidden auctions and deals go on. */
 
 import { createClient } from "../../../../client/modules/client.ts";
-import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { hidden } from "../../api.ts";
 
 /** TN50: it has all threads, like validator 0, which stays up. */

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import { AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../wire/terms.ts";
 import type { HiddenSettings } from "./margin.ts";

@@ -3,12 +3,12 @@
 
 import { formatSize } from "../../../../client/catalog.ts";
 import { admitAsset } from "../../../../client/market_operations.ts";
-import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleReport } from "../../../../testnet/modules/module_testnet.ts";
 import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
 import { CAP_UNITS, INITIAL_PPM, stepsAt } from "../../../margin/sim/testnet/parameters.ts";

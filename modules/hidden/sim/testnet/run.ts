@@ -1,6 +1,6 @@
 /** Starts the workload of hidden pools, and joins its reports. */
 
-import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { ModuleContext, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { assert } from "../../../../types/assert.ts";
 import { startAuction } from "./auction.ts";
 import type { HiddenSettings } from "./margin.ts";

@@ -4,10 +4,10 @@ import type { Client, ClientExtension } from "../../../../client/modules/client.
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
+import type { ModuleContext, ModuleReport } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { entriesOf } from "../../../margin/sim/testnet/conserved.ts";
 import { oracles } from "../../../oracles/api.ts";

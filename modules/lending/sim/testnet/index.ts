@@ -1,7 +1,7 @@
 /** Lending's part of a testnet: lenders, debtors who borrow all that they can, and a maker who buys their collateral. */
 
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { LENDERS_MAX, lendersOf } from "../../../oracles/sim/testnet/options.ts";
 import type { LendingSettings } from "./run.ts";
 

@@ -1,8 +1,8 @@
 /** X291: draws and varies steps from one table of their fields. Each seed prefers one owner, market and side, and uses a random subset of
  *  the kinds of steps (swarm testing). */
 
+import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { Moves } from "../../../../simulator/profit/target.ts";
-import type { Stream } from "../../../../simulator/trace/streams.ts";
 import { BLOCK_ORDERS_MAX, PHASES, type Step, stepSchema } from "./steps.ts";
 
 type Value = string | number | boolean;

@@ -1,6 +1,6 @@
 /** X312: a due trigger is sent, its order takes all that rests within its limit, and the auction for which it waits ends. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../../types/markets/history_routes.ts";
 import { margin } from "../../api.ts";
 import { nameOf } from "../invariants.ts";

@@ -1,6 +1,6 @@
 /** X310: checks after each block that the way out was open. It knows nothing of the workload, and calls no rule. */
 
-import type { ExecutedBlock } from "../../../../simulator/combined/operations.ts";
+import type { ExecutedBlock } from "../../../../chaos/combined/operations.ts";
 import { MARKET_LIMITS } from "../../../markets/limits.ts";
 import { MARGIN_LIMITS } from "../../limits.ts";
 import { marginOf, readTable } from "../tables.ts";

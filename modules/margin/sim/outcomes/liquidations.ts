@@ -1,6 +1,6 @@
 /** X313: a liquidation ends within one slice of restored health, and tries every position that has a market. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import type { FillEvent } from "../../../../types/markets/market_event.ts";
 import { margin } from "../../api.ts";
 import { isLiquidation, isSent, totalSize } from "./book.ts";

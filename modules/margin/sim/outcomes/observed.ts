@@ -1,8 +1,8 @@
 /** X310: what any client can see of an executed block. */
 
+import { type ExecutedBlock, operationsOf } from "../../../../chaos/combined/operations.ts";
+import { type OutputOf, query } from "../../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../../ledger/ledger.ts";
-import { type ExecutedBlock, operationsOf } from "../../../../simulator/combined/operations.ts";
-import { type OutputOf, query } from "../../../../simulator/modules/reading.ts";
 import { decodeMarketEvents, type FillEvent, type MarketEvent } from "../../../../types/markets/market_event.ts";
 import { decodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketConditions, MarketsReader } from "../../../../types/markets/markets.ts";

@@ -1,6 +1,6 @@
 /** X314: orders move no mark and no band, and they move funding and the midpoint only as far as they offer to trade. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { type Book, describeOrder, keyOf, signOf } from "./book.ts";

@@ -1,6 +1,6 @@
 /** X343: the events of triggers give their whole state, in order with the fills, and no amendment loses cover. */
 
-import { rowsOf } from "../../../../simulator/modules/reading.ts";
+import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../../types/markets/history_routes.ts";
 import { margin } from "../../api.ts";
 import { unpackLimit } from "../../earlier/wire.ts";

@@ -1,9 +1,9 @@
 /** The ledger of the search: margin's fixture with options, lending and guards on the manual's default terms. It goes back to a snapshot
  *  before each plan, and neither signs nor hashes while one runs. */
 
+import { pairHasher } from "../../../../chaos/workload/pair_hasher.ts";
+import { encodeTransaction } from "../../../../chaos/workload/transaction_bytes.ts";
 import type { Ledger } from "../../../../ledger/ledger.ts";
-import { pairHasher } from "../../../../simulator/cluster/pair_hasher.ts";
-import { encodeTransaction } from "../../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, StateSnapshot } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import { type AccountId, Height, TimestampMs } from "../../../../types/ids.ts";

@@ -1,8 +1,8 @@
 /** X171: draws and varies steps from a table of their fields. Each seed uses a random subset of the kinds of steps, contracts and accounts
  *  (swarm testing), because a fault that needs three particular steps is rare among all of them. */
 
+import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { Moves } from "../../../../simulator/profit/target.ts";
-import type { Stream } from "../../../../simulator/trace/streams.ts";
 import { ACCOUNTS, CONTRACT_KINDS, type Step, stepSchema } from "./steps.ts";
 
 type Value = string | number | boolean;

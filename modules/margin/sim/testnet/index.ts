@@ -1,7 +1,7 @@
 /** Margin's part of a testnet: perpetuals on the oracles' feeds, with automatic traders, and a check that their money is conserved. */
 
 import { usageFailure } from "../../../../node/command/failure.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
 import { TESTNET_FEEDS_MAX } from "../../../oracles/sim/testnet/price_paths.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../wire/contracts.ts";

@@ -3,12 +3,12 @@
 import { admitAsset, cancelAllOrders, openSubaccount } from "../../../../client/market_operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";

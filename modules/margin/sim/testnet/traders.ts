@@ -6,7 +6,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import type { Senders } from "../../../../testnet/modules/senders.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import type { margin } from "../../api.ts";
 import { connectMaker } from "../../commands/maker/maker.ts";

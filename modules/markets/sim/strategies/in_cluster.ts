@@ -1,12 +1,12 @@
 /** Plays strategies on a simulated or real cluster. Each round is sent at once, when the one before has its outcomes. The network decides
  *  which transactions share a block, so nobody checks the harm: the auditor checks the markets against their model. */
 
-import type { Stream } from "../../../../simulator/trace/streams.ts";
-import { type Actor, feeOf } from "../../../../simulator/workload/genesis.ts";
-import type { WorkloadContext } from "../../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../../simulator/workload/sealed_workload.ts";
-import { compose } from "../../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../../simulator/workload/simulated_client.ts";
+import type { Stream } from "../../../../chaos/trace/streams.ts";
+import { type Actor, feeOf } from "../../../../chaos/workload/genesis.ts";
+import type { WorkloadContext } from "../../../../chaos/workload/module_workload.ts";
+import { sealOperations } from "../../../../chaos/workload/sealed_workload.ts";
+import { compose } from "../../../../chaos/workload/sending.ts";
+import type { Outcome } from "../../../../chaos/workload/simulated_client.ts";
 import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { Sending } from "../compared_chain.ts";
 import { STRATEGIES } from "./list.ts";

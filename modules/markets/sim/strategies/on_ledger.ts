@@ -1,6 +1,6 @@
 /** Plays a strategy on one ledger with small limits, beside the model. Each round is one block, in the order that the attacker wants. */
 
-import type { SimulatedModule } from "../../../../simulator/module_sim.ts";
+import type { SimulatedModule } from "../../../../chaos/module_sim.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { decodeMarketEvents, type MarketEvent } from "../../../../types/markets/market_event.ts";

@@ -5,8 +5,8 @@ import { verifyAccount } from "../../../../client/account_proof.ts";
 import type { Answer } from "../../../../client/http.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
-import type { TrustOf } from "../../../../testnet/chain_trust.ts";
 import { Unreadable } from "../../../../testnet/modules/checks.ts";
+import type { TrustOf } from "../../../../testnet/network/chain_trust.ts";
 import { MARKETS_ACCOUNT, type SubaccountId } from "../../../../types/markets/markets.ts";
 
 const ATTEMPTS = 60;

@@ -2,7 +2,7 @@
 
 import { deposit, openSubaccount, placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import { TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { DEFAULT_MARKET_FIGURES, QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 

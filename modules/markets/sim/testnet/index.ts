@@ -1,6 +1,6 @@
 /** The markets' part of a testnet: options, automatic traders, and a check that their money is conserved. */
 
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { keptMarketsOf, MARKET_OPTIONS, type MarketSettings, planMarkets } from "./options.ts";
 
 export const testnet: ModuleTestnet<MarketSettings> = {

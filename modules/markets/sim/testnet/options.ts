@@ -2,7 +2,7 @@
 
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 
 export interface MarketSettings {
   /** Markets on which automatic makers and takers trade. */

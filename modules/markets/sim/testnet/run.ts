@@ -2,12 +2,12 @@
 
 import { createRpc } from "../../../../client/rpc.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
-import { createTrustOf } from "../../../../testnet/chain_trust.ts";
-import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { waitForSealingKey } from "../../../../testnet/load/sealed_workload.ts";
 import { checkBooks, describeMoney, isHeld, Unreadable } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import { waitForSealingKey } from "../../../../testnet/sealed_workload.ts";
+import type { ModuleContext, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
+import { createTrustOf } from "../../../../testnet/network/chain_trust.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { findImbalance, proveSums } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";

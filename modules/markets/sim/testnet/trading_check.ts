@@ -1,6 +1,6 @@
 /** VD7 Money is also conserved where nobody can trade, so a run must show that its markets worked. */
 
-import { type Check, checkOf } from "../../../../simulator/verdict/verdict.ts";
+import { type Check, checkOf } from "../../../../chaos/verdict/verdict.ts";
 import type { MarketSettings } from "./options.ts";
 import type { MarketsSummary } from "./tally.ts";
 

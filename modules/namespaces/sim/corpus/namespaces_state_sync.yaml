@@ -1,5 +1,5 @@
 # A plan activates namespaces. Open and sealed bundles go on while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: namespaces_state_sync
 seed: 1414

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import type { NamespaceSettings } from "./run.ts";
 
 const [NAMESPACES_MAX, ENTRIES_MAX, ENTRIES_DEFAULT, WRITERS] = [32, 20_000, 1_000, 4];

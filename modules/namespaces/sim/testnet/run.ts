@@ -3,8 +3,8 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { ANYBODY, namespaces } from "../../api.ts";
 import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../client/index.ts";

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
 import { ACCOUNTS, PARAMETERS, type SeriesSettings, TESTNET_SERIES_MAX } from "./parameters.ts";
 

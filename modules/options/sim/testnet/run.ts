@@ -2,11 +2,11 @@
 
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
 import { oracles } from "../../../oracles/api.ts";

@@ -1,6 +1,6 @@
 /** The oracles' part of a testnet: options, and reporters that follow a random walk or a file. */
 
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { FEED_OPTIONS, type FeedSettings, lendersOf, perpsOf, planFeeds } from "./options.ts";
 
 export const testnet: ModuleTestnet<FeedSettings> = {

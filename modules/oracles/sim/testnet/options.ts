@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { durationOf } from "../../../../node/command/duration.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
+import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { decodePriceFile } from "../../node/price_file.ts";
 import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";

@@ -3,9 +3,9 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
 import { oracles } from "../../api.ts";
 import { untilPhase } from "../../commands/reporting.ts";
 import { readPriceFile } from "../../node/price_file.ts";

@@ -1,13 +1,13 @@
 /** Runs the depositors of a testnet, and compares the vault and the module's deposits with what the receipts imply (VM13). */
 
+import type { Check } from "../../../../chaos/verdict/verdict.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient, TableClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
-import type { Check } from "../../../../simulator/verdict/verdict.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/checks.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
+import { retryAfterStandstill } from "../../../../testnet/processes/running_time.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";

@@ -1,7 +1,7 @@
 # Owners of hidden accounts, of private transfers and of money in a rollup change their keys, while a thief goes on signing with the old
 # ones and a validator restarts.
 # Covers: AK11, AK13, AK18
-# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: rekey_layers
 seed: 2701

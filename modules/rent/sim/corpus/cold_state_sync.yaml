@@ -1,6 +1,6 @@
 # A plan brings rent to a running chain. One validator misses the evictions and returns by state sync, and one is replaced.
 # Every validator must agree with the model without eviction when each account is revived twice at once.
-# yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: cold_state_sync
 seed: 3101

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { DAY_MS, DAY_MS_MIN } from "../../../../types/rent/leaf.ts";
 import type { DormantSettings } from "./run.ts";
 

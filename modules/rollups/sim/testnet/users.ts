@@ -3,7 +3,7 @@
 import { pause } from "../../../../client/events.ts";
 import { createRouteCaller } from "../../../../client/route_caller.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
+import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { concatBytes, fromHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { amountBytes } from "../../crypto/keys.ts";

@@ -1,15 +1,15 @@
 /** Runs the dealers and the issuer of a testnet, and counts from the dealers' balances how many swaps have moved only one leg. */
 
+import type { Check } from "../../../../chaos/verdict/verdict.ts";
 import { admitAsset, deposit, openSubaccount } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
-import type { Check } from "../../../../simulator/verdict/verdict.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { settlement } from "../../api.ts";
 

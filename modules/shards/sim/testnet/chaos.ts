@@ -2,8 +2,8 @@
 
 import { createRpc } from "../../../../client/rpc.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { isSoon, WAIT_MS_MAX } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario, Stage } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { isSoon, WAIT_MS_MAX } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { type ShardsResponse, shardsRoute } from "../../../../types/shards/routes.ts";
 
 /** Validator 0 has no workers and is never stopped, so the others' roots are compared with those of inline shards. */

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { SHARDS_MAX } from "../../../../types/shards/limits.ts";
 import type { ShardsSettings } from "./run.ts";
 

@@ -1,16 +1,16 @@
 /** Runs the makers and the planner of a testnet with shards, and checks at the end that the moves have lost no order and no money. */
 
+import type { Check } from "../../../../chaos/verdict/verdict.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, placeOrder } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createRpc } from "../../../../client/rpc.ts";
 import { shards } from "../../../../client/shards/index.ts";
-import type { Check } from "../../../../simulator/verdict/verdict.ts";
-import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { checkBooks, describeMoney, isHeld, moduleCheckOf } from "../../../../testnet/modules/checks.ts";
 import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
-import { operatorOf } from "../../../../testnet/network_files.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { operatorOf } from "../../../../testnet/network/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { HUB } from "../../../../types/shards/limits.ts";
 import { shardsRoute } from "../../../../types/shards/routes.ts";

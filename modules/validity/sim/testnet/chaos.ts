@@ -2,8 +2,8 @@
 
 import { createClient } from "../../../../client/modules/client.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import type { ProcessScenario } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { type RollupRecord, validity } from "../../api.ts";
 
 const [OWNERS, RESTARTED] = [4, 3];

@@ -2,7 +2,7 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { findLibrary, INSTALL_O1JS, requireLibrary } from "../../node/kimchi/library.ts";
 import { SHAPES, type ShapeName } from "../../wire/shapes.ts";
 import type { PrivateSettings } from "./run.ts";

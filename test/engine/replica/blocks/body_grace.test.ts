@@ -1,8 +1,8 @@
 /** When a validator asks for the transactions that a proposal names and it lacks. */
 
 import t from "tap";
+import { parseScenario } from "../../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../../simulator/run.ts";
-import { parseScenario } from "../../../../simulator/scenario/schema.ts";
 
 const GRACE_US = 10_000;
 /** The effects of a step wait for its write. */

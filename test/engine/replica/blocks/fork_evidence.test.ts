@@ -2,11 +2,11 @@
  *  test sends validator 0 their commit votes for a view that they then give up together with validator 1. */
 
 import t from "tap";
+import { createAttributionChecker } from "../../../../chaos/checks/attribution.ts";
+import { createFinalClaims } from "../../../../chaos/checks/final_claims.ts";
+import { createShownCertificates } from "../../../../chaos/checks/shown_certificates.ts";
 import { isCertificateValid } from "../../../../consensus/certificate_check.ts";
 import { arePayloadsConflicting } from "../../../../crypto/evidence.ts";
-import { createAttributionChecker } from "../../../../simulator/checks/attribution.ts";
-import { createFinalClaims } from "../../../../simulator/checks/final_claims.ts";
-import { createShownCertificates } from "../../../../simulator/checks/shown_certificates.ts";
 import type { BlockHeader } from "../../../../types/blocks/block.ts";
 import { Signers } from "../../../../types/votes/validator_set.ts";
 import { payloadOf } from "../../../support/chain.ts";

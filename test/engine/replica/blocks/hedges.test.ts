@@ -1,8 +1,8 @@
 /** A validator that lacks a certified block does not wait for a peer that never responds. */
 
 import t from "tap";
+import { parseScenario } from "../../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../../simulator/run.ts";
-import { parseScenario } from "../../../../simulator/scenario/schema.ts";
 
 t.test("R7: a leader that keeps its block from a validator and ignores its requests costs no honest leader a view", async (t) => {
   const schedule = [

@@ -2,11 +2,11 @@
  *  parent's executed height, which is the oldest state that a header may name. */
 
 import t from "tap";
+import type { TraceEvent } from "../../../../chaos/trace/events.ts";
+import type { Fixture } from "../../../../chaos/workload/fixture.ts";
 import { bidHashOf, hashHeader } from "../../../../crypto/hashes.ts";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
 import { chooseSnapshot, replayStore } from "../../../../node/machine/recovery_start.ts";
-import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
-import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import { createMemoryStore } from "../../../../storage/memory_store.ts";
 import { withInstead } from "../../../../testnet/faults/instead.ts";
 import { type Block, blockCodec, type Proposal } from "../../../../types/blocks/block.ts";

@@ -1,8 +1,8 @@
 /** LT5: the view of an honest leader does not wait Δ/2 for a silent peer. Here Δ is at least a second, so one such wait would show. */
 
 import t from "tap";
+import { parseScenario } from "../../../../chaos/scenario/schema.ts";
 import { runScenario } from "../../../../simulator/run.ts";
-import { parseScenario } from "../../../../simulator/scenario/schema.ts";
 
 const CASES = [
   ["the next leader lacks the block", "proposal", 0],

@@ -1,9 +1,9 @@
 /** What a validator took on attestations, around a change of validators on the simulated cluster. */
 
 import t from "tap";
+import { SIGNATURE_AT } from "../../../../chaos/workload/transaction_bytes.ts";
 import { hashEach } from "../../../../crypto/hashes.ts";
 import { replaceFirst } from "../../../../simulator/epochs/staging.ts";
-import { SIGNATURE_AT } from "../../../../simulator/workload/transaction_bytes.ts";
 import { TRANSACTION_KINDS } from "../../../../types/application.ts";
 import { Epoch, type TransactionHash, ValidatorIndex } from "../../../../types/ids.ts";
 import { playEpochScenario } from "../../../support/simulator.ts";

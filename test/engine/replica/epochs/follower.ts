@@ -1,11 +1,11 @@
 /** A machine with an empty store beside a cluster whose scenario is over. Its peers are functions, which answer at once. */
 
+import { GENESIS_TIME_MS } from "../../../../chaos/workload/fixture.ts";
 import type { ReplicaConfig } from "../../../../engine/replica/config.ts";
 import type { Replica, ReplicaInput, ReplicaTimer } from "../../../../engine/replica/interface.ts";
 import { createSlicedSyncServer } from "../../../../node/network/sync_server.ts";
 import { assemble, emptyDisk } from "../../../../simulator/cluster/assembly.ts";
 import { replicaConfigOf } from "../../../../simulator/cluster/cluster.ts";
-import { GENESIS_TIME_MS } from "../../../../simulator/cluster/fixture.ts";
 import type { EpochScenario, Stage } from "../../../../simulator/epochs/scenario.ts";
 import { assert } from "../../../../types/assert.ts";
 import { MonotonicMs, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";

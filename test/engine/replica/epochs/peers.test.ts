@@ -1,9 +1,9 @@
 /** What peers say around a change of validators, on the simulated cluster: lies cost time, and nobody is blamed for the truth. */
 
 import t from "tap";
+import { expandEpochSeed } from "../../../../chaos/scenario/expand.ts";
+import { seedWithFastFinality } from "../../../../chaos/scenario/finality.ts";
 import { replaceFirst } from "../../../../simulator/epochs/staging.ts";
-import { expandEpochSeed } from "../../../../simulator/scenario/expand.ts";
-import { seedWithFastFinality } from "../../../../simulator/scenario/finality.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import { playEpochScenario, runScenario } from "../../../support/simulator.ts";

@@ -1,7 +1,7 @@
 /** Every validator has a remote signer, which refuses each node's first request of each kind. No message may be lost for that. */
 
 import t from "tap";
-import { parseScenario } from "../../../../simulator/scenario/schema.ts";
+import { parseScenario } from "../../../../chaos/scenario/schema.ts";
 import { readCorpusScenario, runScenario } from "../../../support/simulator.ts";
 
 t.setTimeout(600_000);

@@ -2,10 +2,10 @@
  *  Takeovers under faults are the corpus scenarios `signer_*`. */
 
 import t from "tap";
+import { parseScenario } from "../../../../chaos/scenario/schema.ts";
+import type { TraceEvent } from "../../../../chaos/trace/events.ts";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
 import { createSimulatedCluster } from "../../../../simulator/cluster/cluster.ts";
-import { parseScenario } from "../../../../simulator/scenario/schema.ts";
-import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import type { Grant } from "../../../../types/signer/messages.ts";
 import { emptySafetyRecord } from "../../../../types/votes/safety_record.ts";
 import { Signers } from "../../../../types/votes/validator_set.ts";

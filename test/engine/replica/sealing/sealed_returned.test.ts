@@ -2,7 +2,7 @@
  *  chain goes on. Shares of three are kept back here, so that nobody has as many as it takes. */
 
 import t from "tap";
-import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
+import type { Fixture } from "../../../../chaos/workload/fixture.ts";
 import { Height } from "../../../../types/ids.ts";
 import { FIRST_RULES } from "../../../../types/protocol_rules.ts";
 import type { SealingBackend } from "../../../../types/sealing/sealing.ts";

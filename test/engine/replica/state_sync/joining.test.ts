@@ -1,12 +1,12 @@
 /** E25 to E30 on simulated clusters: what common heights promise, who begins with a snapshot, and what its headers have to meet. */
 
 import t from "tap";
+import type { TraceEvent } from "../../../../chaos/trace/events.ts";
 import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../../crypto/hashes.ts";
 import type { Checkpoint } from "../../../../engine/replica/state_sync/interface.ts";
 import { knownBlocksOf } from "../../../../engine/replica/state_sync/known_blocks.ts";
 import { createLoading } from "../../../../engine/replica/state_sync/loading.ts";
 import { type OfferRules, validateOffer } from "../../../../engine/replica/state_sync/offers.ts";
-import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import { assert } from "../../../../types/assert.ts";
 import { blockCodec } from "../../../../types/blocks/block.ts";
 import { type BlockHash, Height } from "../../../../types/ids.ts";

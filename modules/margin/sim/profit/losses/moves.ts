@@ -1,8 +1,8 @@
 /** X480: draws and varies plans. A plan sets the venue up, opens positions, and then has a few rounds in which prices move, the group
  *  acts, and time passes. Each plan uses a random subset of the accounts, contracts and kinds of steps (swarm testing). */
 
+import type { Stream } from "../../../../../chaos/trace/streams.ts";
 import type { Moves } from "../../../../../simulator/profit/target.ts";
-import type { Stream } from "../../../../../simulator/trace/streams.ts";
 import { ACCOUNTS, type Contract, EXPIRIES, isPerpetual, PERPETUALS, SERIES_KINDS, type Step, stepSchema } from "./steps.ts";
 
 type Value = string | number;

@@ -1,7 +1,7 @@
 /** What the accounts and the funds hold before and after each block, read from queries. An account is read again only if the block has
  *  named it, so a quiet second costs one query. Money is in scaled base units. */
 
-import { eventsOf } from "../../../../../simulator/modules/reading.ts";
+import { eventsOf } from "../../../../../chaos/modules/reading.ts";
 import type { Values } from "../../../../../types/modules/declaration.ts";
 import { lending } from "../../../../lending/api.ts";
 import { options } from "../../../../options/api.ts";

@@ -1,0 +1,98 @@
+/** DM6 Counts how often each operation of a declared module gave which result, and keeps what its handlers threw. A result is counted as the handler
+ *  gave it, even if its linked chain or bundle is rolled back later. */
+
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+
+export interface TallySummary {
+  /** By operation, then by result. */
+  readonly results: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** One entry for each handler and place in the code, with the first message from there. */
+  readonly thrown: readonly { readonly handler: string; readonly count: number; readonly stack: string }[];
+}
+
+export interface Tally {
+  /** Lists the module's operations even if none of them runs. */
+  expect(api: ModuleApi): void;
+  /** Lists the operation even if it does not run. */
+  expectOperation(operation: string): void;
+  isExpected(operation: string): boolean;
+  addResult(operation: string, result: string): void;
+  addThrow(handler: string, error: unknown): void;
+  summary(): TallySummary;
+}
+
+const THROWN_MAX = 32;
+const MESSAGE_LENGTH_MAX = 500;
+
+export function createTally(): Tally {
+  const results = new Map<string, Map<string, number>>();
+  const thrown = new Map<string, { readonly handler: string; count: number; readonly stack: string }>();
+  function countsOf(operation: string): Map<string, number> {
+    if (!results.has(operation)) results.set(operation, new Map());
+    return results.get(operation) as Map<string, number>;
+  }
+  return {
+    expect({ name, operations }) {
+      for (const operation of Object.keys(operations)) countsOf(`${name}.${operation}`);
+    },
+    expectOperation: (operation) => void countsOf(operation),
+    isExpected: (operation) => results.has(operation),
+    addResult(operation, result) {
+      const counts = countsOf(operation);
+      counts.set(result, (counts.get(result) ?? 0) + 1);
+    },
+    addThrow(handler, error) {
+      const frames = handlerFramesOf(error);
+      const key = `${handler} ${frames[0]}`;
+      const message = (error instanceof Error ? `${error.name}: ${error.message}` : "a value that is no Error").slice(
+        0,
+        MESSAGE_LENGTH_MAX,
+      );
+      const entry = thrown.get(key) ?? { handler, count: 0, stack: [message, ...frames].join("\n") };
+      entry.count++;
+      if (thrown.size < THROWN_MAX) thrown.set(key, entry);
+    },
+    summary: () => ({
+      results: Object.fromEntries(
+        [...results].map(([name, counts]) => [name, Object.fromEntries([...counts].sort((a, b) => b[1] - a[1]))]),
+      ),
+      thrown: [...thrown.values()].map((entry) => ({ ...entry })),
+    }),
+  };
+}
+
+/** Lines for people; none if no declared module ran. */
+export function describeTally({ results, thrown }: TallySummary): readonly string[] {
+  const names = Object.keys(results);
+  if (names.length === 0) return [];
+  const width = Math.max(...names.map((name) => name.length));
+  const rows = Object.entries(results).map(([name, counts]) => {
+    const listed = Object.entries(counts).map(([result, count]) => `${result} ${count}`);
+    const isUntested = !name.startsWith("(") && listed.length > 0 && counts.ok === undefined;
+    return `  ${name.padEnd(width)}  ${listed.join(", ") || "never ran"}${isUntested ? " (never ok)" : ""}`;
+  });
+  const failures = thrown.map(
+    ({ handler, count, stack }) =>
+      `${handler} threw ${count === 1 ? "once" : `${count} times`} and was rolled back:\n${stack.replace(/^/gm, "  ")}`,
+  );
+  return ["Results of operations:", ...rows, ...failures];
+}
+
+const ROOT = dirname(dirname(import.meta.dirname));
+const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types"].map((folder) => `${pathToFileURL(join(ROOT, folder)).href}/`);
+
+/** The frames of the module's own code, without those of the kernel's model above and below them. */
+function handlerFramesOf(error: unknown): readonly string[] {
+  const frames = (error instanceof Error ? (error.stack ?? "") : "").split("\n").filter((line) => /^\s+at /.test(line));
+  const isKernel = (frame: string): boolean => KERNEL_FOLDERS.some((folder) => frame.includes(folder)) && !frame.includes("/lockers/");
+  const own = frames.slice(
+    Math.max(
+      0,
+      frames.findIndex((frame) => !isKernel(frame)),
+    ),
+  );
+  const end = own.findIndex(isKernel);
+  return end > 0 ? own.slice(0, end) : own;
+}

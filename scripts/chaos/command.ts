@@ -1,0 +1,90 @@
+/** `sealstone chaos`: reads all scenarios first, reports what cannot be run, runs them in order, and prints a summary. */
+
+import { writeFileSync } from "node:fs";
+import process from "node:process";
+import { describeTally } from "../../chaos/modules/tally.ts";
+import { type JunitCase, renderJunit } from "../../chaos/report/junit.ts";
+import { renderChaosPage } from "../../chaos/report/summary/page.ts";
+import type { RunRecord } from "../../chaos/report/summary/record.ts";
+import { timingWarnings } from "../../chaos/scenario/check_timing.ts";
+import { describeTotals, describeVerdict, OUTCOME_WORDS, withoutViolations } from "../../chaos/verdict/describe.ts";
+import { exitCodeOfVerdicts } from "../../chaos/verdict/verdict.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { createOutput } from "../../node/command/output.ts";
+import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
+import { readCases } from "./cases.ts";
+import { withKeptFiles } from "./kept_case.ts";
+import type { ChaosRunOptions } from "./options.ts";
+import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
+
+/** A soak run is long, so it prints progress less often. */
+const SOAK_LINE_EVERY_MS = 10_000;
+
+/** Resolves to the exit code. Throws CommandFailure "usage" before anything starts if a scenario cannot be read, or the driver cannot run
+ *  it. */
+export async function runChaos(
+  options: ChaosRunOptions & { readonly processScenarios: readonly ProcessScenario[] },
+  endings: Endings,
+): Promise<number> {
+  const { driver, junitFile, reportFile, historyFile } = options;
+  const output = createOutput({
+    json: options.json,
+    stdout: process.stdout,
+    stderr: process.stderr,
+    nowMs: () => performance.now(),
+    ...(options.soak === undefined ? {} : { liveLineEveryMs: SOAK_LINE_EVERY_MS }),
+  });
+  const cases = readCases(options, options.processScenarios);
+  for (const file of [junitFile, reportFile, historyFile]) if (file !== undefined) write(file, "");
+  const records: RunRecord[] = [];
+  const results: ScenarioResult[] = [];
+  const junit: JunitCase[] = [];
+  for (const each of cases) {
+    output.say(`${each.name}, ${driver}`);
+    if (each.type === "scenario" && options.soak === undefined)
+      for (const warning of timingWarnings(each.scenario)) process.stderr.write(`warning: ${warning}\n`);
+    const startedMs = performance.now();
+    const { result, records: own } = await withKeptFiles({ each, options, output, signal: endings.signal }, async (onEnded) => {
+      const run = await runCase(each, options, { output, ...endings, onEnded });
+      output.event({ type: "scenario", ...run.result });
+      output.say(describe(run.result));
+      if (historyFile !== undefined) write(historyFile, run.history ?? "");
+      return run;
+    });
+    results.push(result);
+    records.push(...own);
+    if (reportFile !== undefined) write(reportFile, renderChaosPage(records));
+    const seconds = (performance.now() - startedMs) / 1_000;
+    const [first] = result.violations;
+    const violation = first && { ...first, atUs: Math.round(seconds * 1e6) };
+    junit.push({ name: each.name, seconds, verdict: result.verdict, violation });
+  }
+  if (junitFile !== undefined) write(junitFile, renderJunit(junit, `chaos.${driver}`, options));
+  const verdicts = results.map(({ verdict }) => verdict);
+  output.say(describeTotals(verdicts, options));
+  if (reportFile !== undefined) output.say(`the page: ${reportFile}`);
+  output.event({ type: "summary", ok: results.every(({ ok }) => ok), driver, scenarios: results });
+  return exitCodeOfVerdicts(verdicts, options);
+}
+
+function describe({ name, verdict, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
+  const recovery = recoveryMs === null ? "" : `, final again ${recoveryMs} ms after the last fault`;
+  const lines = violations.map(({ invariant, kind, detail }) => `  ${kind}, invariant ${invariant}: ${detail}`);
+  const uses = memory.map(({ validator, firstMib, lastMib, mostMib }) => `V${validator} ${firstMib} to ${lastMib} (most ${mostMib})`);
+  const memoryLines = uses.length === 0 ? [] : [`  memory in MiB: ${uses.join(", ")}`];
+  return [
+    `${name} ${OUTCOME_WORDS[verdict.outcome]}${recovery}`,
+    ...lines,
+    ...describeVerdict(withoutViolations(verdict)),
+    ...memoryLines,
+    ...(operations === undefined ? [] : describeTally(operations)),
+  ].join("\n");
+}
+
+function write(file: string, text: string): void {
+  try {
+    writeFileSync(file, text);
+  } catch (cause) {
+    throw new CommandFailure("environment", `cannot write ${file}: ${messageOf(cause)}`, { cause });
+  }
+}

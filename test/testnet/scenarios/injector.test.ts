@@ -1,0 +1,113 @@
+/** Each kind of fault on real processes, once as it is and once with a planted bug that makes its injection do nothing. */
+
+import t, { type Test } from "tap";
+import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import { parseScenario } from "../../../chaos/scenario/schema.ts";
+import { verdictOf } from "../../../chaos/verdict/verdict.ts";
+import { createEffectCounter, readEffectCount } from "../../../testnet/faults/effect_counts.ts";
+import { createConnections } from "../../../testnet/proxy/connections.ts";
+import { createInjector } from "../../../testnet/scenarios/injector.ts";
+import { type PlannedFault, type ProcessPlan, planProcesses } from "../../../testnet/scenarios/plan.ts";
+import { stageOf } from "../../../testnet/scenarios/process_scenarios/stage.ts";
+import { openMockTestnet } from "./mock_testnet.ts";
+
+const LINK = { from: 0, to: 1 };
+const FAULTS = [
+  { type: "partition", groups: [[0], [1, 2, 3]] },
+  ...["cut", "stall", "reset", "halfOpen", "freeze"].map((type) => ({ type, ...LINK })),
+  { type: "delay", ...LINK, by: "1s" },
+  { type: "bandwidth", ...LINK, bytesPerSecond: 1_000 },
+  ...["kill", "restart", "pause", "lateStart", "diskFull", "wipe", "bitFlip", "truncate"].map((type) => ({ type, validator: 1 })),
+  { type: "rollback", validator: 1, saves: 1 },
+  { type: "clockSkew", validator: 1, by: "1ms" },
+  { type: "slowDisk", validator: 1, by: "1ms" },
+];
+
+const connections = createConnections(() => 0);
+// The relay's thread does not keep the process alive.
+const alive = setInterval(() => undefined, 1_000);
+t.teardown(() => {
+  clearInterval(alive);
+  connections.close();
+});
+
+function planOf(...faults: readonly object[]): ProcessPlan {
+  const read = parseScenario({ version: 1, faults }) as { readonly scenario: Scenario };
+  const planned = planProcesses(read.scenario, []);
+  if (!planned.ok) throw new Error(planned.obstacles.join("; "));
+  return planned.plan;
+}
+
+/** Lets the fault last until its verdict is the expected one, since a probe or the relay may take a moment. */
+async function run(t: Test, written: { readonly type: string }, isBroken: boolean): Promise<void> {
+  const plan = planOf(written);
+  const { testnet, work } = await openMockTestnet(t, { isBroken, isLate: written.type === "lateStart", connections });
+  const injector = createInjector(testnet, { ...plan, stillMsMax: 0 });
+  const verdict = async () => verdictOf({ checks: [], faults: await injector.count(new Map()) });
+  const outcome = isBroken ? "inconclusive" : "held";
+  await injector.inject(plan.faults[0] as PlannedFault);
+  do await work();
+  while ((await verdict()).outcome !== outcome);
+  await injector.lift(plan.faults[0] as PlannedFault);
+  t.match(await verdict(), { outcome, faults: [isBroken ? { count: 0, detail: String } : { path: "faults[0]" }] });
+  t.same(injector.failures, []);
+}
+
+for (const written of FAULTS) {
+  // The relay keeps the count of a label, so the run without an effect comes first.
+  t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
+  t.test(`CF1: ${written.type} counts its effects`, (t) => run(t, written, false));
+}
+
+for (const written of FAULTS.filter(({ type }) => ["cut", "reset", "freeze", "slowDisk"].includes(type)))
+  t.test(`TV8: ${written.type} in a script counts its effects, and without any it is inconclusive`, async (t) => {
+    for (const isBroken of [true, false]) {
+      const { testnet, work } = await openMockTestnet(t, { isBroken, isLate: false, connections });
+      const stage = stageOf(testnet, { say() {}, event() {} }, new AbortController().signal);
+      const verdict = async () => verdictOf({ checks: [], faults: await stage.countFaults() });
+      await stage.act("a fault", [], { ...planOf(written).faults[0].begin[0], label: `scripted ${written.type}` });
+      do await work();
+      while (!isBroken && (await verdict()).outcome !== "held");
+      await stage.act("heal", [], { type: "heal" });
+      const { outcome, faults } = await verdict();
+      t.same([outcome, faults.map(({ fault }) => fault)], [isBroken ? "inconclusive" : "held", ["a fault"]]);
+    }
+  });
+
+t.test("CF4: a reset waits for a connection, unless it is optional", async (t) => {
+  for (const optional of [false, true]) {
+    const plan = planOf({ type: "reset", ...LINK, optional });
+    let resets = 0;
+    const testnet = { files: { directory: "" }, inForce: [], perform: async () => resets++, countConnections: async () => resets - 1 };
+    await createInjector(testnet, { ...plan, stillMsMax: 600_000 }).inject(plan.faults[0] as PlannedFault);
+    t.equal(resets, optional ? 1 : 2);
+  }
+});
+
+t.test("CF2: a fault that never began has its reason, and is optional only if an early heal was the cause", async (t) => {
+  const plan = planOf(...[0, 1, 2].map((validator) => ({ type: "pause", validator })));
+  const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
+  const missed = new Map((["unreached", "down", "cancelled"] as const).entries());
+  t.match(await createInjector(testnet, plan).count(missed), [
+    { count: 0, isOptional: false, detail: /trigger was not reached/ },
+    { count: 0, isOptional: false, detail: /was not running/ },
+    { count: 0, isOptional: true, detail: /ended before it began/ },
+  ]);
+});
+
+t.test("CF1: a count is on disk at once, and the validator's next process goes on from it", async (t) => {
+  const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
+  const { directory } = testnet.files;
+  const [killed, restarted] = [createEffectCounter(directory), createEffectCounter(directory)];
+  killed.count(7, 9);
+  restarted.count(7);
+  t.same([readEffectCount(directory, 7), readEffectCount(directory, 8)], [10, 0]);
+  for (const counter of [killed, restarted]) counter.close();
+});
+
+t.test("CF8: planProcesses: each repeat is a fault, and a leader that is killed forever is exempt once it is known", async (t) => {
+  const plan = planOf({ type: "kill", validator: "leader", at: "5s", for: "forever" }, { type: "reset", ...LINK, every: "1s", times: 3 });
+  t.same([plan.written.origins, plan.chaos.exempt], [[0, 1, 1, 1], []]);
+  t.match(plan.aim(plan.faults[0] as PlannedFault, 2), { process: 2, begin: [{ act: "kill", validator: 2 }] });
+  t.same(plan.chaos.exempt, [2]);
+});

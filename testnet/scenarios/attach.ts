@@ -1,0 +1,70 @@
+/** Attaches a scenario's clients, its checkers and the readers of its trace to a testnet that has started. */
+
+import { join } from "node:path";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import type { Tally } from "../../chaos/modules/tally.ts";
+import { createLeaderTracker, type LeaderTracker } from "../../chaos/scenario/leader_tracker.ts";
+import { createSealedTruths } from "../../chaos/workload/sealed_truths.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import type { Output } from "../../node/command/output.ts";
+import { readGenesis } from "../../node/config/genesis_file.ts";
+import type { LiveTestnet } from "../control/live_testnet.ts";
+import { factsOf } from "../processes/cluster.ts";
+import { createTraceReader } from "../trace/trace_reader.ts";
+import { type Audit, createAudit } from "./audit.ts";
+import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
+import { readMemberNodes } from "./member_nodes.ts";
+import type { ProcessPlan } from "./plan.ts";
+import { createPresentSet, type PresentSet } from "./present_set.ts";
+
+export interface Attached {
+  readonly audit: Audit;
+  /** Not started yet. */
+  readonly clients: Clients;
+  readonly present: PresentSet;
+  readonly leaders: LeaderTracker;
+}
+
+export interface AttachOptions {
+  readonly plan: ProcessPlan;
+  readonly modules: readonly SimulatedModule[];
+  readonly tally?: Tally;
+  readonly output: Output;
+  /** How much later than planned the heal comes. */
+  readonly lateMs: () => number;
+}
+
+export async function attachClients(testnet: LiveTestnet, options: AttachOptions): Promise<Attached> {
+  const { plan, output } = options;
+  const { scenario, validators } = plan;
+  const { directory } = testnet.files;
+  const genesis = await readGenesis(join(directory, "genesis.json"));
+  const directories = factsOf(directory, { validators, builders: scenario.builders?.length ?? 0 });
+  const members =
+    scenario.members && (await readMemberNodes({ directory, chainId: chainIdOf(genesis), count: validators, serving: testnet.serving }));
+  const present = createPresentSet(scenario, {
+    keys: members?.keys.map(({ ed25519PublicKey }) => ed25519PublicKey) ?? [],
+    onChange(change) {
+      output.say(`epoch ${change.epoch} begins after height ${change.height}: the validators are ${change.validators.join(", ")}`);
+      output.event({ type: "epoch", ...change });
+    },
+  });
+  const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
+  const audit = await createAudit({ ...about, directories, tally: options.tally, beforeRetiring: () => clients.readTrace() });
+  const leaders = createLeaderTracker(scenario);
+  const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
+  const reader = createTraceReader(directories.slice(0, validators), { types, removesFiles: false });
+  const clients: Clients = await createClients({
+    ...about,
+    reader,
+    serving: () => testnet.serving,
+    servingBuilders: () => testnet.servingBuilders,
+    onEvent(event) {
+      present.observe(event);
+      leaders.observe(event);
+    },
+    lateMs: options.lateMs,
+    tell: audit.tell,
+  });
+  return { audit, clients, present, leaders };
+}

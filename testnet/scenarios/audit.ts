@@ -1,0 +1,194 @@
+/** Runs the simulator's checkers on what the validators of a chaos run sign, store and report: at the end, and periodically during a long
+ *  run. */
+
+import type { Offence } from "../../chaos/checks/attribution.ts";
+import type { CheckedCluster } from "../../chaos/checks/checker.ts";
+import { decisiveOf } from "../../chaos/checks/expectation.ts";
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import type { Tally } from "../../chaos/modules/tally.ts";
+import { describeTraceEvent } from "../../chaos/report/describe_event.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import type { TraceEvent } from "../../chaos/trace/events.ts";
+import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
+import { createAuditor } from "../../chaos/workload/auditor.ts";
+import { followsKeygen } from "../../chaos/workload/auditor_options.ts";
+import type { SealedTruths } from "../../chaos/workload/sealed_truths.ts";
+import { createCustody } from "../../engine/sealing/keygen/custody.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { Finding } from "../control/conclusion.ts";
+import { checkedClusterOf } from "../trace/checked_cluster.ts";
+import { nowUs } from "../trace/now.ts";
+import { createTraceChecker } from "../trace/trace_checker.ts";
+import { createTraceReader } from "../trace/trace_reader.ts";
+import type { MemberNodes } from "./member_nodes.ts";
+import type { PlannedFault } from "./plan.ts";
+
+export interface Audit {
+  /** Call before a fault begins and before it ends. */
+  reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
+  /** Records a trace event of the clients. */
+  tell(traceEvent: TraceEvent): void;
+  /** Call when all faults have ended. */
+  reportHeal(): void;
+  /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
+   *  schedule. */
+  catchUp(): void;
+  /** VD5: checks a slice of the trace events so far. True while a validator may still owe a vote or a block. */
+  isAwaitingParticipation(): boolean;
+  /** These validators owe neither: `taken` by a fault that lasts forever, and `down` because their process does not run. */
+  exempt(validators: Readonly<Record<"taken" | "down", readonly number[]>>): void;
+  /** Checks all remaining trace events up to this time. */
+  conclude(untilUs: number): AuditVerdict;
+}
+
+export interface AuditVerdict {
+  /** The number of trace events that the validators recorded. */
+  readonly facts: number;
+  /** Final blocks that builders built. */
+  readonly builtBlocks: number;
+  /** False if the validators recorded more than could be checked. The verdict then covers only the time before. */
+  readonly isWhole: boolean;
+  readonly findings: readonly Finding[];
+  readonly checks: readonly Check[];
+  /** The validators whose own signatures prove equivocation. */
+  readonly guilty: readonly Offence[];
+}
+
+/** A trace event is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
+const WRITTEN_US = 1_000_000;
+
+/** A partly checked run is inconclusive. */
+const NOT_ALL_CHECKED =
+  "validators recorded more than could be read in time, so the verdict covers only the time before. Use a smaller load or a shorter run";
+
+/** The checkers block the testnet's thread for at most this long at a time. */
+const SLICE_MS = 60;
+/** After the heal there is no schedule to keep. */
+const HEALED_SLICE_MS = 500;
+
+/** A link is cut only once both ends were notified. Until then it may still deliver messages. */
+const ALL_TOLD_US = 1_000_000;
+
+/** `directories` hold the trace events of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
+export async function createAudit(options: {
+  readonly genesis: Genesis;
+  readonly scenario: Scenario;
+  readonly modules: readonly SimulatedModule[];
+  readonly tally?: Tally | undefined;
+  readonly directories: readonly string[];
+  readonly truths: SealedTruths;
+  /** Needed where the validator set changes. */
+  readonly members?: Pick<MemberNodes, "keys"> | undefined;
+  /** CF16: called before the audit retires a file of the trace. */
+  readonly beforeRetiring?: () => void;
+}): Promise<Audit> {
+  const { genesis, scenario, modules, truths, tally } = options;
+  const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
+  const keygen = followsKeygen(scenario, modules) ? await observerKeygenOf(genesis, cluster) : undefined;
+  const auditor = createAuditor({
+    cluster,
+    scenario,
+    genesis,
+    chainId: cluster.chainId,
+    modules,
+    truths,
+    keygen,
+    tally,
+    answersAreLate: true,
+  });
+  const checker = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
+  const reader = createTraceReader(options.directories, { removesFiles: true, beforeRetiring: options.beforeRetiring });
+  const begunAtUs = new Map<number, number>();
+  const built = new Set<number>();
+  let events = 0;
+  let isCatchingUp = false;
+  let firstAskedUs: number | undefined;
+
+  /** Returns false if the deadline came first. */
+  function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
+    if (!reader.isWhole) return true;
+    for (const traceEvent of reader.read(untilUs)) {
+      checker.observe(traceEvent);
+      if (traceEvent.type === "finalized")
+        for (const block of traceEvent.blocks) if (block.built !== undefined) built.add(block.header.height);
+      events++;
+      if (performance.now() > deadlineMs) return false;
+    }
+    return true;
+  }
+
+  return {
+    reportFault({ index, fault }, edge) {
+      const isOfLinks = !("validator" in fault.action);
+      const atUs = edge === "begin" ? nowUs() + (isOfLinks ? ALL_TOLD_US : 0) : Math.max(nowUs(), begunAtUs.get(index) ?? 0);
+      begunAtUs.set(index, atUs);
+      reader.add({ type: "fault", atUs, index, fault, edge });
+    },
+    tell: reader.add,
+    reportHeal: () => reader.add({ type: "phase", atUs: nowUs(), phase: "heal", core: [] }),
+    catchUp() {
+      isCatchingUp ||= reader.isBehind;
+      if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
+    },
+    isAwaitingParticipation() {
+      const deadlineMs = performance.now() + HEALED_SLICE_MS;
+      firstAskedUs ??= nowUs();
+      // On a slow machine the checkers never reach the present while the clients send, and they need not.
+      const isRead = readUntil(firstAskedUs - WRITTEN_US, deadlineMs);
+      if (isRead) readUntil(nowUs() - WRITTEN_US, deadlineMs);
+      return reader.isWhole && (!isRead || checker.participation.isAwaiting());
+    },
+    exempt({ taken, down }) {
+      checker.participation.exempt(taken);
+      checker.participation.noteDown(down);
+    },
+    conclude(untilUs) {
+      // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more trace
+      // events than are read.
+      const endUs = Math.min(nowUs(), untilUs);
+      readUntil(endUs);
+      if (reader.isWhole) checker.finish(endUs);
+      const guilty = checker.offences;
+      const { expect } = scenario;
+      const decisive = decisiveOf(checker.violations, { expect, atUs: 0 });
+      const violations = expect !== "break" ? checker.violations : decisive === undefined ? [] : [decisive];
+      const findings = violations.map((violation): Finding => {
+        const { invariant, kind, validators, detail, atUs, counterexample } = violation;
+        const event = checker.eventOf(violation);
+        return {
+          invariant,
+          kind,
+          validators,
+          detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" "),
+          ...(counterexample && { counterexample }),
+          ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
+        };
+      });
+      const incomplete = reader.isWhole ? undefined : NOT_ALL_CHECKED;
+      const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
+      return {
+        facts: events,
+        builtBlocks: built.size,
+        isWhole: reader.isWhole,
+        findings,
+        checks: [...checker.checks(incomplete && "only a part of the trace was read"), allJudged],
+        guilty,
+      };
+    },
+  };
+}
+
+/** E27: where the set changes, the state root covers the key generation, so the auditor follows it as a full node does. */
+async function observerKeygenOf(genesis: Genesis, { domain, verifyEd25519: verify }: CheckedCluster): Promise<Keygen> {
+  const suite = await loadSealingBackend();
+  const { validators, parameters } = genesis;
+  return createCustody({ suite, verify, domain, validators, windowMs: parameters.keygenWindowMs, own: undefined, createKeygen });
+}
+
+export function describeGuilty(guilty: readonly Offence[]): string {
+  const names = guilty.map(({ validator, view, what }) => `validator ${validator} (in view ${view}: ${what})`);
+  return `Equivocation, proven by their own signatures: ${names.join("; ")}.`;
+}

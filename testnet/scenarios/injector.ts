@@ -1,0 +1,128 @@
+/** Performs the commands of a scenario's faults, and collects the evidence of their effects.
+ *  CF1 A command that was sent is no effect. The evidence comes from where the fault acts. */
+
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { NO_EFFECT } from "../../chaos/verdict/effects.ts";
+import type { FaultEffects } from "../../chaos/verdict/verdict.ts";
+import { messageOf } from "../../node/command/failure.ts";
+import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
+import type { LiveCommand } from "../control/commands.ts";
+import type { LiveTestnet } from "../control/live_testnet.ts";
+import { storeOf } from "../control/store_faults.ts";
+import type { KernelCommand } from "../kernel/hosts.ts";
+import { createRpcClient } from "../monitor/rpc_client.ts";
+import { type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
+import type { Miss } from "./fault_schedule.ts";
+import type { PlannedFault, ProcessPlan } from "./plan.ts";
+
+export interface Injector {
+  /** Sends the fault's first command before it returns. Neither this nor `lift` rejects. */
+  inject(fault: PlannedFault): Promise<void>;
+  lift(fault: PlannedFault): Promise<void>;
+  /** Why commands were refused or failed. */
+  readonly failures: readonly string[];
+  /** The effects of the scenario's faults and strategies so far. */
+  count(missed: ReadonlyMap<number, Miss>): Promise<readonly FaultEffects[]>;
+}
+
+export type InjectedTestnet = CountedTestnet & Pick<LiveTestnet, "perform" | "serving" | "servingBuilders">;
+
+type InjectedPlan = CountedPlan & Pick<ProcessPlan, "stillMsMax">;
+
+/** A paused validator responds only when it resumes. */
+const PROBE_MS_MAX = 5_000;
+const REPEAT_MS = 200;
+
+export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): Injector {
+  const seen = new Map<number, Seen>();
+  const failures: string[] = [];
+
+  async function perform(command: LiveCommand | KernelCommand, own: Seen): Promise<void> {
+    if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
+    const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
+    const digest = (): string => (changesStore ? digestOfJournal(storeOf(testnet.files.directory, command.validator)) : "");
+    try {
+      const before = digest();
+      await testnet.perform(command);
+      if (digest() !== before) own.storeChanges++;
+      if (command.type === "fault") own.ids.push(...idsIn(command.slot));
+    } catch (error) {
+      own.failure ??= messageOf(error);
+      failures.push(messageOf(error));
+    }
+  }
+
+  /** CF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
+  async function repeatUntilEffect(own: Seen): Promise<void> {
+    const untilMs = performance.now() + plan.stillMsMax;
+    while (own.failure === undefined && (await countSeen(testnet, plan, own)).count === 0 && performance.now() < untilMs) {
+      await pause(REPEAT_MS);
+      for (const command of own.fault.begin) await perform(command, own);
+    }
+  }
+
+  const idsIn = (slot: string): readonly number[] => testnet.inForce.filter((fault) => fault.slot === slot).map(({ id }) => id);
+
+  function rpcOf(node: number): string | undefined {
+    const builder = node - plan.scenario.weights.length;
+    return (testnet.serving.find((each) => each.validator === node) ?? testnet.servingBuilders.find((each) => each.builder === builder))
+      ?.rpc;
+  }
+
+  return {
+    async inject(planned) {
+      const { index, begin, process, fault } = planned;
+      const own: Seen = { fault: planned, ids: [], outages: 0, storeChanges: 0, isLifted: false };
+      seen.set(index, own);
+      const rpc = process === undefined ? undefined : rpcOf(process);
+      if (process !== undefined && rpc === undefined && begin.length > 0) {
+        own.failure = NO_EFFECT.down;
+        own.isLifted = true;
+        return;
+      }
+      // The faults of a conspiracy are in force from the start, under the same slot.
+      own.ids.push(...begin.flatMap((command) => (command.type === "fault" ? idsIn(command.slot) : [])));
+      for (const command of begin) await perform(command, own);
+      if (planned.end.length === 0 && fault.isOptional !== true) await repeatUntilEffect(own);
+      if (process === undefined || own.failure !== undefined) return;
+      own.outages = 1;
+      const probed = responds(rpc).then((doesRespond) => {
+        if (doesRespond && !own.isLifted) own.outages = 0;
+      });
+      if (fault.action.type !== "pause") await probed;
+    },
+    async lift({ index, end }) {
+      const own = seen.get(index) as Seen;
+      if (own.isLifted) return;
+      own.isLifted = true;
+      // A validator need not refuse a store that nothing has happened to.
+      const isIntact = own.storeChanges === 0;
+      for (const command of end) await perform(isIntact && "mustRefuse" in command ? { ...command, mustRefuse: false } : command, own);
+    },
+    failures,
+    count: (missed) => countEffects(testnet, plan, { seen, missed }),
+  };
+}
+
+async function responds(rpc: string | undefined): Promise<boolean> {
+  if (rpc === undefined) return false;
+  const client = createRpcClient();
+  const isAnswered = await client.get(rpc, "/health", PROBE_MS_MAX).then(
+    () => true,
+    () => false,
+  );
+  client.close();
+  return isAnswered;
+}
+
+/** The hash of the newest segment, which is the one that damage changes. Empty without a journal. */
+function digestOfJournal(store: string): string {
+  const segment = existsSync(store) ? segmentsAmong(readdirSync(store), "journal").at(-1) : undefined;
+  if (segment === undefined) return "";
+  return createHash("sha256")
+    .update(readFileSync(join(store, segmentName("journal", segment))))
+    .digest("hex");
+}

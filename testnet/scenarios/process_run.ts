@@ -1,0 +1,291 @@
+/** Runs one scenario on real processes. The clock starts at the first final block. After the fault phase everything is healed, and the
+ *  run checks that finality resumes soon, that all validators agree, and that every transaction has an outcome. */
+
+import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { runProbe } from "../../chaos/modules/probe.ts";
+import type { Tally } from "../../chaos/modules/tally.ts";
+import { wordsOfAction } from "../../chaos/report/summary/faults.ts";
+import { createRecovery } from "../../chaos/report/summary/recovery.ts";
+import { LOST_FOR_GOOD } from "../../chaos/scenario/losses.ts";
+import type { Speed } from "../../chaos/speed/meter.ts";
+import type { Check, FaultEffects } from "../../chaos/verdict/verdict.ts";
+import { formatDuration } from "../../node/command/duration.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import type { Output } from "../../node/command/output.ts";
+import type { RuntimeChoice } from "../../node/command/runtimes.ts";
+import { assert } from "../../types/assert.ts";
+import { sayBuilderFailures } from "../builders/builder_failures.ts";
+import type { ClusterGroup } from "../clusters/group.ts";
+import { type Finding, gravestFirst } from "../control/conclusion.ts";
+import { claimCluster } from "../control/directories.ts";
+import { type KeeperOptions, keepTestnet } from "../control/keeper.ts";
+import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
+import type { LiveStatus } from "../control/status.ts";
+import type { TestnetModule } from "../modules/module_testnet.ts";
+import { nowUs } from "../trace/now.ts";
+import { type Across, prepareAcross } from "./across.ts";
+import { type Attached, attachClients } from "./attach.ts";
+import { type AttachedHistory, attachHistory } from "./attach_history.ts";
+import { describeGuilty } from "./audit.ts";
+import { awaitParticipation } from "./await_participation.ts";
+import type { Clients } from "./clients.ts";
+import { awaitsStrategy } from "./counts.ts";
+import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
+import { createInjector } from "./injector.ts";
+import type { ProcessPlan } from "./plan.ts";
+import type { Stage } from "./process_scenarios/scenario.ts";
+import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
+import { settle } from "./settling.ts";
+import { prolongForStateSync } from "./state_sync_outage.ts";
+import { untilAborted } from "./waiting.ts";
+import { seenNow, watch } from "./watcher.ts";
+
+export interface ProcessRunOptions {
+  /** Other terminals find the testnet under this name. */
+  readonly name: string;
+  readonly plan: ProcessPlan;
+  readonly modules: readonly SimulatedModule[];
+  /** Counts the results of declared modules' operations. */
+  readonly tally?: Tally;
+  /** A script that runs in place of the plan's faults. */
+  readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
+  readonly runtime: RuntimeChoice;
+  readonly output: Output;
+  readonly onLook?: LiveOptions["onLook"];
+  readonly onEnded?: KeeperOptions["onEnded"];
+  /** Aborted when the user asks the run to end. */
+  readonly signal: AbortSignal;
+  /** Aborted to end the faults now and check the run. */
+  readonly healNow?: AbortSignal | undefined;
+  /** Set if other clusters run beside this one. */
+  readonly across?: { readonly group: ClusterGroup; readonly modules: readonly TestnetModule[] } | undefined;
+}
+
+export interface ProcessRunResult {
+  readonly findings: readonly Finding[];
+  /** A finding may still violate one of them. */
+  readonly checks: readonly Check[];
+  readonly finalHeight: number;
+  readonly transactionsFinal: number;
+  /** CF1: the effects of the scenario's faults and strategies. */
+  readonly faults: readonly FaultEffects[];
+  /** CF14: with `workload.consistency`. */
+  readonly history?: string | undefined;
+  /** With `expectSpeed`. */
+  readonly speed?: Speed | undefined;
+}
+
+/** CF4: validators that have just started are slow, however short the fault phase is. */
+const OVERTIME_MS_MIN = 20_000;
+/** The minimum time that validators get to report their last blocks, even if the clients used up the settling time. */
+const SHOWN_MS = 10_000;
+
+/** Throws if the testnet cannot start, or with the signal's reason. */
+export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
+  const { name, plan, runtime, output, signal, across } = options;
+  const { scenario, validators, application, applicationFile } = plan;
+  const { violation: impure, checks: probed } = runProbe(scenario, options.modules);
+  // Other clusters would wait for this one.
+  if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
+  if (impure !== undefined) return { findings: [impure], checks: probed, finalHeight: 0, transactionsFinal: 0, faults: [] };
+  let attached: Attached | undefined;
+  let history: AttachedHistory | undefined;
+  const chaos = { ...plan.chaos, presentWeights: () => attached?.present.weights };
+  const down = new AbortController();
+  let schedule: FaultSchedule | undefined;
+  const group = across?.group;
+  await claimCluster(name, group?.index ?? 0);
+  const kept = await keepTestnet({
+    name,
+    validators,
+    application,
+    applicationFile,
+    load: 0,
+    runtime,
+    chaos,
+    group,
+    onProgress: (text) => output.live(text),
+    onLook: options.onLook,
+    onEnded: options.onEnded,
+    onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
+    onReached: (fault) => schedule?.reached(fault) ?? false,
+  });
+  const ended = AbortSignal.any([signal, down.signal]);
+  const { testnet } = kept;
+  try {
+    const status = await untilAborted(testnet.start(), ended);
+    attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0 });
+    const { audit, clients } = attached;
+    const shared = { output, signal: ended, healNow: options.healNow };
+    const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
+    output.event({ type: "started", name, validators, height: status.finalHeight });
+    const chaosRun = createChaosRun(testnet, { plan, tell: options.tell, ...attached, ...shared, across: prepared });
+    schedule = chaosRun.schedule;
+    history = attachHistory(testnet, plan);
+    const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
+    sayBuilderFailures(testnet.files, output.say);
+    output.live("checking the invariants");
+    const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
+    const served = await untilAborted(history.checks(), ended);
+    output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
+    if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
+    return {
+      ...result,
+      checks: [...checks, ...served, ...probed, ...result.checks],
+      speed: clients.readSpeed(),
+      findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
+    };
+  } catch (error) {
+    // The checks beside the faults run until this signal ends them.
+    down.abort(error);
+    throw error;
+  } finally {
+    attached?.clients.stop();
+    history?.stop();
+    await kept.end();
+  }
+}
+
+interface ChaosRunContext extends Attached {
+  readonly tell: ProcessRunOptions["tell"];
+  readonly plan: ProcessPlan;
+  readonly output: Output;
+  readonly signal: AbortSignal;
+  readonly healNow: AbortSignal | undefined;
+  readonly across: Across | undefined;
+}
+
+interface ChaosRun {
+  readonly schedule: FaultSchedule;
+  run(): Promise<ProcessRunResult & { readonly checkedUntilUs: number }>;
+}
+
+function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
+  const { plan, tell, audit, clients, output, signal } = context;
+  const { expect } = plan.scenario;
+  const startMs = performance.now();
+  const atMs = (): number => Math.round(performance.now() - startMs);
+  const recovery = createRecovery();
+  const storesLost = new Set<number>();
+  const injector = createInjector(testnet, plan);
+  /** Once agreement is broken, honest validators rightly blame each other as soon as they reconnect. */
+  let checkedUntilUs = Number.POSITIVE_INFINITY;
+  const stopChecking = (): void => {
+    if (expect === "break") checkedUntilUs = Math.min(checkedUntilUs, nowUs());
+  };
+  const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
+    const { action } = planned.fault;
+    if (edge === "begin") recovery.begin(performance.now());
+    if (edge === "begin" && LOST_FOR_GOOD.includes(action.type) && "validator" in action) storesLost.add(action.validator);
+    if (edge === "over" || edge === "stays") recovery.end(performance.now());
+    if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
+    if (edge === "ending") return schedule.isHealing ? stopChecking() : undefined;
+    const { label, validators } = wordsOfAction(action, plan.validators);
+    output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
+    if (edge !== "stays")
+      output.event({ type: "fault", edge: edge === "over" ? "end" : edge, fault: planned.label, validators, atMs: atMs() });
+  };
+  /** Aborted when agreement breaks in a scenario that expects it, which completes the run. */
+  const broken = new AbortController();
+  const healNow = AbortSignal.any([broken.signal, ...(context.healNow === undefined ? [] : [context.healNow])]);
+  const schedule = createFaultSchedule({
+    faults: plan.faults,
+    healMs: plan.healMs,
+    clock: context.across?.clock,
+    overtimeMs: Math.min(Math.max(plan.healMs, OVERTIME_MS_MIN), plan.settleMsMax),
+    signal,
+    healNow,
+    onEdge,
+    aim(fault) {
+      const { leader } = context.leaders;
+      assert(leader !== undefined, "the first final block had a leader");
+      return plan.aim(fault, leader);
+    },
+    awaitsStrategy: () => awaitsStrategy(testnet, plan),
+    inject: injector.inject,
+    lift: injector.lift,
+    prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),
+  });
+
+  async function run(): ReturnType<ChaosRun["run"]> {
+    const onBroken = (): void => {
+      if (expect !== "break" || broken.signal.aborted) return;
+      stopChecking();
+      output.say(`${(atMs() / 1_000).toFixed(1)} s: agreement is broken`);
+      broken.abort();
+    };
+    clients.start();
+    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context });
+    const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
+    const stage = stageOf(testnet, output, signal);
+    const reported = tell === undefined ? [] : await describeScenario(tell, stage);
+    if (tell === undefined) await schedule.run();
+    stopChecking();
+    audit.reportHeal();
+    clients.noteHeal();
+    output.event({ type: "healed", atMs: atMs() });
+    recovery.require(performance.now());
+    const isSettled = (): boolean => recovery.isOver && clients.isSettled && findOwed(context).length === 0;
+    const waits = { isSettled, look: () => statusOf(testnet), audit, clients, signal };
+    let untilMs = expect === "break" ? 0 : await settle(plan, waits);
+    if (performance.now() < untilMs) {
+      await awaitParticipation(plan, waits);
+      untilMs = await settle(plan, waits);
+    }
+    const waiting = findOwed(context).map(seenNow);
+    const dueMs = Date.now();
+    const ofAcross = (await across) ?? [];
+    const consistency = await clients.concludeConsistency();
+    const watched = await watcher.end();
+    const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
+    const crashes = [...last.ended, ...injector.failures].map(crashOf);
+    const figures = {
+      checkedUntilUs,
+      finalHeight: last.finalHeight,
+      transactionsFinal: last.transactionsFinal,
+      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults()), ...(consistency?.faults ?? [])],
+      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks), ...(consistency?.checks ?? [])],
+      history: consistency?.history,
+    };
+    // After agreement is broken, the validators never converge.
+    if (expect === "break") return { findings: crashes, ...figures };
+    const stands = recovery.isOver ? [] : [{ ...noRecovery(plan.settleMsMax, last.why), timeMs: dueMs }];
+    // A validator that has crashed never catches up.
+    const concluded = await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS));
+    const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
+    return {
+      findings: [...reported, ...ofAcross.flatMap(({ findings }) => findings), ...watched, ...crashes, ...stands, ...waiting, ...concluded],
+      ...figures,
+      finalHeight,
+      transactionsFinal,
+    };
+  }
+
+  return { schedule, run };
+}
+
+/** `why` is the validators' explanation, which they give only after a longer stall. */
+export function noRecovery(settleMsMax: number, why: string | null): Finding {
+  const detail = `No block became final within ${formatDuration(settleMsMax)} (phases.settleMsMax) after the faults ended.`;
+  return { invariant: "progress", kind: "liveness", validators: [], detail: why === null ? detail : `${detail} Reason: ${why}` };
+}
+
+const statusOf = (testnet: LiveTestnet): Promise<LiveStatus> => testnet.perform({ type: "status" }) as Promise<LiveStatus>;
+
+const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
+
+const findMisread = ({ violation: detail }: Clients): readonly Finding[] =>
+  detail === undefined ? [] : [{ invariant: "outcomes", kind: "safety", validators: [], detail }];
+
+/** What clients and owners still wait for. */
+function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding[] {
+  const late = `${formatDuration(plan.settleMsMax)} after the faults ended`;
+  const finding = (invariant: Finding["invariant"], detail: string): Finding => ({ invariant, kind: "liveness", validators: [], detail });
+  return [
+    ...clients.outstanding.map((what) => finding("progress", `The ${what} is still due ${late}.`)),
+    ...(present.hasFinalized ? [] : [finding("progress", `The newest validator set has made no block final ${late}.`)]),
+    ...(clients.openCount === 0 ? [] : [finding("everyTransactionAnswered", `${clients.openCount} transactions have no outcome ${late}.`)]),
+  ];
+}
+
+const EDGE_WORDS = { begin: "begins", over: "is over", stays: "goes on after the heal", missed: "never began" } as const;
