@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { baseOf, changedPaths, turnOf } from "../../../scripts/gate/checkout.ts";
-import { formatDurations, mergeDurations, parseDurations } from "../../../scripts/gate/durations.ts";
+import { formatDurations, mergeDurations, parseDurations, slowdownOf } from "../../../scripts/gate/durations.ts";
 import { openProgress } from "../../../scripts/gate/progress.ts";
 import { repeatFailures, summaryOf } from "../../../scripts/gate/report.ts";
 import { describeSkips } from "../../../scripts/gate/skips.ts";
@@ -32,12 +32,31 @@ t.test("mergeDurations: the last timing counts, a file keeps its gate, a new slo
   const table = parseDurations("node quick\t1\nnode long\t9\tlong\nnode unrun\t2\nnode gone\t1\n", "table");
   const timings = parseDurations("node quick\t3\nnode quick\t8\nnode long\t1\nnode new\t2.1\nnode small\t2\ncheck tsc\t30\n", "timings");
   const names = ["node quick", "node long", "node unrun", "node new", "node small", "node never", "check tsc"];
-  const merged = mergeDurations({ table, timings, names });
+  const merged = mergeDurations({ table, timings, names, slowdown: 1 });
   const text = formatDurations(merged);
   const rows = ["check tsc\t30.0", "node long\t1.0\tlong", "node new\t2.1\tlong", "node quick\t8.0", "node small\t2.0", "node unrun\t2.0"];
   t.strictSame(text.trimEnd().split("\n").slice(1), rows);
   t.strictSame(parseDurations(text, "text"), merged);
   t.throws(() => parseDurations("node a\t1\n<<<<<<< HEAD\n", "table"), /table:2 is not a task/);
+});
+
+t.test("mergeDurations: a much slower machine replaces only estimates, scaled by the median of the measured rows", async (t) => {
+  const table = parseDurations(
+    "node a\t1\nnode b\t2\nnode c\t4\nnode d\t8\nnode e\t9\nnode f\t~50\tlong\nnode g\t~7\nnode h\t0.1\n",
+    "table",
+  );
+  const measured = "node a\t3\nnode b\t6\nnode c\t4\nnode d\t80\n";
+  const others = "node f\t30\nnode h\t0.1\nnode new\t4.5\n";
+  t.equal(slowdownOf({ table, timings: parseDurations(measured + others, "timings") }), undefined, "four rows tell no speed");
+  const timings = parseDurations(`${measured}node e\t27\n${others}`, "timings");
+  t.equal(slowdownOf({ table, timings }), 3);
+  const rowsAt = (slowdown) =>
+    formatDurations(mergeDurations({ table, timings, names: ["node d", "node f", "node g", "node new"], slowdown }))
+      .trimEnd()
+      .split("\n")
+      .slice(1);
+  t.strictSame(rowsAt(3), ["node d\t8.0", "node f\t10.0\tlong", "node g\t~7.0", "node new\t1.5"]);
+  t.strictSame(rowsAt(1.25), ["node d\t64.0", "node f\t24.0\tlong", "node g\t~7.0", "node new\t3.6\tlong"]);
 });
 
 t.test("turnOf, changedPaths: the number of commits, and changes by recency; a shallow clone still moves on", async (t) => {
