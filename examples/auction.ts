@@ -6,7 +6,7 @@
  *
  *  Everybody withdraws their own money. A payout to somebody else could fail, for example to a closed account, and block the auction. */
 
-import { type AccountId, defineApplication, rowsOf, sha256, t } from "../scripts/entries/engine.ts";
+import { type AccountId, defineApplication, defineChaos, rowsOf, sha256, t } from "../scripts/entries/engine.ts";
 
 /** The `commitment` of a bid. `salt` is 32 secret random bytes in hex. The hash names the bidder, so a copy is useless to others. */
 export function commitmentOf(bid: { lot: string; bidder: AccountId; amount: bigint; salt: string }): string {
@@ -131,6 +131,41 @@ export const application = defineApplication({
       const phase = phaseOf(auction, timeMs);
       return phase === "ended" && isSold(auction) ? { phase, winner: auction.leader, price: auction.price } : { phase };
     },
+  },
+});
+
+/** For `simulate`, `chaos` and `testnet`. No drawn input opens a commitment, so the workload remembers its bids. */
+export const chaos = defineChaos(application, {
+  memory: () => new Map<string, { amount: bigint; salt: string }>(),
+  workload({ random, accounts, timeMs, tables, memory }) {
+    const sender = random.pick(accounts);
+    const auction = random.pick(rowsOf(tables.lots).filter((each) => timeMs < each.endMs || (isSold(each) && !each.isCollected)));
+    if (auction === undefined) {
+      const input = { lot: random.hash().slice(0, 8), reserve: BigInt(random.between(0, 5)), biddingMs: 1_500, revealMs: 1_500 };
+      return [{ sender, operation: "open", input }];
+    }
+    const { lot } = auction;
+    if (phaseOf(auction, timeMs) === "bidding") {
+      const secret = { amount: BigInt(random.between(1, 20)), salt: random.hash() };
+      const commitment = commitmentOf({ lot, bidder: sender, ...secret });
+      memory.set(commitment, secret);
+      return [{ sender, operation: "bid", input: { lot, commitment, deposit: BigInt(random.between(10, 30)) } }];
+    }
+    const bid = random.pick(rowsOf(tables.bids).filter((each) => each.lot === lot));
+    if (bid !== undefined && phaseOf(auction, timeMs) === "revealing") {
+      const secret = memory.get(bid.commitment);
+      return secret === undefined ? [] : [{ sender: bid.bidder, operation: "reveal", input: { lot, ...secret } }];
+    }
+    if (bid !== undefined && random.chance(0.5)) return [{ sender: bid.bidder, operation: "withdraw", input: { lot } }];
+    return [{ sender: auction.seller, operation: "collect", input: { lot } }];
+  },
+  sometimes: {
+    aLeaderIsOutbid: ({ before, after }) =>
+      rowsOf(before.tables.lots).some((each) => isSold(each) && after.tables.lots.get(each)?.leader !== each.leader),
+  },
+  properties: {
+    bidsStayUntilTheEnd: ({ before, after }) =>
+      rowsOf(before.tables.bids).every((bid) => after.tables.bids.has(bid) || after.timeMs >= (after.tables.lots.get(bid)?.endMs ?? 0)),
   },
 });
 

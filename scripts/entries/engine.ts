@@ -17,6 +17,15 @@ export {
   type SimulatedBlock,
 } from "../../engine/builder/definition.ts";
 export { defineApplication, type HookContext, type OperationContext, type QueryContext } from "../../ledger/modules/application.ts";
+export {
+  type ApplicationState,
+  type BlockChange,
+  type DefinedChaos,
+  defineChaos,
+  type Random,
+  type WorkloadContext,
+  type WorkloadOperation,
+} from "../../ledger/modules/chaos_definition.ts";
 export { rowsOf } from "../../ledger/modules/funds.ts";
 export type { AccountId } from "../../types/ids.ts";
 export type { MarketOperation } from "../../types/markets/market_operation.ts";
