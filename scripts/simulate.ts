@@ -1,8 +1,10 @@
 /** `sealstone simulate`. `--clients` replaces parts of the runtime, so it must begin before the code of any node or client is loaded. */
 
 import process from "node:process";
+import { useCompileCache } from "../node/command/compile_cache.ts";
 import { runCommand } from "../node/command/run.ts";
 
+useCompileCache();
 const run = process.argv.includes("--clients")
   ? (await import("./clients/command.ts")).simulateClients
   : (await import("./simulate_clusters.ts")).simulateClusters;

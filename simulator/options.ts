@@ -7,6 +7,7 @@ import type { SignatureTier } from "../chaos/workload/fixture.ts";
 import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
+import { CORES_VARIABLE, ownCores } from "../node/threads/count.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
@@ -15,7 +16,12 @@ export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, Keep
   /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
   readonly first: number;
   readonly last: number;
-  readonly scenario: string | undefined;
+  /** Names or files. */
+  readonly scenarios: readonly string[];
+  /** Without `--seed` or `--seeds`, a scenario runs once, with its own seed. */
+  readonly namesSeeds: boolean;
+  /** The most threads that run seeds. */
+  readonly cores: number;
   /** The name of a scripted scenario (`--story`), or "all". */
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
@@ -48,16 +54,23 @@ export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, Keep
 
 export type ParsedSimulateOptions = { readonly type: "help" } | { readonly type: "run"; readonly options: SimulateOptions };
 
-const SEED_MAX = 2 ** 32 - 1;
+export const SEED_MAX = 2 ** 32 - 1;
 /** Each seed of `--clients` has its own period of simulated time (CT1), and order ids must hold its microseconds. */
 export const CLIENT_SEED_MAX = 1_000_000;
 const SWEEP_LENGTH = { name: "--minutes", plainUnit: "m", minMs: 1, maxMs: 7 * 86_400_000 } as const;
 const SEEDS_DEFAULT = 100;
+const CORES_MAX = 256;
 
 export const SIMULATE_OPTIONS = {
   seed: { type: "string", value: "N", about: "run one seed, and print its scenario on one line" },
   seeds: { type: "string", value: "N[..M]", about: `run seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
-  scenario: { type: "string", value: "NAME|FILE", about: "run a built-in scenario, or a YAML or JSON file, instead of seeds" },
+  scenario: {
+    type: "string",
+    multiple: true,
+    value: "NAME|FILE",
+    about: "run a built-in scenario, or a YAML or JSON file, with its own seed or with those given; repeat it to run several",
+  },
+  cores: { type: "string", value: "N", about: `run seeds on at most so many cores (${CORES_VARIABLE}, or all)` },
   story: {
     type: "string",
     value: "NAME",
@@ -98,7 +111,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "sealstone simulate --seeds 1000                     # a failure prints its replay command",
     "sealstone simulate --seed 7 --report run.html       # one run as a page",
     "sealstone simulate --clients --seeds 20             # is a client told what the chain did?",
-    "sealstone simulate --scenario my.yaml --shrink",
+    "sealstone simulate --scenario my.yaml --seeds 1000 --shrink",
     "sealstone simulate --search --minutes 5 > worst.yaml",
     "sealstone simulate --profit --minutes 5             # a trader searches for gains at others' cost",
     "sealstone simulate --application names.ts --seeds 20",
@@ -116,11 +129,11 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   const costs = costsOf(values);
   const profit = profitOptionsOf(values);
   const speed = (costs ?? profit) === undefined ? speedOptionsOf(values) : undefined;
-  // A search has a seed of its own, and may begin with a scenario.
-  const sources = [speed === undefined ? values.seed : undefined, values.seeds, values.scenario, values.story].filter(
-    (value) => value !== undefined,
-  );
-  if (sources.length > 1) throw usage("--seed, --seeds, --scenario and --story exclude each other; give one of them");
+  if ([values.seed, values.seeds, values.story].filter((value) => value !== undefined).length > 1)
+    throw usage("--seed, --seeds and --story exclude each other; give one of them");
+  if (values.scenario !== undefined && values.story !== undefined)
+    throw usage("--scenario and --story exclude each other; give one of them");
+  if (speed !== undefined && (values.scenario ?? []).length > 1) throw usage("--search begins with one scenario: give --scenario once");
   if (speed === undefined && values.scenario !== undefined && values.minutes !== undefined)
     throw usage("--minutes goes on with further seeds, so it does not go with --scenario");
   if (values.epochs === true && (values.scenario ?? values.story) !== undefined)
@@ -144,7 +157,9 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       ...moduleOptionsOf(values),
       first,
       last,
-      scenario: values.scenario,
+      scenarios: values.scenario ?? [],
+      namesSeeds: (values.seed ?? values.seeds) !== undefined,
+      cores: integerOf(values.cores, { name: "--cores", min: 1, max: CORES_MAX, fallback: Math.min(CORES_MAX, ownCores()) }),
       story: values.story,
       epochs: values.epochs === true,
       signers: values.signers === true,
@@ -188,7 +203,7 @@ function checkBuilder(values: Readonly<Record<string, unknown>>): void {
 }
 
 function checkStory(values: Readonly<Record<string, unknown>>): void {
-  const other = ["bls", "shrink", "minutes", "report", "junit", "json", "keep"].find((name) => values[name] !== undefined);
+  const other = ["bls", "shrink", "minutes", "report", "junit", "json", "keep", "cores"].find((name) => values[name] !== undefined);
   if (values.story !== undefined && other !== undefined) throw usage(`--${other} goes with seeds or --scenario, not with --story`);
 }
 

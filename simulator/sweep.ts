@@ -1,13 +1,22 @@
-/** Runs many scenarios in sequence and aggregates the results. Counts and hashes depend only on the scenarios; wall time and rates do
- *  not. */
+/** Adds up the runs of a family of seeds, or of one written scenario. Counts and hashes depend only on the runs and their order; wall
+ *  time and rates do not. A run arrives as plain data, since another thread may have made it (SIM12). */
 
 import type { Violation } from "../chaos/checks/checker.ts";
+import { createTally, type TallySummary } from "../chaos/modules/tally.ts";
 import type { JunitCase } from "../chaos/report/junit.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { type CoveragePoint, mergeCoverage, unreachedIn } from "../chaos/trace/coverage.ts";
 import { type ApplicationChoice, applicationsOf, checkOperations } from "../chaos/verdict/operations.ts";
-import { addUp } from "../chaos/verdict/totals.ts";
-import { asOptional, exitCodeOfVerdicts, type InconclusiveChoice, isAccepted, type Verdict, verdictOf } from "../chaos/verdict/verdict.ts";
+import { addUp, addUpWritten } from "../chaos/verdict/totals.ts";
+import {
+  asOptional,
+  exitCodeOfVerdicts,
+  type InconclusiveChoice,
+  isAccepted,
+  mergeChecks,
+  type Verdict,
+  verdictOf,
+} from "../chaos/verdict/verdict.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
@@ -18,35 +27,31 @@ export interface SweepCase {
   readonly name: string;
   readonly seed: number;
   readonly scenario: Scenario;
+  /** What `--scenario` has named. Absent for a drawn seed. */
+  readonly file?: string;
+}
+
+export interface SweepRun extends Omit<RunResult, "violations" | "violatingEvent"> {
+  readonly violatingEventText: string | undefined;
+  readonly operations: TallySummary;
 }
 
 export interface SweepFailure {
   readonly case: SweepCase;
   readonly violation: Violation;
-  readonly result: RunResult;
 }
 
-export interface SweepOptions extends RunOptions, InconclusiveChoice, ApplicationChoice {
-  /** VD2: somebody wrote the scenario, so all of its faults must have an effect. Seeds only report theirs. */
-  readonly isWritten?: boolean;
+export interface SweepOptions extends InconclusiveChoice, ApplicationChoice {
+  /** VD2: somebody wrote this scenario, so each of its faults must have an effect in some run. Drawn seeds only report theirs. */
+  readonly file?: string | undefined;
+  /** The written scenario runs once, so that its run and the sweep have one verdict. */
+  readonly isSingle?: boolean;
+  /** They are listed even if they never run. */
+  readonly expectedOperations?: readonly string[];
   readonly keepsCases?: boolean;
 }
 
-export interface Sweep {
-  run(next: SweepCase): RunResult;
-  verdictOf(result: RunResult): Verdict;
-  /** Of all runs together. Several runs have their faults added up by unit. */
-  readonly verdict: Verdict;
-  readonly failures: readonly SweepFailure[];
-  /** With `keepsCases`: every run, for JUnit. */
-  readonly cases: readonly JunitCase[];
-  readonly runs: number;
-  readonly coverage: ReadonlyMap<CoveragePoint, number>;
-  /** Points of interest that no run has reached. */
-  readonly unreached: readonly CoveragePoint[];
-  readonly exitCode: number;
-  summary(wallMs: number): SweepSummary;
-}
+type Parts = Omit<Verdict, "outcome">;
 
 export interface SweepSummary {
   readonly type: "summary";
@@ -67,85 +72,116 @@ export interface SweepSummary {
   readonly verdict: Verdict;
 }
 
-export function createSweep(options: SweepOptions): Sweep {
-  const failures: SweepFailure[] = [];
-  const cases: JunitCase[] = [];
-  let runs = 0;
-  let simulatedMs = 0;
-  let events = 0;
-  let digest = "";
-  let coverage: ReadonlyMap<CoveragePoint, number> = new Map();
-  let totals: Omit<Verdict, "outcome"> = { checks: [], faults: [] };
-  // One seed may well miss an operation, so seeds are checked for that together.
-  const ofRun = (result: RunResult): Verdict => (options.isWritten === true ? withOperations(result, options) : asOptional(result));
+export class Sweep {
+  readonly options: SweepOptions;
+  readonly failures: SweepFailure[] = [];
+  readonly #cases: JunitCase[] = [];
+  readonly #tally = createTally();
+  #totals: Parts = { checks: [], faults: [] };
+  last: SweepCase | undefined;
+  runs = 0;
+  simulatedMs = 0;
+  events = 0;
+  /** For several runs, a hash over their trace hashes in order. */
+  traceHash = "";
+  coverage: ReadonlyMap<CoveragePoint, number> = new Map();
 
+  constructor(options: SweepOptions) {
+    this.options = options;
+    for (const name of options.expectedOperations ?? []) this.#tally.expectOperation(name);
+  }
+
+  add(next: SweepCase, run: SweepRun): void {
+    const { violation } = run;
+    this.last = next;
+    this.runs++;
+    this.simulatedMs += run.simulatedMs;
+    this.events += run.events;
+    this.#tally.add(run.operations);
+    if (this.runs === 1) this.#totals = run;
+    else this.#totals = this.options.file === undefined ? addUp(this.#totals, asOptional(run)) : addUpWritten(this.#totals, run);
+    this.traceHash = this.runs === 1 ? run.traceHash : chained(this.traceHash, run.traceHash);
+    this.coverage = mergeCoverage(this.coverage, run.coverage);
+    if (this.options.keepsCases === true)
+      this.#cases.push({ name: next.name, seconds: run.simulatedMs / 1_000, verdict: this.verdictOf(run), violation });
+    if (violation !== undefined) this.failures.push({ case: next, violation });
+  }
+
+  /** Of one run. One of many seeds may well miss an operation or a fault, so seeds are checked for that together. */
+  verdictOf(run: Parts): Verdict {
+    return this.options.isSingle === true ? this.#withOperations(run) : asOptional(run);
+  }
+
+  /** Of all runs together. */
+  get verdict(): Verdict {
+    return this.#withOperations(this.#totals);
+  }
+
+  get operations(): TallySummary {
+    return this.#tally.summary();
+  }
+
+  /** With `keepsCases`: every run for JUnit, and one more case if the seeds fail only together. */
+  get cases(): readonly JunitCase[] {
+    const { file, isSingle } = this.options;
+    const together =
+      file === undefined
+        ? { name: "operations", seconds: 0, verdict: this.#withOperations({ checks: [], faults: [] }) }
+        : { name: `${file}, all seeds`, seconds: 0, verdict: this.verdict };
+    const isShown = isSingle === true || together.verdict.outcome === "held" || (file !== undefined && this.failures.length > 0);
+    return isShown ? this.#cases : [...this.#cases, together];
+  }
+
+  /** In runs. Seeds have no run to blame for what fails only in all of them together, which counts as one more failure. */
+  get counts(): Readonly<Record<"passed" | "failed" | "inconclusive", number>> {
+    const { verdict, runs, failures, options } = this;
+    if (verdict.outcome === "violated")
+      return { passed: options.isSingle === true ? 0 : runs - failures.length, failed: Math.max(1, failures.length), inconclusive: 0 };
+    return isAccepted(verdict, options) ? { passed: runs, failed: 0, inconclusive: 0 } : { passed: 0, failed: 0, inconclusive: runs };
+  }
+
+  #withOperations({ checks, faults }: Parts): Verdict {
+    const operations = checkOperations(this.operations, applicationsOf(this.options));
+    return (this.options.file === undefined ? asOptional : verdictOf)({ checks: [...checks, ...operations], faults });
+  }
+}
+
+/** Of all sweeps of a command, which has at least one. */
+export function summaryOf(sweeps: readonly Sweep[], wallMs: number): SweepSummary {
+  const sumOf = (of: (sweep: Sweep) => number): number => sweeps.reduce((sum, sweep) => sum + of(sweep), 0);
+  const wallSeconds = wallMs / 1_000;
   return {
-    failures,
-    get cases() {
-      const operations = { name: "operations", seconds: 0, verdict: withOperations({ checks: [], faults: [] }, options) };
-      return options.isWritten !== true && operations.verdict.outcome === "violated" ? [...cases, operations] : cases;
-    },
-    verdictOf: ofRun,
-    get verdict() {
-      return withOperations(totals, options);
-    },
-    get runs() {
-      return runs;
-    },
-    get coverage() {
-      return coverage;
-    },
-    get unreached() {
-      return unreachedIn(coverage).map(({ point }) => point);
-    },
-    get exitCode() {
-      return failures.length > 0 ? exitCodeOf(failures) : exitCodeOfVerdicts([this.verdict], options);
-    },
-    run(next) {
-      const result = runOrCrash(next.scenario, { ...options, awaitsSuspended: options.isWritten });
-      runs++;
-      simulatedMs += result.simulatedMs;
-      events += result.events;
-      const { violation } = result;
-      if (options.keepsCases === true)
-        cases.push({ name: next.name, seconds: result.simulatedMs / 1_000, verdict: ofRun(result), violation });
-      totals = runs === 1 ? result : addUp(totals, asOptional(result));
-      digest = runs === 1 ? result.traceHash : toHex(sha256(asciiBytes(`${digest}${result.traceHash}`))).slice(0, 32);
-      coverage = mergeCoverage(coverage, result.coverage);
-      if (result.violation !== undefined) failures.push({ case: next, violation: result.violation, result });
-      return result;
-    },
-    summary(wallMs) {
-      const wallSeconds = wallMs / 1_000;
-      const { verdict } = this;
-      return {
-        type: "summary",
-        seeds: runs,
-        passed: options.isWritten === true && !isAccepted(verdict, options) ? 0 : runs - failures.length,
-        failed: failures.map(({ case: { seed, name }, violation: { invariant, kind, detail } }) => ({
-          seed,
-          name,
-          invariant,
-          kind,
-          detail,
-        })),
-        simulatedSeconds: Math.round(simulatedMs / 1_000),
-        wallSeconds: Math.round(wallSeconds * 100) / 100,
-        eventsPerSecond: Math.round(events / Math.max(wallSeconds, 0.001)),
-        // For several runs, a hash over their trace hashes in order.
-        traceHash: digest,
-        unreached: unreachedIn(coverage).map(({ point }) => point),
-        verdict,
-      };
-    },
+    type: "summary",
+    seeds: sumOf(({ runs }) => runs),
+    passed: sumOf(({ counts }) => counts.passed),
+    failed: sweeps
+      .flatMap(({ failures }) => failures)
+      .map(({ case: { seed, name }, violation: { invariant, kind, detail } }) => ({ seed, name, invariant, kind, detail })),
+    simulatedSeconds: Math.round(sumOf(({ simulatedMs }) => simulatedMs) / 1_000),
+    wallSeconds: Math.round(wallSeconds * 100) / 100,
+    eventsPerSecond: Math.round(sumOf(({ events }) => events) / Math.max(wallSeconds, 0.001)),
+    traceHash: sweeps.map(({ traceHash }) => traceHash).reduce(chained),
+    unreached: unreachedIn(sweeps.map(({ coverage }) => coverage).reduce(mergeCoverage)).map(({ point }) => point),
+    verdict: verdictOfAll(sweeps),
   };
 }
 
-function withOperations({ checks, faults }: Omit<Verdict, "outcome">, options: SweepOptions): Verdict {
-  const { tally, isWritten } = options;
-  const operations = tally === undefined ? [] : checkOperations(tally.summary(), applicationsOf(options));
-  return (isWritten === true ? verdictOf : asOptional)({ checks: [...checks, ...operations], faults });
+export function exitCodeOfSweeps(sweeps: readonly Sweep[], choice: InconclusiveChoice): number {
+  const failures = sweeps.flatMap((sweep) => sweep.failures);
+  return failures.length > 0 ? exitCodeOf(failures) : exitCodeOfVerdicts([verdictOfAll(sweeps)], choice);
 }
+
+/** Each of several scenarios must be conclusive by itself, so their faults stay apart. */
+function verdictOfAll(sweeps: readonly Sweep[]): Verdict {
+  const [only] = sweeps;
+  if (only !== undefined && sweeps.length === 1) return only.verdict;
+  return verdictOf({
+    checks: mergeChecks(sweeps.flatMap(({ verdict }) => verdict.checks)),
+    faults: sweeps.flatMap(({ verdict, options }) => verdict.faults.map((each) => ({ ...each, path: `${options.file}: ${each.path}` }))),
+  });
+}
+
+const chained = (before: string, next: string): string => toHex(sha256(asciiBytes(`${before}${next}`))).slice(0, 32);
 
 /** Reports an exception of the run itself as a violation with a seed, so that the sweep continues. */
 export function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {

@@ -20,6 +20,8 @@ export interface Tally {
   isExpected(operation: string): boolean;
   addResult(operation: string, result: string): void;
   addThrow(handler: string, error: unknown): void;
+  /** Adds what another tally has counted, as that of one run on another thread. */
+  add(other: TallySummary): void;
   summary(): TallySummary;
 }
 
@@ -53,6 +55,18 @@ export function createTally(): Tally {
       const entry = thrown.get(key) ?? { handler, count: 0, stack: [message, ...frames].join("\n") };
       entry.count++;
       if (thrown.size < THROWN_MAX) thrown.set(key, entry);
+    },
+    add(other) {
+      for (const [operation, added] of Object.entries(other.results)) {
+        const counts = countsOf(operation);
+        for (const [result, count] of Object.entries(added)) counts.set(result, (counts.get(result) ?? 0) + count);
+      }
+      for (const entry of other.thrown) {
+        const key = `${entry.handler} ${entry.stack.split("\n").find((line) => /^\s+at /.test(line))}`;
+        const known = thrown.get(key);
+        if (known !== undefined) known.count += entry.count;
+        else if (thrown.size < THROWN_MAX) thrown.set(key, { ...entry });
+      }
     },
     summary: () => ({
       results: Object.fromEntries(

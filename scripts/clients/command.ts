@@ -8,7 +8,6 @@ import { type JunitCase, renderJunit } from "../../chaos/report/junit.ts";
 import { describeTotals, describeVerdict, withoutViolations } from "../../chaos/verdict/describe.ts";
 import { addUp } from "../../chaos/verdict/totals.ts";
 import { exitCodeOfVerdicts, type Verdict, verdictOf } from "../../chaos/verdict/verdict.ts";
-import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { CLIENT_SEED_MAX, parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../../simulator/options.ts";
@@ -29,7 +28,6 @@ export async function simulateClients(args: readonly string[]): Promise<number> 
   const { options } = parsed;
   const { say, event } = outputOf(options);
   writeJunit(options, []);
-  useCompileCache();
   installRuntime();
   const { runPlan } = await import("./run.ts");
   const runs: (JunitCase & { readonly seed: number; readonly traceHash: string })[] = [];

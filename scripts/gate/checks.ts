@@ -156,8 +156,12 @@ function simulations(tool: MakeCheck): Check[] {
     "--scenario",
     "slow_leader_and_squatter",
   );
-  return [...quick, ...others.map(long), long({ ...speed, isExclusive: true })];
+  return [...quick, ...others.map(long), long({ ...speed, isExclusive: true })].map(onOneCore);
 }
+
+/** The gate gives each task one core, and a run of seeds would take all. */
+const onOneCore = (check: Check): Check =>
+  check.args.includes("--seeds") && !check.args.includes("--clients") ? { ...check, args: [...check.args, "--cores", "1"] } : check;
 
 /** Each planted bug that names a scenario or a test. Any change of timing can make a scenario miss its bug, so the search then goes on. */
 function mutantSlices(tool: MakeCheck): Check[] {

@@ -11,8 +11,7 @@ import { pathToFileURL } from "node:url";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { filesOf, type Mutant, mutate } from "./mutant.ts";
 
-/** The environment variable that names the bug for `preload.ts`. */
-export const MUTANT_VARIABLE = "SEALSTONE_MUTANT";
+export { MUTANT_VARIABLE } from "../mutant_variable.ts";
 
 /** As soon as a hook is registered, Deno 2.9 compiles native addons as JavaScript. This is JavaScript that loads the addon. */
 const LOAD_ADDON = { format: "commonjs", shortCircuit: true, source: "process.dlopen(module, __filename);" } as const;

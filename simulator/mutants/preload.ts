@@ -3,6 +3,7 @@
  *  exits with code 2 if it cannot plant it. */
 
 import process from "node:process";
+import { isMainThread } from "node:worker_threads";
 import { applyMutant, MUTANT_VARIABLE } from "./apply.ts";
 import { findMutant } from "./table.ts";
 
@@ -18,6 +19,8 @@ function plant(name: string | undefined): void {
   if (mutant === undefined) return refuse(`${MUTANT_VARIABLE}=${name ?? ""} names no planted bug; npm run mutants -- --list shows them`);
   try {
     const applied = applyMutant(mutant);
+    // Node plants it in each worker thread too.
+    if (!isMainThread) return;
     process.stderr.write(`mutants: ${mutant.name} is planted (${mutant.rule}): ${mutant.what}\n`);
     process.on("exit", () => {
       for (const file of applied.notLoaded) process.stderr.write(`mutants: ${file} was never loaded, so ${mutant.name} had no effect\n`);

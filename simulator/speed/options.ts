@@ -38,7 +38,7 @@ export const SPEED_OPTIONS = {
 } as const;
 
 const OF_SETUP = ["validators", "revision", "sealing", "builders", "topologies"];
-const OF_SWEEPS = ["seeds", "story", "epochs", "attacks", "shrink", "keep", "keep-going", "allow-inconclusive", "report", "junit"];
+const OF_SWEEPS = ["seeds", "story", "epochs", "attacks", "shrink", "keep", "keep-going", "allow-inconclusive", "report", "junit", "cores"];
 
 type Values = Readonly<Record<string, unknown>> & Readonly<Partial<Record<"runs" | "validators" | "revision", string | undefined>>>;
 

@@ -41,7 +41,9 @@ t.test("simulate: one seed, all options that it draws on one line, and the run a
   t.match(readFileSync(join(folder, "run.html"), "utf8"), /^<!doctype html>/i);
 });
 
-t.test("simulate: a scenario that fails, exit code, verdict, first violating event and the command to replay it", async (t) => {
+t.test("simulate: a scenario that fails before one that passes, both run with each seed, and the replay names the seed", async (t) => {
+  const passing = join(folder, "passing.yaml");
+  writeFileSync(passing, "version: 1\nphases: { faultsMs: 200ms }\n");
   const file = join(folder, "calm_break.yaml");
   const byzantineValidators = "[{ validator: 0, strategy: silentLeader, chance: 1 }, { validator: 1, strategy: silentLeader, chance: 1 }]";
   writeFileSync(
@@ -55,10 +57,22 @@ phases: { faultsMs: 500 }
 expect: break
 `,
   );
-  const { exitCode, stdout } = await simulate("--scenario", file);
+  const { exitCode, stdout, stderr } = await simulate("--scenario", file, "--scenario", passing, "--seeds", "4..6", "--json");
+  const runsOf = (text: string) => text.split("\n").flatMap((line) => (line.startsWith('{"type":"run"') ? JSON.parse(line) : []));
+  const runs = runsOf(stdout);
   t.equal(exitCode, 129);
-  t.match(stdout, /failed: safety, invariant agreement/);
-  t.match(stdout, `npm run simulate -- --scenario ${file}`);
+  t.equal(stderr.split("\n")[0], `${file}: 4 validators (2 Byzantine), 0 faults in 500ms, seeds 4 to 6`);
+  t.match(stderr, /seed 4 failed: safety, invariant agreement/);
+  t.match(stderr, /^3 passed, 1 failed;/m);
+  t.strictSame(
+    runs.map(({ name }) => name),
+    [`${file}, seed 4`, ...[4, 5, 6].map((seed) => `${passing}, seed ${seed}`)],
+  );
+  t.equal(new Set(runs.map(({ traceHash }) => traceHash)).size, 4, "each seed is another run");
+  const [, words = ""] = /replay: npm run simulate -- ([^#\n]*)/.exec(stderr) ?? [];
+  const replay = await simulate(...words.trim().split(" "), "--json");
+  t.equal(replay.exitCode, 129);
+  t.equal(runsOf(replay.stdout)[0].traceHash, runs[0].traceHash);
 });
 
 t.test("simulate: files that are no scenario or cannot be written, exit codes 1 and 2 and what to mend", async (t) => {
@@ -87,6 +101,10 @@ t.test("parseSimulateOptions: ranges, and each mistake with what is allowed", as
     [["--seeds", "9..5"], /is empty/],
     [["--seeds", "0"], /runs nothing/],
     [["--seed", "1", "--seeds", "2"], /exclude each other/],
+    [["--scenario", "f", "--story", "all"], /exclude each other/],
+    [["--search", "--scenario", "f", "--scenario", "g"], /give --scenario once/],
+    [["--cores", "0"], /--cores must be a whole number from 1 to 256/],
+    [["--search", "--cores", "2"], /--cores does not go with --search/],
     [["--minutes", "0"], /--minutes must be a duration from 1ms to 7d/],
     [["--scenario", "f", "--minutes", "1"], /does not go with/],
     [["--sed", "1"], /sed/],
