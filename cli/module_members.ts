@@ -8,7 +8,7 @@ import type { Ending } from "../node/cli/commands.ts";
 import { warn } from "../node/cli/outcome.ts";
 import { fromOption } from "../node/cli/testnet_account.ts";
 import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { TEXT_OPTION, wrapped } from "../node/command/options.ts";
+import { TEXT_OPTION, watchRepeats, wrapped } from "../node/command/options.ts";
 import { chooseFormat, type JsonChoice, printResult } from "../node/command/result.ts";
 import { toHex } from "../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../types/modules/declaration.ts";
@@ -51,6 +51,7 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
     for (const event of Object.values(api.events)) addEvent(events, event, session);
   }
   addTextOption(parent, session);
+  for (const command of parent.commands.flatMap((each) => [each, ...each.commands])) watchRepeats(command, { hasVerdict: false });
 }
 
 /** A field with the name `text` keeps its flag. */

@@ -16,7 +16,15 @@ import {
 import { findNode } from "../node/cli/node_option.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { examplesText, helpWidthOf, type OptionTable, TEXT_OPTION, withOptions, withoutPasswords } from "../node/command/options.ts";
+import {
+  examplesText,
+  helpWidthOf,
+  type OptionTable,
+  TEXT_OPTION,
+  watchRepeats,
+  withOptions,
+  withoutPasswords,
+} from "../node/command/options.ts";
 import { manualPath } from "../node/command/paths.ts";
 import { chooseFormat } from "../node/command/result.ts";
 import { softwareVersion } from "../node/rpc/software.ts";
@@ -165,7 +173,10 @@ const fullNameOf = (command: Command): string => (command.parent === null ? "" :
 
 const isWithin = (command: Command, name: string): boolean => `${fullNameOf(command)} `.startsWith(`${name} `);
 
-/** Adds `--json` and `--text` to every command, and its examples. */
+/** Their exit code says whether something passed. */
+export const VERDICT_COMMANDS = ["why", "store check", "index check", "custody status", "statement reconcile"];
+
+/** Adds `--json` and `--text` to every command, its examples, and the check for an option that is given twice. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   if (LARGE_COMMANDS.some(({ name }) => name === fullNameOf(command))) return;
   const examples = byName[fullNameOf(command)];
@@ -174,5 +185,6 @@ function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   if (lacksJson) command.option("--json", "print JSON");
   // `module` reads it itself, because a module's field may have that name.
   if (command.commands.length === 0 && !isWithin(command, "module")) addTextOption(command);
+  watchRepeats(command, { hasVerdict: VERDICT_COMMANDS.includes(fullNameOf(command)) });
   for (const each of command.commands) addWhatAllHave(each, byName);
 }

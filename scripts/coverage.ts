@@ -33,7 +33,7 @@ const USAGE = helpOf(OPTIONS, {
 });
 
 async function main(args: readonly string[]): Promise<number> {
-  const { values, words } = readOptionsAndWords(args, OPTIONS);
+  const { values, words } = readOptionsAndWords(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) {
     print(USAGE);
     return EXIT_CODES.ok;

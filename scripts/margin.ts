@@ -53,7 +53,7 @@ type Values = OptionValues<typeof OPTIONS>;
 const nowMs = (): number => performance.now();
 
 async function main(args: readonly string[]): Promise<number> {
-  const values = readOptions(args, OPTIONS);
+  const values = readOptions(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) {
     process.stdout.write(`${USAGE}\n`);
     return EXIT_CODES.ok;

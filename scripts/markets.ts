@@ -35,7 +35,7 @@ const USAGE = helpOf(OPTIONS, {
 const VERSIONS: readonly Versions[] = [1, 2, "upgrade"];
 
 async function main(args: readonly string[]): Promise<number> {
-  const values = readOptions(args, OPTIONS);
+  const values = readOptions(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) {
     process.stdout.write(`${USAGE}\n`);
     return EXIT_CODES.ok;

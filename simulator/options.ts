@@ -123,7 +123,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
 
 /** Throws CommandFailure "usage". */
 export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOptions {
-  const values = readOptions(args, SIMULATE_OPTIONS);
+  const values = readOptions(args, SIMULATE_OPTIONS, { hasVerdict: true });
   if (values.help === true) return { type: "help" };
   checkClients(values);
   const costs = costsOf(values);

@@ -121,7 +121,7 @@ export async function readBuilderConfig(file: string, warn?: Warn): Promise<Buil
 }
 
 async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEntry[]): Promise<number> {
-  const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
+  const values = readOptions(arguments_, RUN_OPTIONS, { commands: COMMANDS });
   chooseFormat(values);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];

@@ -1,6 +1,7 @@
 /** Parses command lines and generates their help from one table of options. Each mistake is a CommandFailure "usage" that says what is
  *  allowed and what may have been meant. */
 
+import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { Command, CommanderError, Help, Option } from "commander";
 import { meantHint } from "../../types/near.ts";
@@ -33,13 +34,18 @@ export const TEXT_OPTION = { type: "boolean", about: "print text as on a termina
 /** A help flag wins over everything else on the line, including the command. */
 export const asksForHelp = (args: readonly string[]): boolean => args.includes("--help") || args.includes("-h");
 
+interface Reading {
+  /** The command's exit code says whether something passed. So does that of any command with `--check`. */
+  readonly hasVerdict?: boolean;
+}
+
 /** Parses options only: any other word, such as an unknown command, is an error. `commands` lists the known commands. */
 export function readOptions<const Table extends OptionTable>(
   args: readonly string[],
   table: Table,
-  commands: readonly string[] = [],
+  { commands = [], ...reading }: Reading & { readonly commands?: readonly string[] } = {},
 ): OptionValues<Table> {
-  const { values, words } = readOptionsAndWords(args, table);
+  const { values, words } = readOptionsAndWords(args, table, reading);
   const [word] = words;
   if (word === undefined) return values;
   const meant = meantHint(word, commands);
@@ -50,9 +56,11 @@ export function readOptions<const Table extends OptionTable>(
 export function readOptionsAndWords<const Table extends OptionTable>(
   args: readonly string[],
   table: Table,
+  { hasVerdict = false }: Reading = {},
 ): { readonly values: OptionValues<Table>; readonly words: readonly string[] } {
   const program = commandOf(table);
   requireValues(args, program);
+  watchRepeats(program, { hasVerdict: hasVerdict || args.includes("--check") });
   try {
     program.parse(args, { from: "user" });
   } catch (error) {
@@ -68,6 +76,32 @@ export function readOptionsAndWords<const Table extends OptionTable>(
   const values = given.map((option) => [nameOf(option), option.negate ? true : all[option.attributeName()]]);
   return { values: Object.fromEntries(values) as OptionValues<Table>, words: program.args };
 }
+
+/** No option is dropped in silence. One that cannot be used twice is refused if the command has a verdict, which could otherwise pass
+ *  without half of its input. Other commands warn and take the last, as scripts may expect. Call it after the options are added. */
+export function watchRepeats(command: Command, { hasVerdict }: Required<Reading>): void {
+  for (const option of command.options.filter(({ required, optional }) => required || optional)) {
+    const name = option.attributeName();
+    const event = `option:${option.name()}`;
+    let earlier: { readonly text: unknown; readonly value: unknown } | undefined;
+    // A command may parse several lines.
+    (command as unknown as EventEmitter).prependListener(event, () => {
+      if (command.getOptionValueSource(name) !== "cli") earlier = undefined;
+    });
+    command.on(event, (text: unknown) => {
+      const before = earlier;
+      const value: unknown = command.getOptionValue(name);
+      // Commander extends the list of a variadic option in place.
+      earlier = { text, value: Array.isArray(value) ? [...value] : value };
+      if (before === undefined || before.text === text || isExtension(value, before.value)) return;
+      if (hasVerdict) throw usage(`${option.long} is given twice, and takes one value; remove one, or run the command once for each`);
+      process.stderr.write(`warning: ${option.long} is given twice; only the last counts\n`);
+    });
+  }
+}
+
+const isExtension = (list: unknown, start: unknown): boolean =>
+  Array.isArray(list) && Array.isArray(start) && list.length > start.length && start.every((item, at) => item === list[at]);
 
 /** Keeps an option with a missing value from consuming the next option. */
 function requireValues(args: readonly string[], program: Command): void {

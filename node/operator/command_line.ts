@@ -198,7 +198,7 @@ export async function runCommandLine(arguments_: readonly string[], options: Com
 }
 
 async function run(arguments_: readonly string[], { modules: builtIn, ...parts }: CommandLineOptions): Promise<number> {
-  const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
+  const values = readOptions(arguments_, RUN_OPTIONS, { commands: COMMANDS });
   chooseFormat(values);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];

@@ -242,7 +242,7 @@ function describeMachine(): Report["machine"] {
 
 /** Returns undefined for `--help`. */
 function readBenchOptions(args: readonly string[]): Options | undefined {
-  const values = readOptions(args, OPTIONS);
+  const values = readOptions(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) return undefined;
   const { against } = values;
   if (against === "") throw usageFailure("--against needs a commit or a directory");

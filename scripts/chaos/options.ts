@@ -120,7 +120,7 @@ type Values = OptionValues<typeof CHAOS_OPTIONS>;
 
 /** Throws CommandFailure "usage". */
 export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | "deno"): ParsedChaosOptions {
-  const values = readOptions(args, CHAOS_OPTIONS);
+  const values = readOptions(args, CHAOS_OPTIONS, { hasVerdict: true });
   if (values.help === true) return { type: "help" };
   chooseFormat(values);
   const json = values.json === true;

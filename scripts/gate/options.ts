@@ -54,7 +54,7 @@ export interface Options {
 
 /** Returns undefined for `--help`. */
 export function readTestOptions(args: readonly string[]): Options | undefined {
-  const { values, words } = readOptionsAndWords(args, OPTIONS);
+  const { values, words } = readOptionsAndWords(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) return undefined;
   const [isLong, isAll, isRecording] = [values.long === true, values.all === true, values.record === true];
   if (isLong && isAll) throw usageFailure("--all includes --long; give one of them");

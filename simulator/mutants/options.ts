@@ -44,7 +44,7 @@ export const mutantsUsage = (all: readonly Mutant[]): string =>
 
 /** Throws CommandFailure "usage". */
 export function parseMutantOptions(args: readonly string[], all: readonly Mutant[]): ParsedMutantOptions {
-  const values = readOptions(args, optionsOf(all.length));
+  const values = readOptions(args, optionsOf(all.length), { hasVerdict: true });
   if (values.help === true) return { type: "help" };
   const mutants = values.only === undefined ? all : values.only.map((name) => mutantOf(name, all));
   const isQuick = values.quick === true;

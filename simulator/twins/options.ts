@@ -82,7 +82,7 @@ export const TWINS_USAGE = helpOf(OPTIONS, {
 
 /** Reads the arguments after the script's name. Throws CommandFailure "usage". */
 export function parseTwinsOptions(args: readonly string[]): ParsedTwinsOptions {
-  const values = readOptions(args, OPTIONS);
+  const values = readOptions(args, OPTIONS, { hasVerdict: true });
   if (values.help === true) return { type: "help" };
   const json = values.json === true;
   if (values.scenario !== undefined) {

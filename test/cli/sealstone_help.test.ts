@@ -2,10 +2,11 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import { Command } from "commander";
 import t from "tap";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
-import { createProgram, earlierNamesOf } from "../../cli/program.ts";
+import { createProgram, earlierNamesOf, VERDICT_COMMANDS } from "../../cli/program.ts";
 import { addTable, loadCommands, withCurrentName } from "../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
@@ -48,6 +49,18 @@ function createReader(): (line: string) => string | undefined {
     return ran.splice(0)[0];
   };
 }
+
+t.test("sealstone: an option that is given twice is used twice, refused for a verdict, or else warned about", async (t) => {
+  const read = createReader();
+  const written = t.capture(process.stderr, "write");
+  t.throws(() => read("statement reconcile --with a.csv --with b.csv"), { code: "usage", message: /^--with is given twice/ });
+  t.equal(read("statement reconcile --with c.csv"), "reconcile", "an earlier line does not count");
+  t.equal(read("rollup verify 1 --also-node http://a.example --also-node http://b.example"), "verify");
+  t.equal(read("pay 1 --to 1 --to 2"), "pay");
+  t.same(written.args(), [["warning: --to is given twice; only the last counts\n"]]);
+  const names = leavesOf(createProgram({ exitCode: 0 }, [], OF_MODULES)).map((leaf) => `${leaf.parent?.name()} ${leaf.name()}`);
+  for (const name of VERDICT_COMMANDS) t.ok(names.includes(name) || names.includes(`sealstone ${name}`), name);
+});
 
 t.test("sealstone: each command has examples, which it takes as they are and with --json", async (t) => {
   const leaves = leavesOf(createProgram({ exitCode: 0 }, [], OF_MODULES));

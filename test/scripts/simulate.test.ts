@@ -103,6 +103,7 @@ t.test("parseSimulateOptions: ranges, and each mistake with what is allowed", as
     [["--seed", "1", "--seeds", "2"], /exclude each other/],
     [["--scenario", "f", "--story", "all"], /exclude each other/],
     [["--search", "--scenario", "f", "--scenario", "g"], /give --scenario once/],
+    [["--application", "a.ts", "--application", "b.ts"], /--application is given twice/],
     [["--cores", "0"], /--cores must be a whole number from 1 to 256/],
     [["--search", "--cores", "2"], /--cores does not go with --search/],
     [["--minutes", "0"], /--minutes must be a duration from 1ms to 7d/],

@@ -167,7 +167,7 @@ export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
 
 /** Reads the arguments after the script's name. Throws CommandFailure "usage". */
 export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): ParsedOptions {
-  const values = readOptions(args, testnetOptionsOf(modules), ["up", "export"]);
+  const values = readOptions(args, testnetOptionsOf(modules), { commands: ["up", "export"], hasVerdict: true });
   if (values.help === true || values["help-all"] === true) return { type: "help" };
   return { type: "run", options: namingKeys(modules, () => optionsOf(values, ownRuntime, modules)) };
 }

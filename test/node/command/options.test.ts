@@ -1,5 +1,6 @@
 /** Command lines: what is read, what is refused, and what the help shows. */
 
+import process from "node:process";
 import t from "tap";
 import { helpOf, readOptions, readOptionsAndWords } from "../../../node/command/options.ts";
 
@@ -27,7 +28,19 @@ t.test("readOptions: mistakes are named, with what may have been meant", async (
     [["--json=true"], /unknown option '--json=true'/],
     [["keygne"], /"keygne" is no command or option of this program \(did you mean "keygen"\?\); see --help/],
   ];
-  for (const [args, message] of cases) t.throws(() => readOptions(args, TABLE, ["keygen"]), { code: "usage", message }, args.join(" "));
+  for (const [args, message] of cases)
+    t.throws(() => readOptions(args, TABLE, { commands: ["keygen"] }), { code: "usage", message }, args.join(" "));
+});
+
+t.test("readOptions: an option that is given twice is used twice, refused for a verdict, or else warned about", async (t) => {
+  const table = { ...TABLE, check: { type: "boolean" } } as const;
+  const read = (line: string, hasVerdict: boolean) => readOptions(line.split(" "), table, { hasVerdict });
+  const written = t.capture(process.stderr, "write");
+  t.same(read("--only a --only b --json --json --load 5 --load=5", true), { only: ["a", "b"], json: true, load: "5" });
+  t.throws(() => read("--load 5 --load=6", true), { code: "usage", message: /^--load is given twice/ });
+  t.throws(() => read("--load 5 --load 6 --check", false), { code: "usage", message: /^--load is given twice/ });
+  t.same(read("--load 5 --load 6", false), { load: "6" });
+  t.same(written.args(), [["warning: --load is given twice; only the last counts\n"]]);
 });
 
 t.test("helpOf: usage, options with what they say, examples", async (t) => {
