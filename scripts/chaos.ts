@@ -1,42 +1,51 @@
-/** The command line of chaos scenarios on real and simulated clusters: `sealstone chaos`, see docs/chaos/scenarios.md. */
+/** The command line of chaos scenarios on real and simulated clusters: `sealstone chaos`, see docs/chaos/scenarios.md. Loading the
+ *  modules and the drivers takes seconds, so only a run imports them. */
 
 import process from "node:process";
-import { loadChoice } from "../chaos/modules/choice.ts";
-import { scenarioJsonSchema } from "../chaos/scenario/json_schema.ts";
-import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
-import { createOutput } from "../node/command/output.ts";
-import { isForPeople } from "../node/command/result.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
-import { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } from "../testnet/kernel/namespaces.ts";
-import { loadTestnetModules } from "../testnet/modules/module_testnet.ts";
-import { loadProcessScenarios } from "../testnet/scenarios/process_scenarios/all.ts";
-import { runChaos } from "./chaos/command.ts";
-import { describeList, type ListedScenario, listScenarios } from "./chaos/list.ts";
-import { CHAOS_USAGE, parseChaosOptions } from "./chaos/options.ts";
-import { providePrebuild } from "./package/prebuild.ts";
+import { printList } from "./chaos/list.ts";
+import { CHAOS_USAGE, type ChaosOptions, parseChaosOptions } from "./chaos/options.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
-  if (parsed.type === "schema") process.stdout.write(scenarioJsonSchema());
-  // Without a prebuild, every thread of every validator would compile the sources at each start.
-  if (parsed.type === "run" && parsed.options.driver === "process" && parsed.options.runtime !== "deno") await providePrebuild();
-  const isKernel = parsed.type === "run" && parsed.options.isKernel === true;
-  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
-  const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
-  const processScenarios = await loadProcessScenarios(MODULES);
-  if (parsed.type === "list") printList(listScenarios(choice.modules, processScenarios), parsed);
+  if (parsed.type === "schema") process.stdout.write((await import("../chaos/scenario/json_schema.ts")).scenarioJsonSchema());
+  if (parsed.type === "list") printList(parsed);
   if (parsed.type !== "run") return EXIT_CODES.ok;
+  const { options } = parsed;
+  (await import("./chaos/scenario_files.ts")).requireScenarioFiles(options.scenarios);
+  // Without a prebuild, every thread of every validator would compile the sources at each start.
+  if (options.driver === "process" && options.runtime !== "deno") await (await import("./package/prebuild.ts")).providePrebuild();
+  return run(options, args);
+}
+
+/** The options with the modules and the process scenarios that they can name. */
+async function load(options: ChaosOptions) {
+  const { MODULES } = await import("../modules/index.ts");
+  const { loadChoice } = await import("../chaos/modules/choice.ts");
+  const { loadProcessScenarios } = await import("../testnet/scenarios/process_scenarios/all.ts");
+  const { loadTestnetModules } = await import("../testnet/modules/module_testnet.ts");
+  const choice = await loadChoice(MODULES, options);
+  const processScenarios = await loadProcessScenarios(MODULES);
+  return { ...options, ...choice, processScenarios, loadTestnetModules: () => loadTestnetModules(MODULES) };
+}
+
+async function run(options: ChaosOptions, args: readonly string[]): Promise<number> {
+  const { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } = await import("../testnet/kernel/namespaces.ts");
+  const isKernel = options.isKernel === true;
+  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
+  const { runChaos } = await import("./chaos/command.ts");
+  const loaded = await load(options);
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;
   const end = (): void => {
     // The first Ctrl-C ends a soak run with a verdict. npm forwards the signal that the terminal already sent to the whole group, so
     // only a later one aborts at once.
-    if (parsed.options.soak === undefined || performance.now() > healedAtMs + SECOND_INTERRUPT_AFTER_MS) return ending.abort();
+    if (options.soak === undefined || performance.now() > healedAtMs + SECOND_INTERRUPT_AFTER_MS) return ending.abort();
     healedAtMs = Math.min(healedAtMs, performance.now());
     healing.abort();
   };
@@ -45,22 +54,12 @@ async function main(args: readonly string[]): Promise<number> {
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {
-    return await runChaos(
-      { ...parsed.options, ...choice, processScenarios, loadTestnetModules: () => loadTestnetModules(MODULES) },
-      { signal: ending.signal, healNow: healing.signal },
-    );
+    return await runChaos(loaded, { signal: ending.signal, healNow: healing.signal });
   } catch (error) {
     if (!ending.signal.aborted) throw error;
-    process.stderr.write(`ended before the verdict${parsed.options.keep === true ? "" : "; nothing of it is left"}\n`);
+    process.stderr.write(`ended before the verdict${options.keep === true ? "" : "; nothing of it is left"}\n`);
     return INTERRUPTED_EXIT_CODE;
   }
-}
-
-/** Scripts get every scenario, as JSON or as text in a pipe. Only a terminal or `--text` gets the short list. */
-function printList(scenarios: readonly ListedScenario[], { json, all }: { readonly json: boolean; readonly all: boolean }): void {
-  const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  output.say(describeList(scenarios, { all: all || !isForPeople() }));
-  output.event({ type: "list", scenarios });
 }
 
 await runCommand({ name: "chaos", run: main });

@@ -24,12 +24,14 @@ const filesOf = (modules: readonly ScenarioHooks[]) => [...listScenarioFiles("li
 
 const isNamed = (name: string, typed: string): boolean => name === typed || name === typed.replaceAll("-", "_");
 
+export const isScenarioPath = (nameOrFile: string): boolean => path.extname(nameOrFile) !== "" || nameOrFile.includes("/");
+
 /** A scenario by its name here, or by its file. */
 export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks[]): ScenarioFileResult {
   const library = filesOf(modules);
   const known = library.find(({ name }) => isNamed(name, nameOrFile));
   if (known !== undefined) return readScenarioFile(known.file);
-  if (path.extname(nameOrFile) !== "" || nameOrFile.includes("/")) return readScenarioFile(nameOrFile);
+  if (isScenarioPath(nameOrFile)) return readScenarioFile(nameOrFile);
   const hint = meantHint(
     nameOrFile,
     library.map(({ name }) => name),

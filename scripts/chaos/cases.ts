@@ -23,6 +23,7 @@ import { PROCESS_SCENARIOS } from "../../testnet/scenarios/process_scenarios/all
 import { loadedBy } from "../../testnet/scenarios/process_scenarios/loading.ts";
 import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
 import type { ChaosRunOptions } from "./options.ts";
+import { requireScenario } from "./scenario_files.ts";
 import { findSoakMistakes } from "./soak_mistakes.ts";
 
 interface CaseWords {
@@ -66,9 +67,7 @@ export function readCases(options: ChaosRunOptions, processScenarios = PROCESS_S
 }
 
 export function readScenario(name: string, modules: readonly SimulatedModule[]): Scenario {
-  const read = findScenario(name, modules);
-  if (!read.ok) throw new CommandFailure("usage", [`${name} is no scenario:`, ...read.mistakes].join("\n  "));
-  return read.scenario;
+  return requireScenario(name, findScenario(name, modules));
 }
 
 const findScripted = (name: string, known: readonly ProcessScenario[]): ProcessScenario | undefined =>

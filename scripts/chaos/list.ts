@@ -1,11 +1,10 @@
 /** `sealstone chaos --list`: the built-in scenarios, with what each shows and the drivers that run it. */
 
-import type { SimulatedModule } from "../../chaos/module_sim.ts";
-import { findUnsimulated } from "../../chaos/scenario/kernel_faults.ts";
-import { listLibrary } from "../../chaos/scenario/library.ts";
-import { planProcesses } from "../../testnet/scenarios/plan.ts";
-import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
-import { readScenario } from "./cases.ts";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { createOutput } from "../../node/command/output.ts";
+import { isForPeople } from "../../node/command/result.ts";
 import type { DriverName } from "./options.ts";
 
 export interface ListedScenario {
@@ -38,17 +37,20 @@ const GROUPS = {
   "Only --driver simulated:": "simulated",
 };
 
-export function listScenarios(
-  modules: readonly SimulatedModule[],
-  processScenarios: readonly ProcessScenario[],
-): readonly ListedScenario[] {
-  const files = listLibrary(modules).map(({ name, purpose }): ListedScenario => {
-    const scenario = readScenario(name, modules);
-    const drivers = findUnsimulated(scenario) === undefined ? (["simulated"] as const) : [];
-    if (planProcesses(scenario, modules).ok) return { name, drivers: ["process", ...drivers], purpose };
-    return { name, drivers, ...(planProcesses(scenario, modules, { isKernel: true }).ok && { needsKernel: true }), purpose };
-  });
-  return [...files, ...processScenarios.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];
+/** The result of `listScenarios`, one on each line. `write_list.ts` writes it, and a test fails if it is stale. */
+export const LIST_FILE = join(import.meta.dirname, "list.jsonl");
+
+export function readList(): readonly ListedScenario[] {
+  const lines = readFileSync(LIST_FILE, "utf8").trim().split("\n");
+  return lines.map((line) => JSON.parse(line) as ListedScenario);
+}
+
+/** Scripts get every scenario, as JSON or as text in a pipe. Only a terminal or `--text` gets the short list. */
+export function printList({ json, all }: { readonly json: boolean; readonly all: boolean }): void {
+  const scenarios = readList();
+  const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
+  output.say(describeList(scenarios, { all: all || !isForPeople() }));
+  output.event({ type: "list", scenarios });
 }
 
 export function describeList(scenarios: readonly ListedScenario[], { all }: { readonly all: boolean }): string {

@@ -9,7 +9,7 @@ import { assert } from "../../types/assert.ts";
 import { adapted, missingImportsOf, scriptsIn } from "./adapt.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
-const ASSETS = [".as", ".rs", ".sol", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json"];
+const ASSETS = [".as", ".rs", ".sol", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json", "list.jsonl"];
 
 /** Whether this is `npm ci` in a checkout, which runs from its sources. npm prepares a package in another directory than the one it was
  *  called in. */

@@ -1,14 +1,40 @@
 /** `chaos --list`, and the descriptions that it shows. */
 
+import { spawnSync } from "node:child_process";
 import t from "tap";
 import { purposeIn } from "../../../chaos/scenario/library.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { describeList, listScenarios } from "../../../scripts/chaos/list.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { describeList, readList } from "../../../scripts/chaos/list.ts";
+import { listScenarios } from "../../../scripts/chaos/list_scenarios.ts";
 import { loadProcessScenarios } from "../../../testnet/scenarios/process_scenarios/all.ts";
 import { modules } from "../../support/simulator.ts";
 
 const scenarios = listScenarios(modules, await loadProcessScenarios(MODULES));
 const namesIn = (text: string): readonly string[] => [...text.matchAll(/^ {2}(\w+) /gm)].map(([, name = ""]) => name);
+
+t.test("list.jsonl: it is what reading and planning every built-in scenario gives", async (t) => {
+  t.strictSame(readList(), scenarios, "if not: node scripts/chaos/write_list.ts");
+});
+
+/** Runs the command under a hook that refuses the files which take most of a run's start. */
+function runWithoutModules(words) {
+  const hook = `import { registerHooks } from "node:module";
+    registerHooks({ load(url, context, next) {
+      if (/\\/(modules\\/index|simulator\\/run|package\\/prebuild)\\.ts$/.test(url)) throw new Error("loaded " + url);
+      return next(url, context);
+    } });`;
+  const { command, args, env } = commandLineOf("node", "scripts/chaos.ts", words);
+  const preload = ["--import", `data:text/javascript,${encodeURIComponent(hook)}`];
+  return spawnSync(command, [...preload, ...args], { encoding: "utf8", env: { ...process.env, ...env } });
+}
+
+t.test("chaos: the list and a wrong field need no module, driver or prebuild", { skip: OWN_RUNTIME !== "node" }, async (t) => {
+  t.hasStrict(runWithoutModules(["--list"]), { status: 0, stdout: `${describeList(scenarios, { all: true })}\n` });
+  const file = `${t.testdir({ "wrong.yaml": "version: 1\nvalidatros: 4\n" })}/wrong.yaml`;
+  t.match(runWithoutModules(["--scenario", file]), { status: 1, stderr: /wrong\.yaml is no scenario:\n.*validatros/ });
+  t.match(runWithoutModules(["--scenario", "halves"]), { stderr: /loaded .*prebuild\.ts/ }, "the hook stops a run");
+});
 
 t.test("describeList: ten scenarios for both drivers, or all of them, and no rule numbers", async (t) => {
   const short = describeList(scenarios, { all: false });
