@@ -8,16 +8,16 @@ import { listLibrary } from "../support/simulator.ts";
 import { readRecord, unpack } from "./archive.ts";
 import { differences, missingNames, readListing } from "./comparison.ts";
 import { KINDS, type Kind, listKeys, readExamples } from "./configuration_surface.ts";
-import { MODULAR_RELEASES, RELEASES, temporaryDirectory } from "./releases.ts";
+import { MODULAR_RELEASES, RELEASES, SCENARIOS_RELEASE, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);
 
-for (const release of RELEASES) {
+for (const release of [...RELEASES, SCENARIOS_RELEASE]) {
   const directory = temporaryDirectory(t);
   unpack(`configuration_${release}.tar.br`, directory);
   const recorded = JSON.parse(readFileSync(join(directory, "recorded.json"), "utf8")) as Record<Kind, object> & { names: string[] };
 
-  for (const kind of KINDS) {
+  for (const kind of release === SCENARIOS_RELEASE ? ["scenarios"] : KINDS) {
     t.test(`release ${release}: its examples in ${kind}/ mean the same`, async (t) => {
       t.strictSame(differences(recorded[kind], await readExamples(directory, kind), kind), []);
     });

@@ -1,18 +1,14 @@
 /** RV6: networks of release 2da39836 execute their blocks again, to that release's roots, and go on at revision 1. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { readSettings } from "../../integrations/hyperliquid/settings.ts";
-import { readSignerConfig } from "../../node/signer/config.ts";
-import { startSigner } from "../../node/signer/start.ts";
-import { createRealFiles } from "../../storage/files/real_files.ts";
-import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { unpack } from "./archive.ts";
-import { addToJson, blockOfAll, jsonOf, type LocalNode, startLocal } from "./local_nodes.ts";
-import { moveToFreePorts, RELEASED_PASSPHRASE } from "./released_network.ts";
+import { blockOfAll, jsonOf, type LocalNode, startLocal } from "./local_nodes.ts";
+import { moveToFreePorts } from "./released_network.ts";
 import { skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
+import { startSignerOf } from "./remote_signer.ts";
 
 t.setTimeout(900_000);
 
@@ -30,25 +26,6 @@ async function replayAndGoOn(t: Test, directory: string, last: { height: number;
     [1, 1, 1],
   );
   await blockOfAll(t, nodes, Math.max(...statuses.map(({ finalHeight }) => finalHeight)) + 3);
-}
-
-/** The remote signer of v3, on a free port. */
-async function startSignerOf(t: Test, directory: string): Promise<void> {
-  const folder = join(directory, "signer");
-  addToJson(join(folder, "signer.json"), { listen: `127.0.0.1:${(await chooseFreePorts(1))[0]}` });
-  const log = () => undefined;
-  const config = await readSignerConfig(folder, log);
-  const { address, close } = await startSigner({
-    files: createRealFiles(),
-    folder,
-    config,
-    passphrase: RELEASED_PASSPHRASE,
-    acceptMissingCounter: false,
-    log,
-  });
-  t.teardown(close);
-  const { signer } = JSON.parse(readFileSync(configOf(directory, 3), "utf8"));
-  addToJson(configOf(directory, 3), { signer: { ...signer, address }, rpc: { port: 0 } });
 }
 
 t.test("RV6: the recorded network of release 2da39836 replays and goes on", async (t) => {

@@ -13,7 +13,9 @@ import { PROJECT_ROOT } from "../../node/command/paths.ts";
 export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae"] as const;
 /** From release 0.2.0 on. Release 0.1.0 has promises.test.ts. */
 export const RELEASES = ["9268fa6b", ...MODULAR_RELEASES] as const;
-export type Release = (typeof RELEASES)[number];
+/** It differs from release 0.6.0 only in its scenario files, so only those are recorded. */
+export const SCENARIOS_RELEASE = "bdc285f00";
+export type Release = (typeof RELEASES)[number] | typeof SCENARIOS_RELEASE;
 
 type Owner = Pick<Test, "teardown">;
 

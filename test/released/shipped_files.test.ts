@@ -7,13 +7,13 @@ import t from "tap";
 import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { initNetwork } from "../../cli/network_init.ts";
 import { commandLineOf } from "../../node/command/runtimes.ts";
-import { checkOut, RELEASES, skipWithout, temporaryDirectory } from "./releases.ts";
+import { checkOut, RELEASES, SCENARIOS_RELEASE, skipWithout, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);
 
 const WITHOUT_VENUE_FILE = ["9268fa6b", "192e7369"];
 
-for (const release of ["35ac78c", ...RELEASES]) {
+for (const release of ["35ac78c", ...RELEASES, SCENARIOS_RELEASE]) {
   t.test(`release ${release}: each of its scenario files is accepted`, { skip: skipWithout(release) }, async (t) => {
     const checkout = checkOut(t, release, ["*.yaml"]);
     const folders = readdirSync(checkout).filter((name) => ["testnet", "simulator", "modules"].includes(name));
