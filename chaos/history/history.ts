@@ -1,45 +1,49 @@
-/** What the clients of the consistency workload were told, in the order of real time. CF14 It is written as a history of Jepsen. */
+/** HC1 What clients have asked and were told, in the order of real time. */
 
-export type Call = { readonly f: "read" } | { readonly f: "cas"; readonly from: number };
+import { inspect } from "node:util";
+import { escapeControls } from "../../node/command/failure.ts";
 
-/** ok: a read, or a write that took effect. fail: it had no effect, and never will. info: it may take effect at any later time. */
-export interface Completion {
-  readonly type: "ok" | "fail" | "info";
-  /** What a read has proven. */
-  readonly value?: number;
-  /** The block of a write, or the one after which the value was read. */
-  readonly height?: number;
-  /** "higher" or "lower" if the register did not have the value `from`. Anything else is the SDK's reason. */
-  readonly error?: string;
+export interface Call<Input = unknown, Output = unknown> {
+  /** The index of the client that made it. */
+  readonly client: number;
+  /** What the client called it, such as "read". */
+  readonly name: string;
+  readonly input: Input;
+  /** ok: it took effect, and returned `output`. failed: it had no effect, and never will. unknown: it may take effect at any time after it
+   *  was invoked, or never. */
+  readonly outcome: "ok" | "failed" | "unknown";
+  /** Undefined if the outcome is unknown. */
+  readonly output: Output | undefined;
+  /** Why it failed, or why its outcome is unknown. */
+  readonly error: string | undefined;
+  /** All invocations and ends are numbered in the order of real time. A call precedes another if it ended before that was invoked. */
+  readonly invoked: number;
+  readonly ended: number;
+  /** Since the scenario began. */
+  readonly invokedMs: number;
+  readonly endedMs: number;
+  /** It was invoked after all faults had ended. */
+  readonly isAfterHeal: boolean;
 }
 
-/** A client has one call at a time, so a completion belongs to its last invocation. */
-export type ClientEvent = Call & (Completion | { readonly type: "invoke" }) & { readonly client: number };
+/** In the order of invocation. */
+export type History<Input = unknown, Output = unknown> = readonly Call<Input, Output>[];
 
-export type HistoryEvent = ClientEvent & { readonly atMs: number };
+const VALUE_LENGTH_MAX = 70;
 
-/** One EDN map on each line. Jepsen's processes end with an indefinite call, so the client then goes on as a new one. */
-export function formatHistory(events: readonly HistoryEvent[], clients: number): string {
-  const processes = new Map<number, number>();
-  const lines = events.map((event, index) => {
-    const { client, type, f, atMs } = event;
-    const { value, height, error }: Partial<Completion> = event.type === "invoke" ? {} : event;
-    const process = processes.get(client) ?? client;
-    if (type === "info") processes.set(client, process + clients);
-    const fields = {
-      index,
-      time: Math.round(atMs * 1e6),
-      type: `:${type}`,
-      process,
-      f: `:${f}`,
-      value: event.f === "cas" ? `[${event.from} ${event.from + 1}]` : (value ?? "nil"),
-      client,
-      height,
-      // A node chooses the code of its refusal.
-      error: error && `:${error.replaceAll(/^\d|\W/g, "_")}`,
-    };
-    const pairs = Object.entries(fields).flatMap(([key, text]) => (text === undefined ? [] : `:${key} ${text}`));
-    return `{${pairs.join(", ")}}\n`;
-  });
-  return lines.join("");
+/** As in `read('x') → 3`, on one line. */
+export function describeCall({ name, input, outcome, output, error = "" }: Call): string {
+  const result = outcome === "ok" ? describeValue(output) : `${outcome} (${shortened(error)})`;
+  return `${name}(${input === undefined ? "" : describeValue(input)}) → ${result}`;
+}
+
+export const describeSpan = ({ invokedMs, endedMs }: Call): string =>
+  `${(invokedMs / 1_000).toFixed(3)} to ${(endedMs / 1_000).toFixed(3)} s`;
+
+export const describeValue = (value: unknown): string =>
+  shortened(inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true }));
+
+function shortened(text: string): string {
+  const line = escapeControls(text.slice(0, 2 * VALUE_LENGTH_MAX).replaceAll(/\s+/g, " "));
+  return line.length > VALUE_LENGTH_MAX ? `${line.slice(0, VALUE_LENGTH_MAX)}…` : line;
 }

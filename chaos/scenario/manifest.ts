@@ -280,6 +280,8 @@ export interface Workload {
   readonly squatter?: { readonly accounts: number; readonly perSecond: number };
   /** CF11: so many clients of the SDK write and read a register. Only real processes run them. */
   readonly consistency?: { readonly clients: number };
+  /** CF21: clients of `runScenario` send transactions that the harness does not see submitted. No file can say so. */
+  readonly hasOutsideClients?: true;
   /** Simulated validators run the node's admission control, as real ones always do. A squatter implies it. */
   readonly admissionControl?: boolean;
   /** With the null application: each arrival is one request of so many payloads of this size. Otherwise it is one small payload. */

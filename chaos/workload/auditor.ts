@@ -110,7 +110,7 @@ class Audit {
       isLedger: this.#isLedger,
       readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
-      hasOutsideClients: answersAreLate && scenario.bridge !== undefined,
+      hasOutsideClients: answersAreLate && (scenario.bridge !== undefined || scenario.workload.hasOutsideClients === true),
       pricesMove: hasMovingPrices(scenario, modules),
       isHonest,
       verify: cluster.verifyEd25519,

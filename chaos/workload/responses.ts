@@ -74,7 +74,7 @@ export function createResponses(options: {
   readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
   /** The sealing key may have changed between a response and its report. */
   readonly answersAreLate?: boolean;
-  /** On real processes a bridge's clients are the SDK's, which record nothing. Their transactions become known when they are final. */
+  /** On real processes a bridge's and a user's clients record nothing. Their transactions become known when they are final. */
   readonly hasOutsideClients?: boolean;
   readonly pricesMove?: boolean;
   readonly isHonest: (validator: number) => boolean;
@@ -116,7 +116,7 @@ export function createResponses(options: {
     const hash = event.hash ?? hashTransaction(bytes);
     const payload = transaction?.payload;
     const expiryHeight = envelope?.expiryHeight ?? payload?.expiryHeight;
-    const truth = envelope === undefined ? undefined : truths?.of(hash);
+    const truth = envelope === undefined ? undefined : truths?.of(hash, envelope);
     return { ...first, hash, bytes, payload, envelope, truth, expiryHeight, isSigned, refusals: new Map(), isFinal: false };
   }
 

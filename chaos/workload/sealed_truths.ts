@@ -2,6 +2,7 @@
  *  reports with it, and takes nothing else from the workload. */
 
 import type { TransactionHash } from "../../types/ids.ts";
+import type { ReadEnvelope } from "./envelope_bytes.ts";
 import type { ModelSealed } from "./ledger_model_records.ts";
 
 export type SealedTruth =
@@ -16,7 +17,7 @@ export type SealedTruth =
 
 export interface SealedTruths {
   tell(hash: TransactionHash, truth: SealedTruth): void;
-  of(hash: TransactionHash): SealedTruth | undefined;
+  of(hash: TransactionHash, envelope?: ReadEnvelope): SealedTruth | undefined;
 }
 
 export function createSealedTruths(): SealedTruths {

@@ -4,13 +4,14 @@ import type { TallySummary } from "../../chaos/modules/tally.ts";
 import { checkOperations } from "../../chaos/verdict/operations.ts";
 import { type Verdict, verdictOf, withViolations } from "../../chaos/verdict/verdict.ts";
 import type { Finding } from "../../testnet/control/conclusion.ts";
+import type { CheckedHistory } from "../../testnet/scenarios/recorded/clients.ts";
 
 /** A finding, or a violated check that is no invariant of the simulator. */
 export type CaseViolation = Omit<Finding, "invariant"> & { readonly invariant: string };
 
 export interface DriverResult extends Omit<Verdict, "outcome"> {
   readonly findings: readonly CaseViolation[];
-  readonly history?: string | undefined;
+  readonly history?: CheckedHistory | undefined;
 }
 
 export interface CaseVerdict {

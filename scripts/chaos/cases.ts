@@ -100,7 +100,13 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
 }
 
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
-  const read = withOptions(readScenario(name, options.modules), options);
+  return scenarioCaseOf({ name, scenario: readScenario(name, options.modules), purpose: purposeIn(name, options.modules) }, options);
+}
+
+/** Applies the options to a scenario that has been read, and plans it. */
+export function scenarioCaseOf(given: Pick<ScenarioCase, "name" | "purpose" | "scenario">, options: ChaosRunOptions): ScenarioCase {
+  const { name, purpose } = given;
+  const read = withOptions(given.scenario, options);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
   const unsimulated = options.driver === "simulated" ? findUnsimulated(scenario) : undefined;
   if (unsimulated !== undefined) throw new CommandFailure("usage", `${name} cannot be simulated:\n  ${unsimulated}`);
@@ -108,7 +114,7 @@ function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
   return {
     type: "scenario",
     name,
-    purpose: purposeIn(name, options.modules),
+    purpose,
     scenario,
     plan: planProcesses(scenario, options.modules, options),
     replayCommand,
@@ -150,7 +156,7 @@ function withOptions(given: Scenario, options: ChaosRunOptions): Scenario {
   return options.finality === "fast" ? withFastFinality(chosen) : chosen;
 }
 
-function requirePlans(cases: readonly ScenarioCase[]): void {
+export function requirePlans(cases: readonly ScenarioCase[]): void {
   const texts = cases.flatMap(({ name, plan }) =>
     plan.ok ? [] : [[`${name} cannot run on real processes:`, ...plan.obstacles].join("\n  ")],
   );

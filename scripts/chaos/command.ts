@@ -5,17 +5,16 @@ import process from "node:process";
 import { describeTally } from "../../chaos/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../chaos/report/junit.ts";
 import { renderChaosPage } from "../../chaos/report/summary/page.ts";
-import type { RunRecord } from "../../chaos/report/summary/record.ts";
 import { timingWarnings } from "../../chaos/scenario/check_timing.ts";
 import { describeTotals, describeVerdict, OUTCOME_WORDS, withoutViolations } from "../../chaos/verdict/describe.ts";
 import { exitCodeOfVerdicts } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
-import { createOutput } from "../../node/command/output.ts";
+import { createOutput, type Output } from "../../node/command/output.ts";
 import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
-import { readCases } from "./cases.ts";
+import { type Case, readCases } from "./cases.ts";
 import { withKeptFiles } from "./kept_case.ts";
 import type { ChaosRunOptions } from "./options.ts";
-import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
+import { type CaseRun, type Endings, runCase, type ScenarioResult } from "./run_case.ts";
 
 /** A soak run is long, so it prints progress less often. */
 const SOAK_LINE_EVERY_MS = 10_000;
@@ -26,7 +25,7 @@ export async function runChaos(
   options: ChaosRunOptions & { readonly processScenarios: readonly ProcessScenario[] },
   endings: Endings,
 ): Promise<number> {
-  const { driver, junitFile, reportFile, historyFile } = options;
+  const { driver, reportFile } = options;
   const output = createOutput({
     json: options.json,
     stdout: process.stdout,
@@ -35,31 +34,8 @@ export async function runChaos(
     ...(options.soak === undefined ? {} : { liveLineEveryMs: SOAK_LINE_EVERY_MS }),
   });
   const cases = readCases(options, options.processScenarios);
-  for (const file of [junitFile, reportFile, historyFile]) if (file !== undefined) write(file, "");
-  const records: RunRecord[] = [];
-  const results: ScenarioResult[] = [];
-  const junit: JunitCase[] = [];
-  for (const each of cases) {
-    output.say(`${each.name}, ${driver}`);
-    if (each.type === "scenario" && options.soak === undefined)
-      for (const warning of timingWarnings(each.scenario)) process.stderr.write(`warning: ${warning}\n`);
-    const startedMs = performance.now();
-    const { result, records: own } = await withKeptFiles({ each, options, output, signal: endings.signal }, async (onEnded) => {
-      const run = await runCase(each, options, { output, ...endings, onEnded });
-      output.event({ type: "scenario", ...run.result });
-      output.say(describe(run.result));
-      if (historyFile !== undefined) write(historyFile, run.history ?? "");
-      return run;
-    });
-    results.push(result);
-    records.push(...own);
-    if (reportFile !== undefined) write(reportFile, renderChaosPage(records));
-    const seconds = (performance.now() - startedMs) / 1_000;
-    const [first] = result.violations;
-    const violation = first && { ...first, atUs: Math.round(seconds * 1e6) };
-    junit.push({ name: each.name, seconds, verdict: result.verdict, violation });
-  }
-  if (junitFile !== undefined) write(junitFile, renderJunit(junit, `chaos.${driver}`, options));
+  const warn = (text: string): void => void process.stderr.write(`${text}\n`);
+  const results = (await runCases(cases, options, { output, warn, ...endings })).map(({ result }) => result);
   const verdicts = results.map(({ verdict }) => verdict);
   output.say(describeTotals(verdicts, options));
   if (reportFile !== undefined) output.say(`the page: ${reportFile}`);
@@ -67,7 +43,41 @@ export async function runChaos(
   return exitCodeOfVerdicts(verdicts, options);
 }
 
-function describe({ name, verdict, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
+/** Runs the scenarios in order, keeps the files of those that fail, and writes the page, the history and JUnit. `runScenario` shares it. */
+export async function runCases(
+  cases: readonly Case[],
+  options: ChaosRunOptions,
+  { output, warn, ...endings }: Endings & { readonly output: Output; readonly warn: (text: string) => void },
+): Promise<readonly CaseRun[]> {
+  const { driver, junitFile, reportFile, historyFile } = options;
+  for (const file of [junitFile, reportFile, historyFile]) if (file !== undefined) write(file, "");
+  const runs: CaseRun[] = [];
+  const junit: JunitCase[] = [];
+  for (const each of cases) {
+    output.say(`${each.name}, ${driver}`);
+    if (each.type === "scenario" && options.soak === undefined)
+      for (const warning of timingWarnings(each.scenario)) warn(`warning: ${warning}`);
+    const startedMs = performance.now();
+    const ran = await withKeptFiles({ each, options, output, signal: endings.signal }, async (onEnded) => {
+      const run = await runCase(each, options, { output, ...endings, onEnded });
+      output.event({ type: "scenario", ...run.result });
+      output.say(describeResult(run.result));
+      if (historyFile !== undefined) write(historyFile, run.history ?? "");
+      return run;
+    });
+    const { result } = ran;
+    runs.push(ran);
+    if (reportFile !== undefined) write(reportFile, renderChaosPage(runs.flatMap(({ records }) => records)));
+    const seconds = (performance.now() - startedMs) / 1_000;
+    const [first] = result.violations;
+    const violation = first && { ...first, atUs: Math.round(seconds * 1e6) };
+    junit.push({ name: each.name, seconds, verdict: result.verdict, violation });
+  }
+  if (junitFile !== undefined) write(junitFile, renderJunit(junit, `chaos.${driver}`, options));
+  return runs;
+}
+
+export function describeResult({ name, verdict, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
   const recovery = recoveryMs === null ? "" : `, final again ${recoveryMs} ms after the last fault`;
   const lines = violations.map(({ invariant, kind, detail }) => `  ${kind}, invariant ${invariant}: ${detail}`);
   const uses = memory.map(({ validator, firstMib, lastMib, mostMib }) => `V${validator} ${firstMib} to ${lastMib} (most ${mostMib})`);

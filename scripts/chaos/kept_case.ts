@@ -80,7 +80,9 @@ interface Ending {
 function keep(kept: KeptCase, ending: Ending): void {
   const { each, options, output } = kept;
   const { name, replayCommand } = each;
-  const canShrink = ending.isViolated && (options.driver === "simulated" || options.applicationFile !== undefined);
+  // The simulator cannot run a user's clients.
+  const canShrink =
+    ending.isViolated && options.suite === undefined && (options.driver === "simulated" || options.applicationFile !== undefined);
   output.say(`  replay: ${replayCommand}`);
   const shrinkCommandOf = canShrink ? (directory: string | undefined) => shrinkCommand(kept, directory) : undefined;
   const files = (): RunFiles => filesOf(kept, ending);

@@ -16,6 +16,7 @@ import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { TestnetModule } from "../../testnet/modules/module_testnet.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../../testnet/options/regions.ts";
 import { hasModules } from "../../testnet/processes/launcher_program.ts";
+import type { ClientSuite } from "../../testnet/scenarios/recorded/suite.ts";
 
 const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
@@ -44,6 +45,8 @@ export interface ChaosOptions extends KeepChoice, InconclusiveChoice, ModuleOpti
 /** What the command line asks for, with the loaded module list. */
 export type ChaosRunOptions = ChaosOptions &
   LoadedChoice & {
+    /** The clients and checkers of `runScenario`. */
+    readonly suite?: ClientSuite | undefined;
     /** Called only for a scenario with several clusters, or with the workload of modules. */
     readonly loadTestnetModules?: () => Promise<readonly TestnetModule[]>;
   };

@@ -1,6 +1,9 @@
 /** Runs one scenario on the chosen driver, and returns its JSON result and its record for the report. */
 
+import { randomBytes } from "node:crypto";
 import process from "node:process";
+import type { Anomaly } from "../../chaos/history/checker.ts";
+import type { History } from "../../chaos/history/history.ts";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../chaos/modules/tally.ts";
 import { describeTraceEvent } from "../../chaos/report/describe_event.ts";
@@ -63,11 +66,14 @@ export interface CaseRun {
   readonly result: ScenarioResult;
   /** One for each cluster. */
   readonly records: readonly RunRecord[];
-  /** CF14: with `workload.consistency`. */
+  /** With recorded clients: their history in Jepsen's format (CF14), and its calls. */
   readonly history?: string | undefined;
+  readonly calls?: History | undefined;
 }
 
-export async function runCase(each: Case, options: ChaosRunOptions, context: CaseContext): Promise<CaseRun> {
+export async function runCase(each: Case, options: ChaosRunOptions, given: CaseContext): Promise<CaseRun> {
+  // Process ids repeat in containers, and one program may run several scenarios at once.
+  const context = { ...given, testnetName: `chaos-${process.pid}-${randomBytes(2).toString("hex")}` };
   const tally = createTally();
   if (each.type === "story") return runCluster(each, options, { ...context, tally });
   if (options.driver === "simulated" || !each.plan.ok) return simulate(each, options, tally);
@@ -87,11 +93,12 @@ export async function runCase(each: Case, options: ChaosRunOptions, context: Cas
   const records = runs.flatMap((run) => run.records);
   // The operations are counted for all clusters together, so the first page has the verdict of all.
   const named = records.map((record, cluster) => ({ ...record, name: `${record.name}, cluster ${cluster}` }));
-  return { result, history: runs[0]?.history, records: named.with(0, { ...(named[0] as RunRecord), verdict: result.verdict }) };
+  return { ...runs[0], result, records: named.with(0, { ...(named[0] as RunRecord), verdict: result.verdict }) };
 }
 
 interface ClusterContext extends CaseContext, Pick<ProcessRunOptions, "across"> {
   readonly tally: Tally;
+  readonly testnetName: string;
 }
 
 /** TN37: a cluster that fails to run ends the others. This settles only when all have ended. */
@@ -110,7 +117,7 @@ async function runClusters(cases: readonly ScenarioCase[], options: ChaosRunOpti
 }
 
 async function runCluster(each: Case, options: ChaosRunOptions, context: ClusterContext): Promise<CaseRun> {
-  const { runtime, modules, chosen } = options;
+  const { runtime, modules, chosen, suite } = options;
   const { output, tally } = context;
   const { name, purpose, replayCommand } = each;
   const about =
@@ -138,7 +145,7 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     const { elapsedMs, faultsInForce } = recorder;
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs: plan?.healMs, isHealed, status, faults: faultsInForce }));
   };
-  const run = { ...context, name: `chaos-${process.pid}`, runtime, modules, chosen, output: { ...output, event }, onLook };
+  const run = { ...context, name: context.testnetName, runtime, modules, chosen, suite, output: { ...output, event }, onLook };
   const found = await runReal(each, run, options);
   const recorded = recorder.finish();
   const recoveryMs = each.type === "story" ? null : (recorded.recoveryMs ?? null);
@@ -147,17 +154,25 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     memory: memoryOf(recorded.looks),
     environments,
   };
+  const anomalies = found.history?.anomalies ?? [];
   const violations = result.violations.map((finding) => ({
     ...finding,
     // The report names the equivocating validators only once.
     detail: finding.detail.replace(recorded.guilty ?? "", "").trim(),
-    atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
+    atMs: finding.timeMs === undefined ? momentOfAnomaly(anomalies, finding.invariant) : recorder.momentOf(finding.timeMs),
   }));
   return {
     result,
-    history: found.history,
-    records: [{ ...about, ...recorded, driver: "real processes", verdict: result.verdict, violations }],
+    history: found.history?.text,
+    calls: found.history?.calls,
+    records: [{ ...about, ...recorded, driver: "real processes", verdict: result.verdict, violations, anomalies }],
   };
+}
+
+/** The end of its last call. */
+function momentOfAnomaly(anomalies: readonly Anomaly[], check: string): number | undefined {
+  const calls = anomalies.find((each) => each.check === check)?.calls;
+  return calls && Math.round(Math.max(...calls.map(({ endedMs }) => endedMs)));
 }
 
 /** `tally` is undefined for one of several clusters. */

@@ -1,11 +1,20 @@
-/** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them. */
+/** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
+ *  chaos scenario around its clients. */
 
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
+import type { ScenarioOptions, ScenarioRun } from "../chaos/scenario_options.ts";
 
+export type { Checker, CheckerResult } from "../../chaos/history/checker.ts";
+export type { Call, History } from "../../chaos/history/history.ts";
+export { linearizable, type Model } from "../../chaos/history/linearizable.ts";
+export { failed } from "../../chaos/history/recorder.ts";
 export type { FaultInput as Fault } from "../../chaos/scenario/vocabulary.ts";
+export type { Check, Verdict } from "../../chaos/verdict/verdict.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
 export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";
+export type { ClientContext, ScenarioClient, ScenarioCluster } from "../../testnet/scenarios/recorded/suite.ts";
+export { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "../chaos/scenario_options.ts";
 
 /** The options of `sealstone testnet up`. */
 export interface TestnetOptions extends EmbeddedOptions {
@@ -133,4 +142,11 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     import("../../modules/index.ts"),
   ]);
   return startEmbedded(options, await loadTestnetModules(MODULES));
+}
+
+/** Runs a chaos scenario on real validators around your own clients, and checks their history. Resolves if the verdict is held, and rejects
+ *  with `ScenarioFailure` if it is violated or inconclusive. However it ends, nothing is left running. */
+export async function runScenario<Input = unknown, Output = unknown>(options: ScenarioOptions<Input, Output>): Promise<ScenarioRun> {
+  await requireSupportedPlatform();
+  return (await import("../chaos/run_scenario.ts")).runOwnScenario(options as ScenarioOptions);
 }

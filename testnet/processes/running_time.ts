@@ -17,10 +17,11 @@ const TICK_MS = 250;
  *  shorter. */
 const GAP_MS_MAX = 2_000;
 
-let own: RunningClock | undefined;
+let own: ReturnType<typeof createRunningClock> | undefined;
+let ticks: NodeJS.Timeout | undefined;
 
-/** The result must be read several times within GAP_MS_MAX. */
-export function createRunningClock(monotonicMs: () => number): RunningClock {
+/** The result must be read several times within GAP_MS_MAX. `skip` lets the time since the last reading count, however long. */
+export function createRunningClock(monotonicMs: () => number): RunningClock & { skip(): void } {
   let lastMs = monotonicMs();
   let suspendedMs = 0;
   const nowMs = (): number => {
@@ -31,6 +32,9 @@ export function createRunningClock(monotonicMs: () => number): RunningClock {
   };
   return {
     nowMs,
+    skip() {
+      lastMs = monotonicMs();
+    },
     suspendedMs() {
       nowMs();
       return suspendedMs;
@@ -70,10 +74,18 @@ export async function retryAfterStandstill<T>(attempt: () => Promise<T>, clock: 
   }
 }
 
+/** Ends the clock's timer until its next reading. `Deno.test` counts even a background timer as a leak. */
+export function releaseRunningClock(): void {
+  clearInterval(ticks);
+  ticks = undefined;
+}
+
 function ownClock(): RunningClock {
-  if (own === undefined) {
-    own = createRunningClock(() => performance.now());
-    setInterval(own.nowMs, TICK_MS).unref();
+  own ??= createRunningClock(() => performance.now());
+  if (ticks === undefined) {
+    own.skip();
+    ticks = setInterval(own.nowMs, TICK_MS);
+    ticks.unref();
   }
   return own;
 }

@@ -1,13 +1,16 @@
 /** Attaches a scenario's clients, its checkers and the readers of its trace to a testnet that has started. */
 
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
 import { createLeaderTracker, type LeaderTracker } from "../../chaos/scenario/leader_tracker.ts";
+import { withOutsideTruths } from "../../chaos/workload/outside_truths.ts";
 import { createSealedTruths } from "../../chaos/workload/sealed_truths.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Output } from "../../node/command/output.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { factsOf } from "../processes/cluster.ts";
 import { createTraceReader } from "../trace/trace_reader.ts";
@@ -16,6 +19,7 @@ import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { readMemberNodes } from "./member_nodes.ts";
 import type { ProcessPlan } from "./plan.ts";
 import { createPresentSet, type PresentSet } from "./present_set.ts";
+import type { ClientSuite } from "./recorded/suite.ts";
 
 export interface Attached {
   readonly audit: Audit;
@@ -29,6 +33,7 @@ export interface AttachOptions {
   readonly plan: ProcessPlan;
   readonly modules: readonly SimulatedModule[];
   readonly tally?: Tally;
+  readonly suite?: ClientSuite | undefined;
   readonly output: Output;
   /** How much later than planned the heal comes. */
   readonly lateMs: () => number;
@@ -49,7 +54,10 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
       output.event({ type: "epoch", ...change });
     },
   });
-  const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
+  // Of several clusters, only the first has the user's clients. The auditor decrypts what they seal (CF21).
+  const suite = scenario.workload.hasOutsideClients && options.suite;
+  const outsideTruths = suite && withOutsideTruths(createSealedTruths(), await loadSealingBackend());
+  const about = { genesis, scenario, members, modules: options.modules, truths: outsideTruths ?? createSealedTruths() };
   const audit = await createAudit({ ...about, directories, tally: options.tally, beforeRetiring: () => clients.readTrace() });
   const leaders = createLeaderTracker(scenario);
   const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
@@ -59,7 +67,13 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
     reader,
     serving: () => testnet.serving,
     servingBuilders: () => testnet.servingBuilders,
+    outside: suite && {
+      suite,
+      urls: urlsOf(directory, "v", validators),
+      builderUrls: urlsOf(directory, "b", scenario.builders?.length ?? 0),
+    },
     onEvent(event) {
+      outsideTruths?.observe(event);
       present.observe(event);
       leaders.observe(event);
     },
@@ -67,4 +81,13 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
     tell: audit.tell,
   });
   return { audit, clients, present, leaders };
+}
+
+/** From the configurations, since a node that starts late does not serve yet. */
+function urlsOf(directory: string, prefix: "v" | "b", count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => {
+    const text = readFileSync(join(directory, `${prefix}${index}`, "config.json"), "utf8");
+    const { host, port } = (JSON.parse(text) as { readonly rpc: { readonly host: string; readonly port: number } }).rpc;
+    return `http://${host}:${port}`;
+  });
 }

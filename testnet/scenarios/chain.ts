@@ -10,11 +10,12 @@ import type { GivenBuilder } from "../builders/builder_plans.ts";
 import type { GivenChain } from "../network/network_files.ts";
 import { CONSISTENCY_GENESIS } from "./consistency/accounts.ts";
 import { firstWeightsOf } from "./present_set.ts";
+import { CLIENTS_GENESIS } from "./recorded/accounts.ts";
 
 export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 
 export function chainOf(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): GivenChain {
-  const owned = workloadGenesis({ scenario, ed25519: ED25519, modules: [...modules, CONSISTENCY_GENESIS] });
+  const owned = workloadGenesis({ scenario, ed25519: ED25519, modules: [...modules, CONSISTENCY_GENESIS, CLIENTS_GENESIS] });
   const seeds = builderKeysOf(scenario);
   const builders = (scenario.builders ?? []).map((plan, index): GivenBuilder => {
     const { strategy } = plan;

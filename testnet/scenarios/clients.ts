@@ -27,8 +27,11 @@ import type { ServingBuilder, ServingValidator } from "../processes/cluster.ts";
 import { nowUs } from "../trace/now.ts";
 import type { TraceReader } from "../trace/trace_reader.ts";
 import { ED25519 } from "./chain.ts";
-import { type ConsistencyResult, runConsistency } from "./consistency/workload.ts";
+import { consistencySuiteOf } from "./consistency/workload.ts";
 import type { MemberNodes } from "./member_nodes.ts";
+import { clientAccountsOf } from "./recorded/accounts.ts";
+import { createRecordedClients, type RecordedClients } from "./recorded/clients.ts";
+import type { ClientSuite, ScenarioCluster } from "./recorded/suite.ts";
 import { createBundleWorkload } from "./searchers.ts";
 import { createSubmitter } from "./submitter.ts";
 
@@ -51,8 +54,8 @@ export interface Clients {
   readonly violation: string | undefined;
   /** UA2. Undefined unless the scenario has `expectSpeed`. */
   readSpeed(): Speed | undefined;
-  /** CF11: resolves soon after the heal. Undefined unless the scenario has that workload. */
-  concludeConsistency(): Promise<ConsistencyResult | undefined>;
+  /** CF20: a user's clients, or those of the consistency workload. `start` and `stop` include them. */
+  readonly recorded: Omit<RecordedClients, "start"> | undefined;
   stop(): void;
 }
 
@@ -65,6 +68,8 @@ export interface ClientsOptions {
   /** Validators that serve now. */
   readonly serving: () => readonly ServingValidator[];
   readonly servingBuilders: () => readonly ServingBuilder[];
+  /** A user's clients, with the addresses of all nodes, serving or not. */
+  readonly outside?: (Pick<ScenarioCluster, "urls" | "builderUrls"> & { readonly suite: ClientSuite }) | undefined;
   /** Reads the trace events in `CLIENT_EVENTS`. */
   readonly reader: TraceReader;
   /** Needed where the validator set changes. */
@@ -100,7 +105,9 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     sealing: { suite: await loadSealingBackend(), liar: createLyingSealer(nobleGroup), truths },
     ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
-  const bundles = createBundleWorkload({ scenario, genesis, modules: options.modules, rpc, serving: options.servingBuilders });
+  // The modules would put random operations into the bundles.
+  const modules = options.outside === undefined ? options.modules : [];
+  const bundles = createBundleWorkload({ scenario, genesis, modules, rpc, serving: options.servingBuilders });
   let startUs = 0;
   let finalHeight = 0;
   let isHealed = false;
@@ -183,7 +190,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get violation() {
       return readers.violations[0];
     },
-    concludeConsistency: readers.consistency,
+    recorded: readers.recorded,
     readSpeed: () => meter?.read(),
     stop() {
       stopped.abort();
@@ -207,7 +214,7 @@ function askerOf(rpc: RpcClient, { serving }: ClientsOptions, stopped: AbortSign
   };
 }
 
-/** The clients that read over the RPC: those of modules, and the consistency workload. */
+/** The clients that read over the RPC: those of modules, and the recorded ones. */
 function createReaders(workload: Workload, options: ClientsOptions, isHealed: () => boolean) {
   const { scenario, genesis, serving, tell } = options;
   const ending = new AbortController();
@@ -220,15 +227,17 @@ function createReaders(workload: Workload, options: ClientsOptions, isHealed: ()
   };
   const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report, noteSubmitted };
   const onError = (error: unknown): undefined => void report(`A reader failed: ${messageOf(error)}`);
-  let consistency: Promise<ConsistencyResult | undefined> = Promise.resolve(undefined);
+  const { suite = consistencySuiteOf({ scenario, serving, noteSubmitted }), urls = [], builderUrls = [] } = options.outside ?? {};
+  const cluster = { urls, builderUrls, chainId: nodes.chainId, accounts: clientAccountsOf(scenario), signal: ending.signal };
+  const recorded =
+    suite && createRecordedClients(suite, { cluster, isHealed, seed: scenario.seed, settleMsMax: scenario.phases.settleMsMax });
   return {
     violations,
     start() {
       void Promise.all(workload.readNodes(nodes)).catch(onError);
-      if (scenario.workload.consistency !== undefined)
-        consistency = runConsistency({ ...nodes, scenario, serving, isHealed }).catch(onError);
+      recorded?.start();
     },
-    consistency: () => consistency,
+    recorded,
     stop: () => ending.abort(),
   };
 }

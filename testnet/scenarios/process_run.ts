@@ -35,6 +35,8 @@ import { createInjector } from "./injector.ts";
 import type { ProcessPlan } from "./plan.ts";
 import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
+import type { CheckedHistory } from "./recorded/clients.ts";
+import type { ClientSuite } from "./recorded/suite.ts";
 import { settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
 import { untilAborted } from "./waiting.ts";
@@ -47,6 +49,8 @@ export interface ProcessRunOptions {
   readonly modules: readonly SimulatedModule[];
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally;
+  /** CF20: a user's clients and checkers. */
+  readonly suite?: ClientSuite | undefined;
   /** A script that runs in place of the plan's faults. */
   readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
   readonly runtime: RuntimeChoice;
@@ -69,8 +73,8 @@ export interface ProcessRunResult {
   readonly transactionsFinal: number;
   /** CF1: the effects of the scenario's faults and strategies. */
   readonly faults: readonly FaultEffects[];
-  /** CF14: with `workload.consistency`. */
-  readonly history?: string | undefined;
+  /** With `suite` or `workload.consistency`. */
+  readonly history?: CheckedHistory | undefined;
   /** With `expectSpeed`. */
   readonly speed?: Speed | undefined;
 }
@@ -118,6 +122,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const { audit, clients } = attached;
     const shared = { output, signal: ended, healNow: options.healNow };
     const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
+    await untilAborted(Promise.resolve(clients.recorded?.setUp()), ended);
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const chaosRun = createChaosRun(testnet, { plan, tell: options.tell, ...attached, ...shared, across: prepared });
     schedule = chaosRun.schedule;
@@ -127,11 +132,13 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     output.live("checking the invariants");
     const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
     const served = await untilAborted(history.checks(), ended);
+    const recorded = await untilAborted(Promise.resolve(clients.recorded?.check()), ended);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return {
       ...result,
-      checks: [...checks, ...served, ...probed, ...result.checks],
+      checks: [...checks, ...served, ...probed, ...result.checks, ...(recorded?.checks ?? [])],
+      history: recorded,
       speed: clients.readSpeed(),
       findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
     };
@@ -235,7 +242,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const waiting = findOwed(context).map(seenNow);
     const dueMs = Date.now();
     const ofAcross = (await across) ?? [];
-    const consistency = await clients.concludeConsistency();
+    const ofClients = (await clients.recorded?.end()) ?? [];
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const crashes = [...last.ended, ...injector.failures].map(crashOf);
@@ -243,9 +250,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       checkedUntilUs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
-      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults()), ...(consistency?.faults ?? [])],
-      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks), ...(consistency?.checks ?? [])],
-      history: consistency?.history,
+      faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults()), ...ofClients],
+      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks)],
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };

@@ -106,6 +106,16 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "After a restart, a validator serves the receipts, proofs, fills and events that it served before.",
     broken: "A validator lost a part of its history",
   },
+  clientCalls: {
+    holds: "The recorded clients ran until after the heal, and each kind of call was ok at least once.",
+    broken: "A client threw",
+  },
+  linearizableWrites: {
+    holds: "The writes have one order that fits their results and real time.",
+    broken: "The writes are not linearizable",
+  },
+  readYourWrites: { holds: "A client's read includes its earlier writes.", broken: "A client's read missed its own write" },
+  monotonicReads: { holds: "A client never reads an older state than before.", broken: "A client read an older state than before" },
   allJudged: {
     holds: "No trace events were dropped, so the verdict covers the whole run.",
     broken: "Trace events were dropped, so only a part of the run was checked",
@@ -116,4 +126,6 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
 export const whatHolds = (invariant: string): string => WORDS[invariant]?.holds ?? "";
 
 /** Without a full stop, like every headline. */
-export const whatBroke = (invariant: string): string => WORDS[invariant]?.broken ?? `The invariant “${invariant}” does not hold`;
+export const whatBroke = (invariant: string): string =>
+  WORDS[invariant]?.broken ??
+  (invariant.startsWith("history.") ? `The clients' history violates “${invariant}”` : `The invariant “${invariant}” does not hold`);

@@ -8,6 +8,7 @@ import { escapeMarkup } from "../escape.ts";
 import { pageStyle } from "../page_files.ts";
 import { cell, checksTable, effectsTable, gapsMarkup, INCONCLUSIVE_HEADLINE, OUTCOME_CLASSES, table } from "../verdict_tables.ts";
 import { nameOf, namesOf } from "../words.ts";
+import { renderAnomaly } from "./anomalies.ts";
 import { longestStallOf } from "./effects.ts";
 import { headlineOf } from "./headline.ts";
 import { whatHolds } from "./invariants.ts";
@@ -69,6 +70,7 @@ ${verdict(run)}
 <p class="meta">${escapeMarkup(events.join(" · "))}</p>
 ${renderPicture(run)}
 ${key()}
+${run.anomalies?.map(renderAnomaly).join("\n") ?? ""}
 ${faultTable(run)}
 ${effectsTable(run.verdict.faults)}
 ${checksTable(run.verdict.checks, (check) => checkMarkup(check, run))}
@@ -110,7 +112,7 @@ function verdict(run: RunRecord): string {
 /** The first sentence states the violation. The rest is detail for debugging. */
 function violationMarkup({ atMs, validators, detail }: RecordedViolation): string {
   const when = atMs === undefined ? "At the end" : `After ${seconds(atMs)}`;
-  const [lead = "", ...more] = detail.split(/(?<=\.) /);
+  const [lead = "", ...more] = detail.split(/(?<=\.)\s/);
   const head = escapeMarkup(`${when}${validators.length === 0 ? "" : `, at ${namesOf(validators)}`}: ${lead}`);
   if (more.length === 0) return head;
   return `${head}<details class="more"><summary>Details</summary>${escapeMarkup(more.join(" "))}</details>`;

@@ -1,5 +1,6 @@
 /** The data that the report shows for one run, on either driver. Times are milliseconds since the first final block. */
 
+import type { Anomaly } from "../../history/checker.ts";
 import type { Scenario } from "../../scenario/manifest.ts";
 import type { Verdict } from "../../verdict/verdict.ts";
 import type { ValidatorState } from "../validator_state.ts";
@@ -27,6 +28,8 @@ export interface RunRecord {
   readonly verdict: Verdict;
   /** In the order in which they were seen. */
   readonly violations: readonly RecordedViolation[];
+  /** The calls of clients that violate a check. */
+  readonly anomalies?: readonly Anomaly[];
 }
 
 export interface Look {

@@ -2,24 +2,36 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { checkHistory } from "../../../chaos/history/checks.ts";
-import { formatHistory, type HistoryEvent } from "../../../chaos/history/history.ts";
+import { checkHistory } from "../../../chaos/history/checker.ts";
+import { formatHistory } from "../../../chaos/history/edn.ts";
+import { CONSISTENCY_CHECKERS, registerFieldsOf } from "../../../testnet/scenarios/consistency/checks.ts";
 
 /** "a cas 0" and "a read" invoke. "a ok", "a higher", "a lower", "a never" and "a info" end a write, and "a 3" a read. "@5" is a height. */
-function historyOf(text: string): readonly HistoryEvent[] {
-  const calls = new Map();
-  return text.split(", ").map((step, atMs) => {
-    const [name, word, more = "@1"] = step.split(" ");
-    const [client, height] = ["abcde".indexOf(name), Number(more.slice(1))];
-    const isCall = word === "cas" || word === "read";
-    if (isCall) calls.set(client, word === "cas" ? { f: word, from: Number(more) } : { f: word });
-    const mismatch = { type: "fail", error: word, height };
-    const ends = { ok: { type: "ok", height }, higher: mismatch, lower: mismatch, never: { type: "fail" }, info: { type: "info" } };
-    return { ...calls.get(client), client, atMs, ...(isCall ? { type: "invoke" } : (ends[word] ?? { ...ends.ok, value: Number(word) })) };
-  });
+function historyOf(text: string, healIndex = 0) {
+  const steps = text.split(", ");
+  const calls = [];
+  for (const [at, step] of steps.entries()) {
+    const [who, word, more = "@1"] = step.split(" ");
+    const client = "abcde".indexOf(who);
+    const height = Number(more.slice(1));
+    if (word === "cas" || word === "read") {
+      const open = { outcome: "unknown", invoked: at, invokedMs: at, ended: steps.length + at, endedMs: steps.length };
+      calls.push({ client, name: word, input: word === "cas" ? Number(more) : undefined, isAfterHeal: at >= healIndex, ...open });
+      continue;
+    }
+    const mismatch = { outcome: "failed", error: word, output: { height } };
+    const ends = { ok: { outcome: "ok", output: { height } }, higher: mismatch, lower: mismatch, never: { outcome: "failed" }, info: {} };
+    const end = ends[word] ?? { outcome: "ok", output: { value: Number(word), height } };
+    Object.assign(
+      calls.findLast((call) => call.client === client),
+      { ...end, ended: at, endedMs: at },
+    );
+  }
+  return calls;
 }
 
-const violatedBy = (text: string) => checkHistory(historyOf(text), 0).flatMap(({ name, outcome }) => (outcome === "violated" ? name : []));
+const checksOf = async (text: string, healIndex = 0) => (await checkHistory(historyOf(text, healIndex), CONSISTENCY_CHECKERS)).checks;
+const violatedBy = async (text: string) => (await checksOf(text)).flatMap(({ name, outcome }) => (outcome === "violated" ? name : []));
 
 t.test("CF13: each anomaly violates its check, and what the model allows violates none", async (t) => {
   const cases = [
@@ -36,8 +48,8 @@ t.test("CF13: each anomaly violates its check, and what the model allows violate
     ["a value goes back", "a cas 0, b read, b 1, b read, b 0", "monotonicReads"],
     ["a height goes back", "b read, b 0 @5, b read, b 0 @4", "monotonicReads"],
   ];
-  for (const [title, text, ...violated] of cases) t.same(violatedBy(text), violated, title);
-  t.has(checkHistory(historyOf("a cas 0, a info"), 0), new Array(3).fill({ outcome: "unchecked", isRequired: true }));
+  for (const [title, text, ...violated] of cases) t.same(await violatedBy(text), violated, title);
+  t.has(await checksOf("a cas 0, a info"), new Array(3).fill({ outcome: "unchecked", isRequired: true }));
 });
 
 t.test("CF13: a check is unchecked unless a call that began after the heal has a result", async (t) => {
@@ -50,7 +62,7 @@ t.test("CF13: a check is unchecked unless a call that began after the heal has a
     ["b ok", "violated unchecked unchecked"],
   ];
   for (const [after, expected] of cases) {
-    const checks = checkHistory(historyOf(`${before}, ${after}`), historyOf(before).length);
+    const checks = await checksOf(`${before}, ${after}`, before.split(", ").length);
     t.equal(checks.map(({ outcome }) => outcome).join(" "), expected, after);
   }
 });
@@ -74,7 +86,7 @@ t.test("CF13: linearizableWrites agrees with a search through all orders", async
     at: fc.nat(9),
     lasts: fc.nat(9),
   });
-  const outcomes = fc.sample(fc.array(write, { minLength: 2, maxLength: 5 }), { seed: 13, numRuns: 2_000 }).map((drawn) => {
+  const outcomes = fc.sample(fc.array(write, { minLength: 2, maxLength: 5 }), { seed: 13, numRuns: 2_000 }).map(async (drawn) => {
     const writes = drawn.map((each) => ({ ...each, beginAt: each.at, endAt: each.at + each.lasts + 0.5 }));
     const steps = writes.flatMap(({ from, end, beginAt, endAt }, client) => [
       [beginAt, `${"abcde"[client]} cas ${from}`],
@@ -85,13 +97,13 @@ t.test("CF13: linearizableWrites agrees with a search through all orders", async
       .map(([, step]) => step)
       .join(", ");
     const expected = isLinearizable(writes);
-    return expected === (violatedBy(text).length === 0) ? expected : text;
+    return expected === ((await violatedBy(text)).length === 0) ? expected : text;
   });
-  t.same(new Set(outcomes), new Set([true, false]));
+  t.same(new Set(await Promise.all(outcomes)), new Set([true, false]));
 });
 
 t.test("CF14: formatHistory: a client is a new process after a call without a result", async (t) => {
-  t.same(formatHistory(historyOf("b cas 0, b info, b read, b 1 @7, a cas 0, a higher @8"), 4).split("\n"), [
+  t.same(formatHistory(historyOf("b cas 0, b info, b read, b 1 @7, a cas 0, a higher @8"), 4, registerFieldsOf).split("\n"), [
     "{:index 0, :time 0, :type :invoke, :process 1, :f :cas, :value [0 1], :client 1}",
     "{:index 1, :time 1000000, :type :info, :process 1, :f :cas, :value [0 1], :client 1}",
     "{:index 2, :time 2000000, :type :invoke, :process 5, :f :read, :value nil, :client 1}",
@@ -100,4 +112,11 @@ t.test("CF14: formatHistory: a client is a new process after a call without a re
     "{:index 5, :time 5000000, :type :fail, :process 0, :f :cas, :value [0 1], :client 0, :height 8, :error :higher}",
     "",
   ]);
+});
+
+t.test("CF13: a long history with many writes of unknown outcome is decided", async (t) => {
+  const round = (n) => `a cas ${n}, b cas ${n}, c read, c ${n + 1}, b ${n % 10 === 0 ? "info" : "higher"}, a ok`;
+  const calls = Array.from({ length: 500 }, (_, n) => round(n)).join(", ");
+  t.has((await checksOf(calls))[0], { outcome: "held", count: 500 });
+  t.match((await checksOf(`${calls}, d cas 499, d ok`))[0], { outcome: "violated", detail: /^No order of these 2 calls/ });
 });

@@ -1,0 +1,148 @@
+/** CF22 `runScenario`: `sealstone chaos` for one scenario, inside another program and around its clients. It prints nothing, handles no
+ *  signal and never ends the process. */
+
+import { fileURLToPath } from "node:url";
+import type { Checker } from "../../chaos/history/checker.ts";
+import { KEYWORD } from "../../chaos/history/edn.ts";
+import { loadChoice, withChosen } from "../../chaos/modules/choice.ts";
+import { purposeIn } from "../../chaos/scenario/library.ts";
+import type { Scenario } from "../../chaos/scenario/manifest.ts";
+import { mistakesText } from "../../chaos/scenario/read.ts";
+import { parseScenario } from "../../chaos/scenario/schema.ts";
+import { MODULES } from "../../modules/index.ts";
+import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
+import type { Output } from "../../node/command/output.ts";
+import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
+import { releaseRunningClock } from "../../testnet/processes/running_time.ts";
+import { CLIENTS_MAX, type ClientSuite } from "../../testnet/scenarios/recorded/suite.ts";
+import { assert } from "../../types/assert.ts";
+import { meantHint } from "../../types/near.ts";
+import { readScenario, requirePlans, type ScenarioCase, scenarioCaseOf } from "./cases.ts";
+import { describeResult, runCases } from "./command.ts";
+import { type ChaosOptions, type ChaosRunOptions, parseChaosOptions } from "./options.ts";
+import { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "./scenario_options.ts";
+
+/** The options that the command has too. */
+const FLAGS = [
+  "application",
+  "builder",
+  "module",
+  "seed",
+  "runtime",
+  "finality",
+  "allowInconclusive",
+  "keep",
+  "report",
+  "junit",
+  "history",
+];
+const CLIENT_KEYS = ["checkers", "setUp", "pauseMsMax", "callDeadlineMs", "history"] as const;
+const KEYS = [...new Set(["scenario", "clients", ...CLIENT_KEYS, ...FLAGS, "onProgress", "signal"])];
+const TIME_MS_MAX = 3_600_000;
+
+export async function runOwnScenario(given: ScenarioOptions): Promise<ScenarioRun> {
+  const { each, options } = await prepareScenario(given);
+  const { signal = new AbortController().signal, onProgress } = given;
+  signal.throwIfAborted();
+  let keptDirectory: string | undefined;
+  const output: Output = {
+    say: (text) => onProgress?.(text),
+    live: () => undefined,
+    event(event) {
+      if (event.type === "keptRun") keptDirectory = String(event.directory);
+    },
+  };
+  const context = { output, warn: output.say, signal, healNow: new AbortController().signal };
+  const [ran] = await runCases([each], options, context).finally(releaseRunningClock);
+  assert(ran !== undefined, "each scenario has a result");
+  const run = { verdict: ran.result.verdict, text: describeResult(ran.result), history: ran.calls ?? [], keptDirectory };
+  if (!ran.result.ok) throw new ScenarioFailure(run);
+  return run;
+}
+
+/** Starts nothing. Throws CommandFailure "usage". */
+export async function prepareScenario(given: ScenarioOptions): Promise<{ readonly each: ScenarioCase; readonly options: ChaosRunOptions }> {
+  const unknown = Object.keys(Object(given)).find((key) => !KEYS.includes(key));
+  if (unknown !== undefined)
+    throw usageFailure(`runScenario has no option "${unknown}"${meantHint(unknown, KEYS)}; it takes ${KEYS.join(", ")}`);
+  if (typeof given?.scenario !== "string" && (typeof given?.scenario !== "object" || given.scenario === null))
+    throw usageFailure('runScenario needs a scenario: a name, a file or an object, as in runScenario({ scenario: "halves" })');
+  const suite = suiteOf(given);
+  const flags = flagsOf(given);
+  const options = { ...flags, ...(await loadChoice(MODULES, flags)), suite, loadTestnetModules: () => loadTestnetModules(MODULES) };
+  const { name, purpose, scenario } = sourceOf(given.scenario, options);
+  const planned = scenarioCaseOf({ name, purpose, scenario: suite === undefined ? scenario : withClients(scenario, options) }, options);
+  requirePlans([planned]);
+  // No command has the clients, or a scenario that is an object.
+  return { each: { ...planned, replayCommand: `the same call of runScenario, with seed: ${planned.scenario.seed}` }, options };
+}
+
+function suiteOf(given: ScenarioOptions): ClientSuite | undefined {
+  const { clients, checkers = {}, setUp, pauseMsMax = 100, callDeadlineMs = 30_000 } = given;
+  if (clients === undefined) {
+    const needless = CLIENT_KEYS.find((key) => given[key] !== undefined);
+    if (needless !== undefined) throw usageFailure(`${needless} goes with clients`);
+    return undefined;
+  }
+  const isFunction = (value: unknown): boolean => typeof value === "function";
+  if (!Array.isArray(clients) || clients.length === 0 || clients.length > CLIENTS_MAX || !Array.from(clients).every(isFunction))
+    throw usageFailure(`clients must be a list of 1 to ${CLIENTS_MAX} functions`);
+  const named = Object.entries(Object(checkers) as Readonly<Record<string, Checker>>);
+  if (isFunction(checkers) || !named.every(([name, checker]) => KEYWORD.test(name) && isFunction(checker)))
+    throw usageFailure("checkers must have a function for each name of one word, as in { register: linearizable(model) }");
+  if (setUp !== undefined && !isFunction(setUp)) throw usageFailure("setUp must be a function");
+  for (const [name, ms, min] of [["pauseMsMax", pauseMsMax, 0] as const, ["callDeadlineMs", callDeadlineMs, 1] as const])
+    if (!Number.isInteger(ms) || ms < min || ms > TIME_MS_MAX)
+      throw usageFailure(`${name} must be a whole number from ${min} to ${TIME_MS_MAX}`);
+  // The prefix keeps a user's check from merging with one of ours.
+  const prefixed = Object.fromEntries(named.map(([name, checker]) => [`history.${name}`, checker]));
+  return { clients, checkers: prefixed, setUp, pauseMsMax, callDeadlineMs };
+}
+
+/** Reads them as the command does. */
+function flagsOf(given: ScenarioOptions): ChaosOptions {
+  const args = Object.entries(given).flatMap(([name, value]: [string, unknown]) => {
+    if (!FLAGS.includes(name) || value === undefined) return [];
+    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    const isSwitch = name === "keep" || name === "allowInconclusive";
+    if (isSwitch && typeof value === "boolean") return value ? [flag] : [];
+    if (!isSwitch && (typeof value === "string" || typeof value === "number" || value instanceof URL)) return [`${flag}=${textOf(value)}`];
+    throw usageFailure(
+      `${name} must be ${isSwitch ? "true or false" : "a text, a number or a file URL; validators load files themselves"}`,
+    );
+  });
+  try {
+    const parsed = parseChaosOptions(["--scenario=given", ...args], OWN_RUNTIME);
+    assert(parsed.type === "run", "these flags ask for a run");
+    return parsed.options;
+  } catch (error) {
+    throw error instanceof CommandFailure ? usageFailure(error.message.replace(/^--/, "")) : error;
+  }
+}
+
+const textOf = (value: string | number | URL): string => (`${value}`.startsWith("file:") ? fileURLToPath(`${value}`) : `${value}`);
+
+function sourceOf(source: ScenarioOptions["scenario"], { modules }: ChaosRunOptions): Pick<ScenarioCase, "name" | "purpose" | "scenario"> {
+  if (typeof source === "string" || source instanceof URL) {
+    const name = textOf(source);
+    return { name, scenario: readScenario(name, modules), purpose: purposeIn(name, modules) };
+  }
+  const parsed = parseScenario(source);
+  if (!parsed.ok) throw usageFailure(`the object is no scenario:\n${mistakesText(parsed.mistakes)}`.replaceAll("\n", "\n  "));
+  return { name: parsed.scenario.name, purpose: "", scenario: parsed.scenario };
+}
+
+/** Random operations would change the state behind the history's back, so there are none. */
+function withClients(given: Scenario, options: ChaosRunOptions): Scenario {
+  const { modules, ...scenario } = withChosen(given, { ...options, builderFile: undefined });
+  const obstacles = [
+    scenario.workload.consistency !== undefined && "workload.consistency, which has clients of its own",
+    scenario.expectSpeed !== undefined && "expectSpeed, which runs the scenario twice",
+    scenario.expect === "break" && "expect: break, which promises them nothing",
+  ];
+  const obstacle = obstacles.find((each) => each !== false);
+  if (obstacle !== undefined) throw usageFailure(`clients do not go with ${obstacle}`);
+  const workload = { ...scenario.workload, hasOutsideClients: true } as const;
+  return { ...scenario, workload, ...(modules && { modules: { ...modules, perSecond: 0 } }) };
+}

@@ -1,0 +1,113 @@
+/** `linearizable`, against a search through all orders and on listed histories, and the picture of its result. */
+
+import fc from "fast-check";
+import t from "tap";
+import { checkHistory } from "../../../chaos/history/checker.ts";
+import { linearizable } from "../../../chaos/history/linearizable.ts";
+import { renderAnomaly } from "../../../chaos/report/summary/anomalies.ts";
+
+const register = {
+  init: () => 0,
+  step(state, { name, input }) {
+    if (name === "read") return { state, output: state };
+    if (name === "write") return { state: input };
+    return state === input ? { state: (input + 1) % 3, output: 1 } : { state, output: 0 };
+  },
+};
+
+const queue = {
+  init: () => [],
+  step: (state, { name, input }) => (name === "write" ? { state: [...state, input] } : { state: state.slice(1), output: state[0] ?? 0 }),
+};
+
+/** Each row has name, input, output, invocation and end. The outputs "unknown" and "failed" are outcomes. */
+const historyOf = (rows) =>
+  rows.map(([name, input, result, invoked, ended], client) => {
+    const isOk = result !== "unknown" && result !== "failed";
+    const times = { invoked, ended, invokedMs: invoked, endedMs: ended };
+    return { client, name, input, outcome: isOk ? "ok" : result, output: isOk ? result : undefined, ...times };
+  });
+
+/** Tries every order of every subset that has the required calls. */
+function hasOrder(model, left, required, state = model.init()): boolean {
+  if (!left.some((call) => required.includes(call))) return true;
+  return left.some((next) => {
+    const isPassed = (other) => other.outcome === "ok" && other.ended < next.invoked;
+    if (next.outcome === "failed" || left.some((other) => isPassed(other) && required.includes(other))) return false;
+    const stepped = model.step(state, next);
+    const rest = left.filter((other) => other !== next && !isPassed(other));
+    return (next.outcome === "unknown" || stepped.output === next.output) && hasOrder(model, rest, required, stepped.state);
+  });
+}
+
+t.test("HC4, HC5: the verdict is that of a search through all orders, and no call of a violation can be spared", async (t) => {
+  const row = fc.tuple(fc.constantFrom("read", "write", "cas"), fc.nat(2), fc.nat(2), fc.nat(7), fc.nat(12), fc.nat(6));
+  for (const model of [register, queue]) {
+    const counts = { held: 0, violated: 0 };
+    const agrees = (drawn): boolean => {
+      const rows = drawn.map(([name, input, output, fate, at, lasts], index) => {
+        const result = ["unknown", "unknown", "failed"][fate] ?? { read: output, cas: output % 2 }[name];
+        return [name, input, result, 100 * at + index, 100 * (at + lasts) + 50 + index];
+      });
+      const history = historyOf(rows);
+      const ok = history.filter(({ outcome }) => outcome === "ok");
+      const { violation, calls, incomplete } = linearizable(model)(history);
+      counts[violation === undefined ? "held" : "violated"]++;
+      if (violation === undefined) return incomplete === undefined && hasOrder(model, history, ok);
+      const before = ok.filter(({ ended }) => ended < Math.max(...calls.map((call) => call.ended)));
+      const without = (spared) => calls.filter((call) => call !== spared);
+      const isShortest = hasOrder(model, history, before) && calls.every((call) => hasOrder(model, history, without(call)));
+      return !hasOrder(model, history, ok) && !hasOrder(model, history, calls) && isShortest;
+    };
+    fc.assert(fc.property(fc.array(row, { minLength: 2, maxLength: 8, size: "max" }), agrees), { numRuns: 1_500 });
+    t.ok(counts.held > 200 && counts.violated > 200, JSON.stringify(counts));
+  }
+});
+
+/** Writes of 1 to `count`, each with a read after it. */
+const roundsOf = (count: number) =>
+  Array.from({ length: count }, (_, n) => [
+    ["write", n + 1, undefined, 4 * n, 4 * n + 1],
+    ["read", undefined, n + 1, 4 * n + 2, 4 * n + 3],
+  ]).flat();
+
+t.test("HC5: a stale read among 200 calls is shown by two, as text and as a picture", async (t) => {
+  const history = historyOf([...roundsOf(100), ["write", "<b>", undefined, 400, 401], ["read", undefined, 100, 402, 403]]);
+  const { checks, anomalies } = await checkHistory(history, { register: linearizable(register) });
+  t.same(checks[0].detail.split("\n    "), [
+    "No order of these 2 calls fits the model, whichever other recent calls took effect.",
+    "client 200, 0.400 to 0.401 s: write('<b>') → undefined",
+    "client 201, 0.402 to 0.403 s: read() → 100",
+  ]);
+  t.match(renderAnomaly(anomalies[0]), /write\(&#39;&lt;b&gt;&#39;\).*class="call".*read\(\) → 100.*class="violation"/s);
+});
+
+t.test("HC4: many reads at once, and many writes of unknown outcome, stay within a small budget", async (t) => {
+  const unknown = Array.from({ length: 40 }, (_, n) => ["write", n + 1, "unknown", n, 100 + n]);
+  const reads = Array.from({ length: 40 }, (_, n) => ["read", undefined, 7, 200 + n, 300 + n]);
+  const check = linearizable({ ...register, stepsMax: 3_000_000 });
+  t.same(check(historyOf([...unknown, ...reads])), { checked: 40 });
+  t.match(check(historyOf([...unknown, ...reads, ["read", undefined, 0, 400, 401]])), { violation: /^No order of these 2 calls/ });
+});
+
+t.test("HC4: a search that uses up its budget is unchecked, and one for each key needs less", async (t) => {
+  const writes = Array.from({ length: 14 }, (_, n) => ["write", n, undefined, n, 100 + n]);
+  const history = historyOf([...writes, ["read", 3, 99, 200, 201]]);
+  const model = { ...register, stepsMax: 10_000 };
+  const { checks } = await checkHistory(history, { whole: linearizable(model), keyed: linearizable({ ...model, keyOf: (c) => c.input }) });
+  t.match(checks, [{ outcome: "unchecked", isRequired: true, detail: /used up its 10000 steps/ }, { outcome: "violated" }]);
+  const long = historyOf([...roundsOf(100), ["read", undefined, 99, 400, 401]]);
+  t.match(linearizable(model)(long), { violation: /Fewer may show it too/ }, "a violation stays one if only its shortening runs out");
+});
+
+t.test("HC4: a model whose mistake would make the result wrong is refused", async (t) => {
+  const history = historyOf(roundsOf(1));
+  const cases = [
+    [{ init: () => [], step: (state) => ({ state, output: void state.push(1) }) }, /step has changed its state/],
+    [{ ...register, init: () => new Date() }, /an instance of a class/],
+    [{ ...register, step: () => [true, 1] }, /step must return/],
+    [{ ...register, keyOf: () => ({}) }, /keyOf must return/],
+    [{ step: register.step }, /takes \{ init, step \}/],
+  ];
+  for (const [model, message] of cases) t.throws(() => linearizable(model)(history), message);
+});

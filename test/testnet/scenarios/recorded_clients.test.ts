@@ -1,0 +1,101 @@
+/** Recorded clients and their checkers, without a cluster. */
+
+import { setTimeout as wait } from "node:timers/promises";
+import t from "tap";
+import { checkHistory } from "../../../chaos/history/checker.ts";
+import { failed } from "../../../chaos/history/recorder.ts";
+import { createRecordedClients } from "../../../testnet/scenarios/recorded/clients.ts";
+
+const never = () => new Promise(() => undefined);
+
+async function run(clients, { checkers = {}, callDeadlineMs = 60_000, isHealed = () => true, ...options } = {}) {
+  const cluster = { urls: [], builderUrls: [], chainId: "", accounts: [], signal: new AbortController().signal };
+  const suite = { clients, checkers, pauseMsMax: 0, callDeadlineMs };
+  const recorded = createRecordedClients(suite, { cluster, seed: 1, isHealed, settleMsMax: 60_000, ...options });
+  recorded.start();
+  await recorded.end();
+  return recorded.check();
+}
+
+t.test("HC1, CF14: a call is failed only if it says so, and unknown if it throws or never returns", async (t) => {
+  const input = { key: 'a "b"\n', "no word": [1n, Uint8Array.of(1), new Set([null])] };
+  let isAborted = false;
+  async function client({ call }) {
+    await call("put", input, () => 5);
+    input.key = "changed";
+    await call("put", 1, () => failed("full"));
+    await call("put", 2, () => Promise.reject(new Error("reset")));
+    await call("put", 3, (signal) => new Promise(() => signal.addEventListener("abort", () => (isAborted = true))));
+    await call("put", 4, () => undefined);
+  }
+  const { calls, text, checks } = await run([client], { callDeadlineMs: 20 });
+  t.same([calls.map(({ outcome }) => outcome), isAborted], [["ok", "failed", "unknown", "unknown", "ok"], true]);
+  t.has(checks, [{ name: "clientCalls", outcome: "held", count: 5 }]);
+  t.same(text.replaceAll(/:index \d+, :time \d+, |, :client 0/g, "").split("\n"), [
+    '{:type :invoke, :process 0, :f :put, :value {:key "a \\"b\\"\\n", "no word" [1N "0x01" #{nil}]}}',
+    "{:type :ok, :process 0, :f :put, :value 5}",
+    "{:type :invoke, :process 0, :f :put, :value 1}",
+    '{:type :fail, :process 0, :f :put, :value 1, :error "full"}',
+    "{:type :invoke, :process 0, :f :put, :value 2}",
+    '{:type :info, :process 0, :f :put, :value 2, :error "reset"}',
+    "{:type :invoke, :process 1, :f :put, :value 3}",
+    '{:type :info, :process 1, :f :put, :value 3, :error "deadline"}',
+    "{:type :invoke, :process 2, :f :put, :value 4}",
+    "{:type :ok, :process 2, :f :put, :value 4}",
+    "",
+  ]);
+});
+
+async function looping({ call, isRunning }) {
+  while (isRunning()) await call("get", "12345678", () => 1);
+}
+
+t.test("CF20: clients run until their fourth call after the heal, and let timers run", async (t) => {
+  let isHealed = false;
+  const running = run([looping, looping], { isHealed: () => isHealed });
+  await wait(10);
+  isHealed = true;
+  const { calls } = await running;
+  t.equal(calls.filter(({ isAfterHeal }) => isAfterHeal).length, 8);
+});
+
+t.test("CF20, HC2: clients that did not do their work leave the run unchecked, and one that throws violates it", async (t) => {
+  const cyclic = [];
+  cyclic.push(cyclic);
+  const cases = [
+    [looping, { isHealed: () => false, limits: { calls: 3, characters: 999 } }, "unchecked", /reached its limit/, 3],
+    [looping, { isHealed: () => false, limits: { calls: 999, characters: 25 } }, "unchecked", /reached its limit/, 2],
+    [({ signal }) => wait(1e6, 0, { signal }), { settleMsMax: 1, callDeadlineMs: 1 }, "unchecked", /client 0 did not return/, 0],
+    [({ call }) => call("get", 1, () => JSON.parse("{")), {}, "unchecked", /"get" was never ok; its last error: .*JSON/, 1],
+    [({ call }) => call("get", 1, () => 1), { isHealed: () => false }, "unchecked", /no call was made after the heal/, 1],
+    [() => Promise.reject(new Error("mine")), {}, "violated", /^Client 0 threw: mine$/, 0],
+    [({ call }) => call("get", 1, () => ({ never })), {}, "violated", /output of "get" cannot be recorded: it has a function/, 1],
+    [({ call }) => call("get", cyclic, () => 1), {}, "violated", /input of "get" cannot be recorded: it contains itself/, 0],
+    [({ call }) => call("two words", 1, () => 1), {}, "violated", /a name of one word/, 0],
+    [({ call }) => Promise.all([call("get", 1, never), call("get", 2, never)]), {}, "violated", /one call at a time/, 1],
+  ];
+  for (const [client, options, outcome, detail, count] of cases)
+    t.match((await run([client], options)).checks, [{ outcome, detail, count, ...(outcome === "unchecked" && { isRequired: true }) }]);
+});
+
+t.test("HC3: a checker holds only if it says how much it has checked, and some call had a result", async (t) => {
+  const { calls } = await run([looping]);
+  const cases = [
+    [(history) => ({ checked: history.length }), "held"],
+    [
+      async () => ({ checked: 1, violation: "Wrong.", calls: calls.slice(1, 2) }),
+      "violated",
+      /^Wrong\.\n +client 0, .*: get\('12345678'\) → 1$/,
+    ],
+    [() => ({ checked: 0 }), "unchecked", /no calls/],
+    [never, "unchecked", /did not end/],
+    [() => JSON.parse("{"), "violated", /The checker threw/],
+    [() => true, "violated", /The checker returned true/],
+    [() => undefined, "violated", /The checker returned undefined/],
+    [() => ({ checked: 1, violated: "Wrong." }), "violated", /must return/],
+  ];
+  for (const [own, outcome, detail] of cases)
+    t.match((await checkHistory(calls, { own }, 10)).checks, [{ outcome, ...(detail && { detail }) }]);
+  const unknown = calls.map((call) => ({ ...call, outcome: "unknown" }));
+  t.match((await checkHistory(unknown, { own: cases[0][0] })).checks, [{ outcome: "unchecked", isRequired: true }]);
+});
