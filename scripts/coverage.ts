@@ -70,7 +70,7 @@ async function runTests(node: Runtime, files: readonly string[], workers: number
     outcomes.push(outcome);
     print(describeOutcome(outcome));
   }
-  const jobs = longestFirst(jobsOfFiles(node, files, readDurations(), undefined));
+  const jobs = longestFirst(jobsOfFiles(node, files, readDurations()));
   const run = { endMs: Number.POSITIVE_INFINITY, report, signal: interruption.signal };
   await runBounded(
     jobs.map((job) => () => runJob(job, run)),

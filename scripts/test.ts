@@ -13,8 +13,8 @@ import { baseOf, changedPaths, turnOf } from "./gate/checkout.ts";
 import { listChecks } from "./gate/checks.ts";
 import { GATE_FOLDER, noteTiming, readDurations, recordDurations } from "./gate/durations.ts";
 import { readImporters } from "./gate/importers.ts";
-import { isExclusive, type Job } from "./gate/jobs.ts";
-import { type Options, readTestOptions, USAGE } from "./gate/options.ts";
+import type { Job } from "./gate/jobs.ts";
+import { type Options, RUNTIMES, readTestOptions, USAGE } from "./gate/options.ts";
 import { endAllProcesses } from "./gate/processes.ts";
 import { openProgress, type Progress } from "./gate/progress.ts";
 import { describeOutcome, describeRotation, describeShare, failuresOfMissing, repeatFailures, summaryOf } from "./gate/report.ts";
@@ -69,7 +69,8 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
   const required = jobs.filter((job) => budget === undefined || !isRotated(job));
   outcomes.push(...earlier, ...ran.outcomes, ...failuresOfMissing(namesOf(required), ran.outcomes));
 
-  const isWhole = options.changed === undefined && options.only.length === 0 && options.filters.length === 0;
+  const isWhole =
+    options.changed === undefined && options.only.length === 0 && options.filters.length === 0 && options.runtime === undefined;
   const unrecorded = ran.outcomes.filter(({ name }) => name.startsWith("node ") && !catalogue.durations.has(name));
   const lines = [
     ...ran.notes,
@@ -89,10 +90,7 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
 
 /** `notes` say what a budget has left out. */
 async function runJobs({ jobs, budget }: Plan, options: Options, progress?: Progress): Promise<{ outcomes: Outcome[]; notes: string[] }> {
-  const schedule = createSchedule(
-    jobs.filter((job) => !isExclusive(job)),
-    budget,
-  );
+  const schedule = createSchedule(jobs, budget);
   const outcomes: Outcome[] = [];
   const interruption = new AbortController();
   for (const signal of END_SIGNALS) {
@@ -109,8 +107,8 @@ async function runJobs({ jobs, budget }: Plan, options: Options, progress?: Prog
   }
   const endMs = ((budget?.seconds ?? Number.POSITIVE_INFINITY) + OVERRUN_SECONDS_MAX) * 1_000;
   const run = (job: Job): Promise<void> => runJob(job, { endMs, report, signal: interruption.signal });
-  for (const job of jobs.filter(isExclusive)) await run(job);
   await runSchedule(schedule, { ...options.workers, run, isCoreIdle });
+  for (const job of schedule.exclusive) await run(job);
   // The handler of the signal ends the process.
   if (interruption.signal.aborted) await new Promise(() => undefined);
   return { outcomes, notes: budget === undefined ? [] : describeRotation(jobs, budget.turn, schedule.started) };
@@ -142,8 +140,8 @@ function openProgressOf(runtimes: readonly Runtime[]): Progress {
 }
 
 /** npm installs both runtimes, so a missing one is a failure, which this returns. With Deno alone, the missing Node is only reported. */
-function requireRuntimes(runtimes: readonly Runtime[], { only }: Options): Outcome[] {
-  const wanted = (["node", "deno"] as const).filter((name) => only.length === 0 || only.includes(name));
+function requireRuntimes(runtimes: readonly Runtime[], { only, runtime: asked }: Options): Outcome[] {
+  const wanted = RUNTIMES.filter((name) => (only.length === 0 || only.includes(name)) && (asked ?? name) === name);
   return wanted.flatMap((name) => {
     const runtime = runtimes.find((each) => each.name === name);
     if (runtime !== undefined) print(`${name} ${runtime.version}`);

@@ -4,7 +4,7 @@ import { basename, dirname } from "node:path";
 import { modulesOfPage } from "../docs/maturity.ts";
 import { type Importers, withImporters } from "./importers.ts";
 
-/** How near a change is to the nearest of these paths. Lower is nearer, and infinity means that it cannot affect them. */
+/** How near a change is to the nearest of these files or folders. Lower is nearer, and infinity means that it cannot affect them. */
 export type Ranking = (paths: readonly string[]) => number;
 
 /** A page imports nothing: it runs commands. These are the folders that each section of the manual is about. */
@@ -12,13 +12,23 @@ const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ".": ["cli", "testnet"],
   docs: ["cli", "testnet"],
   "docs/build": ["client", "integrations", "examples"],
-  "docs/chaos": ["chaos", "simulator", "testnet"],
+  "docs/chaos": ["chaos", "simulator", "testnet", "scripts/chaos"],
   "docs/operate": ["cli", "node", "p2p", "storage"],
   "docs/venue": ["cli", "node/venue_file"],
 };
 
-/** The tests of these folders run all modules, which they import lazily. */
-const ALL_MODULES_FOLDERS = ["simulator/combined/", "released/"];
+/** The tests of these folders run chaos scenarios through the command, in a child process. */
+const CHAOS_COMMAND_FOLDERS = ["scripts/chaos/", "testnet/scenarios/", "testnet/kernel/"];
+
+/** By the start of a changed path: the folders whose tests reach it without a static import, as a lazy import, a data file or a command. */
+const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  "modules/": ["simulator/combined/", "released/"],
+  "chaos/scenario/": ["chaos/scenario/", ...CHAOS_COMMAND_FOLDERS],
+  "chaos/faults/": CHAOS_COMMAND_FOLDERS,
+  "chaos/checks/": ["chaos/verdict/", ...CHAOS_COMMAND_FOLDERS],
+  "scripts/chaos": CHAOS_COMMAND_FOLDERS,
+  "testnet/scenarios/": CHAOS_COMMAND_FOLDERS,
+};
 
 /** Ranks a changed file first, then one about a changed folder, each in the order of `changed`, then one that imports a changed file. */
 export function rankingOf(changed: readonly string[], importers: Importers): Ranking {
@@ -26,7 +36,7 @@ export function rankingOf(changed: readonly string[], importers: Importers): Ran
   const keys = [
     ...changed,
     ...sources.map((path) => `${subjectOf(path)}/`),
-    ...(sources.some((path) => path.startsWith("modules/")) ? ALL_MODULES_FOLDERS : []),
+    ...Object.entries(INDIRECT_FOLDERS).flatMap(([start, folders]) => (sources.some((path) => path.startsWith(start)) ? folders : [])),
     ...withImporters(changed, importers),
     ...Object.entries(SECTION_FOLDERS)
       .filter(([, folders]) => folders.some((folder) => sources.some((path) => path.startsWith(`${folder}/`))))
@@ -37,6 +47,7 @@ export function rankingOf(changed: readonly string[], importers: Importers): Ran
 }
 
 function keysOf(path: string): string[] {
+  if (path.endsWith("/")) return [path];
   if (!path.endsWith(".md")) return [path, `${subjectOf(path)}/`];
   const modules = modulesOfPage(basename(path, ".md")).map((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
   return [path, ...modules.map((name) => `modules/${name}/`), `${dirname(path)}/*.md`];

@@ -19,6 +19,7 @@ export function affectedMutantChecks(mutants: readonly Mutant[], ranking: Rankin
       name: `mutants ${part.map(({ name }) => name).join(", ")}`,
       group: "mutants",
       gate: "long",
+      hasPeers: true,
       command: process.execPath,
       args: scriptArgs(
         OWN_RUNTIME,

@@ -17,6 +17,8 @@ export interface Check {
   readonly name: string;
   readonly group: CheckGroup;
   readonly gate: Gate;
+  /** Whether it finds the optional peers and programs. */
+  readonly hasPeers: boolean;
   readonly command: string;
   readonly args: readonly string[];
   /** Set if a run with a budget may leave it out: the paths whose change makes it run early. */
@@ -25,33 +27,27 @@ export interface Check {
   readonly isExclusive?: true;
 }
 
-/** The folders in which typescript-eslint checks promises. */
-const ADAPTER_FOLDERS = [
-  "storage",
-  "p2p",
-  "node",
-  "modules",
-  "client",
-  "chaos",
-  "simulator",
-  "testnet",
-  "cli",
-  "integrations",
-  "examples",
-  "scripts",
-];
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 /** The projects of these folders have the same options, without the types of any runtime. One program checks what they share only once.
  *  `crypto` stays apart, because the types of sodium-native would bring Node's into the others. */
 const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
 /** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
-const LARGE_HEAP_SCRIPTS = /\/(tsc|eslint\.js|tidy\.ts|simulate\.ts)$/;
+const LARGE_HEAP_SCRIPTS = /\/(tsc|tidy\.ts|simulate\.ts)$/;
 export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 /** CM5: every operation succeeds in one of them, and the first has all modules. */
 const COVERING_SEEDS = "1..3";
 /** A slice takes about two minutes. */
 const MUTANT_SLICES = 40;
+/** A change in one of these files or folders selects the checks that rotate as them. */
+const SUBJECTS = {
+  package: ["package.json", "cli/", "scripts/entries/", "scripts/package/"],
+  site: ["docs/.vitepress/", "scripts/docs/site/"],
+  clients: ["client/", "integrations/orders/", "scripts/clients/"],
+  allModules: ["chaos/combined/", "simulator/combined/", "simulator/costs/"],
+  speed: ["chaos/speed/", "consensus/", "engine/mempool/", "node/ingress/"],
+  processes: ["p2p/", "testnet/scenarios/"],
+} as const;
 
 /** All checks. Without Deno its compiler's check is left out. Without the solver the proof is too, but a complete run then fails. */
 export function listChecks(deno: Runtime | undefined, { isComplete = false } = {}): Check[] {
@@ -59,6 +55,7 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
     name,
     group,
     gate: "quick",
+    hasPeers: false,
     command: process.execPath,
     args: [
       ...(OWN_RUNTIME === "node" && LARGE_HEAP_SCRIPTS.test(script) ? LARGE_HEAP_FLAGS : []),
@@ -70,11 +67,13 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
     return tool(name, "types", "node_modules/typescript/bin/tsc", "-p", folder, "--incremental", "--tsBuildInfoFile", cache);
   };
   const checks = [
-    tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
-    long(tool("eslint", "lint", "node_modules/eslint/bin/eslint.js", "--max-warnings", "0", ...ADAPTER_FOLDERS.filter(isInProject))),
-    tool("tidy", "tidy", "scripts/tidy.ts"),
-    tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
-    tsc("tsc", "."),
+    ...[
+      tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
+      tool("oxlint", "lint", "node_modules/oxlint/bin/oxlint", "--type-aware"),
+      tool("tidy", "tidy", "scripts/tidy.ts"),
+      tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
+      tsc("tsc", "."),
+    ].map(longWithoutPeers),
     ...simulations(tool),
     // Without the solver, test/consensus/proof.test.ts reports the skip.
     ...(isComplete || hasPeerInLongGate("z3-solver") ? [long(tool("the safety proof", "simulate", "scripts/prove.ts"))] : []),
@@ -85,11 +84,19 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
   ];
   if (deno !== undefined) {
     const command = deno.executable;
-    checks.push({ name: "deno check", group: "types", gate: "long", command, args: ["check", "--quiet", ...sourceFolders()] });
+    checks.push({
+      name: "deno check",
+      group: "types",
+      gate: "long",
+      hasPeers: true,
+      command,
+      args: ["check", "--quiet", ...sourceFolders()],
+    });
     checks.push({
       name: "the client for JSR",
       group: "package",
       gate: "long",
+      hasPeers: true,
       command,
       // The SDK's response types are inferred from the route declarations, which JSR calls slow types.
       args: ["publish", "--dry-run", "--allow-dirty", "--allow-slow-types", "--quiet"],
@@ -98,7 +105,9 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
   return checks;
 }
 
-const long = (check: Check): Check => ({ ...check, gate: "long" });
+const long = (check: Check): Check => ({ ...check, gate: "long", hasPeers: true });
+const longWithoutPeers = (check: Check): Check => ({ ...check, gate: "long" });
+const rotating = (check: Check, rotatesAs: readonly string[]): Check => ({ ...check, rotatesAs });
 
 type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: readonly string[]) => Check;
 
@@ -109,13 +118,12 @@ const ALL_WITH_SIGNERS = ["--signers", "--finality", "fast", "--epochs", "--seed
 function simulations(tool: MakeCheck): Check[] {
   const combined = (name: string, ...args: readonly string[]): Check =>
     tool(`simulate combined modules, ${name}`, "simulate", "scripts/simulate.ts", "--combined", ...args);
-  // They need Node. Only the long gate has the packages for CCXT and FIX.
+  // They need Node. CCXT and FIX take part only in a check that has peers.
   const clients = (seeds: string): Check[] =>
     OWN_RUNTIME === "node"
       ? [tool(`simulate clients, seeds ${seeds}`, "simulate", "scripts/simulate.ts", "--clients", "--seeds", seeds)]
       : [];
   const quick = [
-    ...clients("1..3"),
     tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
     tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
     tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
@@ -123,7 +131,7 @@ function simulations(tool: MakeCheck): Check[] {
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
   const others = [
     ...clients("5..5"),
-    ...clients("8..12"),
+    ...clients("8..12").map((check) => rotating(check, SUBJECTS.clients)),
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 10 seeds with remote signers", "simulate", "scripts/simulate.ts", "--signers", "--seeds", "10"),
@@ -141,11 +149,11 @@ function simulations(tool: MakeCheck): Check[] {
     ),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     combined("one seed on one ledger", "--no-consensus", "--seed", "3"),
-    combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS),
+    rotating(combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS), SUBJECTS.allModules),
     combined("one seed on a cluster", "--seed", "3"),
-    tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"),
+    rotating(tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"), SUBJECTS.allModules),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
-    tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
+    rotating(tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios), SUBJECTS.processes),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
     tool("simulate 2 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..2"),
   ];
@@ -156,7 +164,12 @@ function simulations(tool: MakeCheck): Check[] {
     "--scenario",
     "slow_leader_and_squatter",
   );
-  return [...quick, ...others.map(long), long({ ...speed, isExclusive: true })].map(onOneCore);
+  return [
+    ...quick,
+    ...clients("1..3").map(longWithoutPeers),
+    ...others.map(long),
+    long({ ...rotating(speed, SUBJECTS.speed), isExclusive: true }),
+  ].map(onOneCore);
 }
 
 /** The gate gives each task one core, and a run of seeds would take all. */
@@ -174,16 +187,14 @@ function mutantSlices(tool: MakeCheck): Check[] {
 /** These need npm and Node, so they are left out with Deno alone. */
 function packageChecks(tool: MakeCheck): Check[] {
   if (findNpm() === undefined) return [];
-  const pages = manualPages().filter((path) => hasBlocksToRun(readPage(path)) && !readPage(path).installsPackage);
+  const all = manualPages().map(readPage);
+  const pages = all.filter((page) => hasBlocksToRun(page) && !page.installsPackage).map(({ path }) => path);
+  const installing = all.filter((page) => page.installsPackage).map(({ path }) => path);
   return [
-    tool("the package, installed and run", "package", "scripts/package.ts", "--check"),
-    ...pages.map((path) => ({ ...tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), rotatesAs: [path] })),
-    tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"),
+    rotating(tool("the package, installed and run", "package", "scripts/package.ts", "--check"), [...SUBJECTS.package, ...installing]),
+    ...pages.map((path) => rotating(tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), [path])),
+    rotating(tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"), [...SUBJECTS.site, ...manualPages()]),
   ];
-}
-
-function isInProject(folder: string): boolean {
-  return existsSync(join(PROJECT_ROOT, folder));
 }
 
 /** Only sources are type-checked, not tests. */
@@ -195,10 +206,10 @@ function sourceFolders(): string[] {
   return [...folders.filter((name) => name !== "test" && name !== "modules"), ...ofModules];
 }
 
-/** The folders with a TypeScript project of their own, unless the pure project has them. */
+/** The folders with a TypeScript project of their own, unless the pure project has them. That of `modules/` has no files. */
 function nestedProjects(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter(
-    (entry) => entry.isDirectory() && entry.name !== "node_modules",
+    (entry) => entry.isDirectory() && entry.name !== "node_modules" && entry.name !== "modules",
   );
   const pure = pureFolders();
   return [...folders.map((entry) => entry.name), "client/dashboard"].filter(

@@ -1,5 +1,5 @@
-/** The environment of every process that the gate starts: no colours, no network lookups, and a compile cache. tap's timeout per test, in
- *  seconds, is too short for a busy machine, which relies on the deadline of the file. */
+/** The environment of every process that the gate starts: no colours, no network lookups, and a compile cache. tap's own timeout is too
+ *  short for a busy machine, and run_job.ts raises it further for a slow file. */
 
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
@@ -32,7 +32,7 @@ const PROGRAMS = [
 
 export const hasPeerInLongGate = (name: string): boolean => existsSync(join(PEERS, name));
 
-/** Long tasks find what .ci/run has installed. Quick ones never find its peers, since some test what users see without them. */
+/** Long tasks find what .ci/run has installed. Short ones never find its peers, since some test what users see without them. */
 export function environmentOf({ hasPeers }: { readonly hasPeers: boolean }): Readonly<Record<string, string | undefined>> {
   const listed = (name: string): string[] => (process.env[name] ?? "").split(delimiter).filter((path) => path !== "");
   const own = listed("NODE_PATH").filter((path) => path !== PEERS);

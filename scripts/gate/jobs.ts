@@ -1,9 +1,9 @@
-/** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of quick files. */
+/** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of short files. */
 
 import type { Runtime, RuntimeName } from "../../node/command/runtimes.ts";
 import type { Check } from "./checks.ts";
-import type { Durations, Gate } from "./durations.ts";
-import { ALONE, ALSO_WITH_PEERS, BATCH_STARTS, hasPrefix, isLongFile } from "./split.ts";
+import type { Durations } from "./durations.ts";
+import { ALONE, BATCH_STARTS, hasPrefix, isLongFile, WITH_PEERS } from "./split.ts";
 
 export interface Task {
   /** `node FILE`, `deno FILE` or `check NAME`. */
@@ -27,32 +27,39 @@ export interface Job {
 /** Guesses for tasks without a recorded duration. */
 const UNKNOWN_SECONDS = { file: 5, check: 30 };
 const DENO_TO_NODE = 1.4;
-/** Every run checks what was promised to users, and what safety rests on. No test of consensus or the engine starts a real cluster. */
-const NEVER_ROTATED = ["test/released/", "test/consensus/", "test/engine/", "test/integrations/orders/amendments."];
-/** Files that take no longer are cheap enough for every run. */
-const NEVER_ROTATED_SECONDS_MAX = 5;
+/** By prefix: the recorded seconds up to which a job is in every run. That covers what is cheap, most of what was promised to users, and
+ *  all that safety rests on. No test of consensus or the engine starts a real cluster. */
+const NEVER_ROTATED_SECONDS_MAX: Readonly<Record<string, number>> = {
+  "": 4,
+  "test/released/": 20,
+  "test/consensus/": Number.POSITIVE_INFINITY,
+  "test/engine/": Number.POSITIVE_INFINITY,
+  "test/integrations/orders/amendments.": Number.POSITIVE_INFINITY,
+};
 
 export function jobOfCheck(check: Check, durations: Durations): Job {
   const name = `check ${check.name}`;
   const seconds = durations.get(name)?.seconds ?? UNKNOWN_SECONDS.check;
   const rotatesAs = check.rotatesAs ?? [];
-  return { tasks: [{ name, seconds }], seconds, hasPeers: check.gate === "long", rotatesAs, work: { type: "check", check } };
+  return { tasks: [{ name, seconds }], seconds, hasPeers: check.hasPeers, rotatesAs, work: { type: "check", check } };
 }
 
-export function jobsOfFiles(runtime: Runtime, files: readonly string[], durations: Durations, gate: Gate | undefined): Job[] {
-  return groupsOfFiles(files, durations, gate).map((group) => {
+export function jobsOfFiles(runtime: Runtime, files: readonly string[], durations: Durations): Job[] {
+  return groupsOfFiles(files, durations).map((group) => {
     const tasks = group.map((file) => taskOfFile(runtime.name, file, durations));
     const seconds = secondsOf(tasks);
-    const isRequired = seconds <= NEVER_ROTATED_SECONDS_MAX || group.some((file) => hasPrefix(file, NEVER_ROTATED));
-    const hasPeers = group.some((file) => needsPeers(file, durations, gate));
+    const isRequired = group.some(
+      (file) => (runtime.name === "node" && !isLongFile(file, durations)) || seconds <= neverRotatedSecondsOf(file),
+    );
+    const hasPeers = group.some((file) => needsPeers(file, durations));
     return { tasks, seconds, hasPeers, rotatesAs: isRequired ? [] : group, work: { type: "files", runtime, files: group } };
   });
 }
 
 /** The files of each process. A batch has neighbours, which import much the same. A file that is long or has no recorded duration gets a
  *  process of its own. */
-export function groupsOfFiles(files: readonly string[], durations: Durations, gate: Gate | undefined): string[][] {
-  const isAlone = (file: string): boolean => needsPeers(file, durations, gate) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
+export function groupsOfFiles(files: readonly string[], durations: Durations): string[][] {
+  const isAlone = (file: string): boolean => needsPeers(file, durations) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
   const sharing = files.filter((file) => !isAlone(file));
   const batches = Map.groupBy(sharing, (file) => BATCH_STARTS.findLast((start) => start <= file)).values();
   return [...files.filter(isAlone).map((file) => [file]), ...batches];
@@ -64,8 +71,12 @@ export function taskOfFile(runtime: RuntimeName, file: string, durations: Durati
   return { name, seconds: durations.get(name)?.seconds ?? onNode * (runtime === "deno" ? DENO_TO_NODE : 1) };
 }
 
-function needsPeers(file: string, durations: Durations, gate: Gate | undefined): boolean {
-  return isLongFile(file, durations) || (gate !== "quick" && ALSO_WITH_PEERS.includes(file));
+function needsPeers(file: string, durations: Durations): boolean {
+  return isLongFile(file, durations) || WITH_PEERS.includes(file);
+}
+
+function neverRotatedSecondsOf(file: string): number {
+  return Math.max(...Object.entries(NEVER_ROTATED_SECONDS_MAX).map(([prefix, seconds]) => (file.startsWith(prefix) ? seconds : 0)));
 }
 
 export const isExclusive = ({ work }: Job): boolean => work.type === "check" && work.check.isExclusive === true;

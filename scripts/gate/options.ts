@@ -3,17 +3,19 @@
 import { availableParallelism } from "node:os";
 import { usageFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
+import type { RuntimeName } from "../../node/command/runtimes.ts";
 import type { Gate } from "./durations.ts";
 import type { Shard } from "./shards.ts";
 
 const PARTS = ["check", "lint", "tidy", "types", "simulate", "mutants", "node", "deno"] as const;
 export type Part = (typeof PARTS)[number];
+export const RUNTIMES = ["node", "deno"] as const;
 const JOBS_MAX = 64;
 const SHARDS_MAX = 64;
 const BUDGET_SECONDS_MAX = 86_400;
 
 const OPTIONS = {
-  long: { type: "boolean", about: "the long gate: slow checks and tests, and the manual's pages" },
+  long: { type: "boolean", about: "the long gate: lint, types, the other tests, and the manual's pages" },
   budget: { type: "string", value: "SECONDS", about: "with --long: what every run must have, and of the rest what fits this time" },
   turn: { type: "string", value: "N", about: "with --budget: the turn of the rotation (the number of commits)" },
   changed: { type: "boolean", about: "the long tests, pages and planted bugs that the changes can affect" },
@@ -22,6 +24,7 @@ const OPTIONS = {
   all: { type: "boolean", about: "everything on both runtimes; after an interruption, what has not passed yet" },
   shard: { type: "string", value: "I/N", about: "with --all: part I of N parts of equal duration, one for each machine" },
   only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
+  runtime: { type: "string", value: "NAME", about: "node or deno: test files run only there; the checks stay" },
   jobs: { type: "string", value: "N", about: "processes at a time (one for each core, and half as many more while cores are idle)" },
   results: { type: "string", value: "FILE", about: "writes the outcomes there, for .ci/run, which lists the skips and failures" },
   record: { type: "boolean", about: "runs nothing: merges the timings of earlier runs into scripts/gate/durations.tsv" },
@@ -31,7 +34,7 @@ const OPTIONS = {
 export const USAGE = helpOf(OPTIONS, {
   usage: "npm test -- [options] [FILTER ...]        (with Deno: deno task test [options] [FILTER ...])",
   about:
-    "Runs the quick gate: checks, the quick tests on Node, and a few on Deno. A FILTER runs all test files whose path contains it, on both; --only runs all of one part.",
+    "Runs the quick gate: seeds, a real cluster, the core's short files on Node, and a few on Deno. A FILTER runs all test files whose path contains it, on both; --only runs all of one part.",
   examples: ["npm test -- consensus ledger", "npm test -- --only node client/rpc", "npm run test:long -- --budget 600"],
 });
 
@@ -40,6 +43,8 @@ export interface Options {
   readonly gate: Gate | undefined;
   readonly only: readonly Part[];
   readonly filters: readonly string[];
+  /** Set if test files run on this runtime alone. */
+  readonly runtime: RuntimeName | undefined;
   readonly workers: { readonly count: number; readonly spare: number };
   readonly budgetSeconds: number | undefined;
   readonly turn: number | undefined;
@@ -77,6 +82,8 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
     gate: isLong || isChanged ? "long" : isQuick ? "quick" : undefined,
     only,
     filters: words,
+    runtime:
+      values.runtime === undefined ? undefined : choiceOf(values.runtime, { name: "--runtime", allowed: RUNTIMES, fallback: "node" }),
     workers: { count, spare: values.jobs === undefined ? Math.floor(count / 2) : 0 },
     budgetSeconds: optional("budget", BUDGET_SECONDS_MAX),
     turn: optional("turn", 2 ** 32),

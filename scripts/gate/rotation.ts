@@ -1,7 +1,8 @@
 /** The order of the jobs that a run with a budget may leave out. Pure: it needs no knowledge of earlier runs.
  *
- *  The jobs lie on a ring, each as long as its recorded duration. Turn n starts at frac(n × 0.618…) of the ring and goes on while there is
- *  time. The golden ratio spreads consecutive turns evenly, however far each one gets, so the same rule serves slow and fast machines. */
+ *  The jobs lie on a ring, each as long as its recorded duration. Turn n starts at frac(n × STEP) of the ring and goes on while there is
+ *  time. Six turns that each get as far as STEP cover the ring. STEP derives from the golden ratio, so turns that get less far still spread
+ *  evenly, and the same rule serves slow machines. */
 
 import { createHash } from "node:crypto";
 import type { Ranking } from "./affected.ts";
@@ -15,9 +16,10 @@ export interface Rotation {
   readonly capacitySeconds: number;
 }
 
-/** Affected jobs get at most this part of the time. Imports do not show what a child process runs, so the rotation must go on too. */
-export const CHANGED_SHARE = 2 / 3;
-const GOLDEN_STEP = (Math.sqrt(5) - 1) / 2;
+/** Affected jobs get these recorded seconds even if the ring then falls behind, but at most half of the time. Imports do not show what a
+ *  child process runs, so the rotation must go on too. */
+const CHANGED_SECONDS_MIN = 600;
+const STEP = 1 / (5 + (Math.sqrt(5) - 1) / 2);
 const RUNS_MAX = 1_000;
 
 /** First the jobs that a change can affect, the nearest first, then the rest of the ring. */
@@ -28,8 +30,9 @@ export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job
   // Among equals, those go first that the ring would reach last.
   const candidates = [...new Set([...ring.toReversed(), ...jobs])].filter((job) => Number.isFinite(rank(job)));
   const first = new Set<Job>();
-  // The first job of the ring must still fit, or a long one would never run.
-  let restSeconds = (capacitySeconds - (ring[0]?.seconds ?? 0)) * CHANGED_SHARE;
+  // The turn starts inside the ring's first job, and ends before a job that does not fit.
+  const ringSeconds = STEP * secondsOf(ring) + (ring[0]?.seconds ?? 0) + Math.max(0, ...ring.map(({ seconds }) => seconds));
+  let restSeconds = Math.max(capacitySeconds - ringSeconds, Math.min(capacitySeconds / 2, CHANGED_SECONDS_MIN));
   for (const job of candidates.sort((left, right) => rank(left) - rank(right))) {
     if (job.seconds > restSeconds) continue;
     restSeconds -= job.seconds;
@@ -42,7 +45,7 @@ export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job
 function ringFrom(jobs: readonly Job[], turn: number): Job[] {
   const keyed = jobs.map((job) => ({ job, key: createHash("sha256").update(`${job.tasks[0]?.name}`).digest("hex") }));
   const ring = keyed.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ job }) => job);
-  let restSeconds = ((turn * GOLDEN_STEP) % 1) * secondsOf(ring);
+  let restSeconds = ((turn * STEP) % 1) * secondsOf(ring);
   const start = ring.findIndex(({ seconds }) => {
     restSeconds -= seconds;
     return restSeconds < 0;
@@ -58,7 +61,7 @@ export function runsToCover(jobs: readonly Job[], turn: number, started: Readonl
   const share = secondsOf(ring.slice(0, end)) / secondsOf(ring);
   const starts = [0, 1];
   for (let runs = 2; runs <= RUNS_MAX; runs++) {
-    starts.push(((runs - 1) * GOLDEN_STEP) % 1);
+    starts.push(((runs - 1) * STEP) % 1);
     starts.sort((left, right) => left - right);
     if (starts.every((start, index) => start - (starts[index - 1] ?? 0) <= share)) return runs;
   }

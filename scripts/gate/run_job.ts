@@ -35,6 +35,8 @@ export interface JobRun {
 const FILE_DEADLINE_MS = 480_000;
 const CHECK_DEADLINE_MS = 2_100_000;
 const DEADLINE_FACTOR = 8;
+/** tap gives up this much earlier, and so can name the test that hangs. */
+const TAP_LEAD_MS = 60_000;
 const DENO_PRELOAD = "test/support/deno_tap.ts";
 const BATCH_PROCESS = "scripts/gate/batch_process.ts";
 /** Files that mostly simulate. None of them measures its own memory. */
@@ -46,7 +48,8 @@ export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: 
   // tap names a test's folder after its file, which may run on both runtimes at once.
   const tapRoot = work.type !== "check" && work.runtime.name === "deno" ? join(PROJECT_ROOT, ".tap", "deno") : undefined;
   const start = (command: string, args: readonly string[], deadlineMs: number, batch?: readonly string[]): Promise<ProcessResult> => {
-    const env = { ...environmentOf({ hasPeers }), TAP_CWD: tapRoot, [BATCH_VARIABLE]: batch?.join("\n") };
+    const timeout = work.type === "files" && { TAP_TIMEOUT: String(Math.round((deadlineMs - TAP_LEAD_MS) / 1_000)) };
+    const env = { ...environmentOf({ hasPeers }), ...timeout, TAP_CWD: tapRoot, [BATCH_VARIABLE]: batch?.join("\n") };
     return runProcess({ command, args, cwd: PROJECT_ROOT, env, deadlineMs: Math.max(0, Math.min(deadlineMs, endMs - performance.now())) });
   };
   if (work.type === "check") return report(outcomeOfCheck(work.check, await start(work.check.command, work.check.args, CHECK_DEADLINE_MS)));

@@ -1,7 +1,7 @@
 /** Hands out jobs: all of them, or as many as fit a budget. Pure: the time comes in as an argument. */
 
 import type { Ranking } from "./affected.ts";
-import { type Job, longestFirst, secondsOf } from "./jobs.ts";
+import { isExclusive, type Job, longestFirst, secondsOf } from "./jobs.ts";
 import { orderOf } from "./rotation.ts";
 
 export interface Budget {
@@ -20,11 +20,16 @@ export interface Schedule {
   /** Tells it how long a job took, from which it learns the speed of the machine. */
   finish(job: Job, seconds: number): void;
   readonly started: ReadonlySet<Job>;
+  /** The started jobs that nothing may run beside. `next` never returns them: they run one by one after all others. */
+  readonly exclusive: readonly Job[];
 }
 
 export const ROTATION_SECONDS_MIN = 5 * 60;
-/** This long after its budget a run ends every process, and reports what was not done as failed. CI stops a run after 90 minutes. */
-export const OVERRUN_SECONDS_MAX = 45 * 60;
+/** This long after its budget a run ends every process, and reports what was not done as failed. That is before CI stops it, after 90 minutes. */
+export const OVERRUN_SECONDS_MAX = 35 * 60;
+/** A rotating job may be expected to end after the budget, by half of its duration and at most this. Otherwise a slow machine would never
+ *  start a long one. */
+const LATE_SECONDS_MAX = 4 * 60;
 /** Recorded seconds of evidence that the machine is as fast as the recorded one. One small job then changes the estimate little. */
 const PRIOR_SECONDS = 60;
 
@@ -33,10 +38,13 @@ export const isRotated = (job: Job): boolean => job.rotatesAs.length > 0;
 export function createSchedule(jobs: readonly Job[], budget: Budget | undefined): Schedule {
   const required = longestFirst(budget === undefined ? jobs : jobs.filter((job) => !isRotated(job)));
   const started = new Set<Job>();
-  const finished: Job[] = [];
+  const exclusive: Job[] = [];
+  let finishedSeconds = 0;
   let takenSeconds = 0;
   let rotation: { readonly queue: Job[]; readonly endSeconds: number } | undefined;
-  const slowdown = (): number => (PRIOR_SECONDS + takenSeconds) / (PRIOR_SECONDS + secondsOf(finished));
+  /** When the jobs that were handed out are expected to have ended. */
+  let busySeconds = 0;
+  const slowdown = (): number => (PRIOR_SECONDS + takenSeconds) / (PRIOR_SECONDS + finishedSeconds);
 
   function nextRotated(nowSeconds: number, { seconds, rotationSecondsMin, cores, turn, ranking }: Budget): Job | undefined {
     if (rotation === undefined) {
@@ -44,22 +52,33 @@ export function createSchedule(jobs: readonly Job[], budget: Budget | undefined)
       const capacitySeconds = ((endSeconds - nowSeconds) * cores) / slowdown();
       rotation = { queue: orderOf({ jobs: jobs.filter(isRotated), turn, ranking, capacitySeconds }), endSeconds };
     }
-    // A job starts if half of it fits. No smaller job overtakes it, or the long ones would run less often.
-    const [job] = rotation.queue;
-    if (job !== undefined && nowSeconds + (job.seconds * slowdown()) / 2 <= rotation.endSeconds) return rotation.queue.shift();
-    rotation.queue.length = 0;
-    return undefined;
+    const endSeconds = rotation.endSeconds - secondsOf(exclusive) * slowdown();
+    function fits(job: Job): boolean {
+      const expectedSeconds = job.seconds * slowdown();
+      const startSeconds = isExclusive(job) ? Math.max(nowSeconds, busySeconds) : nowSeconds;
+      return startSeconds + expectedSeconds <= endSeconds + Math.min(expectedSeconds / 2, LATE_SECONDS_MAX);
+    }
+    const index = rotation.queue.findIndex(fits);
+    return index === -1 ? undefined : rotation.queue.splice(index, 1)[0];
   }
 
   return {
     started,
+    exclusive,
     next(nowSeconds) {
-      const job = required.shift() ?? (budget === undefined ? undefined : nextRotated(nowSeconds, budget));
-      if (job !== undefined) started.add(job);
-      return job;
+      for (;;) {
+        const job = required.shift() ?? (budget === undefined ? undefined : nextRotated(nowSeconds, budget));
+        if (job === undefined) return undefined;
+        started.add(job);
+        if (!isExclusive(job)) {
+          busySeconds = Math.max(busySeconds, nowSeconds + job.seconds * slowdown());
+          return job;
+        }
+        exclusive.push(job);
+      }
     },
     finish(job, seconds) {
-      finished.push(job);
+      finishedSeconds += job.seconds;
       takenSeconds += seconds;
     },
   };

@@ -34,7 +34,14 @@ const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
 /** Tasks named in `done` are left out. */
 export function selectJobs(
   { checks, files, runtimes, durations }: Catalogue,
-  { gate, only, filters, turn, shard }: Pick<Options, "gate" | "only" | "filters" | "turn"> & Partial<Pick<Options, "shard">>,
+  {
+    gate,
+    only,
+    filters,
+    turn,
+    shard,
+    runtime: asked,
+  }: Pick<Options, "gate" | "only" | "filters" | "turn"> & Partial<Pick<Options, "shard" | "runtime">>,
   done: ReadonlySet<string> = new Set(),
 ): Job[] {
   const isWhole = only.length === 0;
@@ -48,22 +55,24 @@ export function selectJobs(
     .filter((check) => (gate === undefined || check.gate === gate) && !done.has(`check ${check.name}`));
   const matching = files.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const ofFiles = runtimes
-    .filter(({ name }) => isWhole || only.includes(name))
+    .filter(({ name }) => (isWhole || only.includes(name)) && (asked ?? name) === name)
     .flatMap((runtime) => {
       // With Deno alone, it takes the place of Node.
       const role = runtimes.length === 1 && isWhole ? "node" : runtime.name;
       const chosen = gate === undefined ? matching : filesOf(gate, role, matching, durations);
       const open = chosen.filter((file) => !done.has(`${runtime.name} ${file}`));
-      return jobsOfFiles(runtime, open, durations, gate);
+      return jobsOfFiles(runtime, open, durations);
     });
   const jobs = [...chosenChecks.map((check) => jobOfCheck(check, durations)), ...ofFiles];
   return shard === undefined ? jobs : jobsOfShard(jobs, shard, files, durations);
 }
 
-/** The files and pages of the long gate that a change can affect, and the planted bugs. */
+/** The files and rotating checks of the long gate that a change can affect, and the planted bugs. */
 export function selectAffected(catalogue: Catalogue, options: Options, ranking: Ranking): Job[] {
-  const jobs = selectJobs(catalogue, options).filter(({ work, rotatesAs }) =>
-    Number.isFinite(ranking(work.type === "files" ? work.files : rotatesAs)),
+  const unaffected = catalogue.files.filter((file) => !Number.isFinite(ranking([file])));
+  const leftOut = new Set(catalogue.runtimes.flatMap(({ name }) => unaffected.map((file) => `${name} ${file}`)));
+  const jobs = selectJobs(catalogue, options, leftOut).filter(
+    ({ work, rotatesAs }) => work.type === "files" || Number.isFinite(ranking(rotatesAs)),
   );
   return [...jobs, ...selectAffectedMutants(catalogue, options, ranking)];
 }

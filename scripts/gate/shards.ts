@@ -15,7 +15,7 @@ export interface Shard {
 export function jobsOfShard(jobs: readonly Job[], { index, count }: Shard, files: readonly string[], durations: Durations): Job[] {
   const checks = [...durations].filter(([name]) => name.startsWith("check ")).map(([name, { seconds }]): Task[] => [{ name, seconds }]);
   const ofFiles = (["node", "deno"] as const).flatMap((runtime) =>
-    groupsOfFiles(files, durations, undefined).map((group) => group.map((file) => taskOfFile(runtime, file, durations))),
+    groupsOfFiles(files, durations).map((group) => group.map((file) => taskOfFile(runtime, file, durations))),
   );
   const loads = Array.from({ length: count }, () => 0);
   const shards = new Map<string, number>();

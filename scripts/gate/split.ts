@@ -5,6 +5,19 @@ import { dirname } from "node:path";
 import type { RuntimeName } from "../../node/command/runtimes.ts";
 import type { Durations, Gate } from "./durations.ts";
 
+/** `npm test` runs the short files of these folders on Node. The long gate runs those of all others, in every run. */
+export const QUICK_FOLDERS: readonly string[] = [
+  "test/conformance/",
+  "test/consensus/",
+  "test/crypto/",
+  "test/engine/",
+  "test/ledger/",
+  "test/node/",
+  "test/p2p/",
+  "test/storage/",
+  "test/types/",
+];
+
 /** Prefixes of the files that the long gate runs on Deno: disk, sockets, processes, native addons, WebAssembly, and results that must be
  *  equal on both runtimes. */
 export const ON_DENO: readonly string[] = [
@@ -14,6 +27,8 @@ export const ON_DENO: readonly string[] = [
   "modules/programs/test/hostile.test.ts",
   "modules/programs/test/specification.test.ts",
   "modules/programs/test/vm.test.ts",
+  "test/chaos/modules/command.test.ts",
+  "test/chaos/modules/determinism.test.ts",
   "test/cli/install.test.ts",
   "test/client/order_link",
   "test/conformance/",
@@ -34,8 +49,6 @@ export const ON_DENO: readonly string[] = [
   "test/p2p/two_nodes.test.ts",
   "test/p2p/web_sockets.test.ts",
   "test/released/store.test.ts",
-  "test/chaos/modules/command.test.ts",
-  "test/chaos/modules/determinism.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/run.test.ts",
   "test/storage/",
@@ -52,26 +65,27 @@ export const QUICK_ON_DENO: readonly string[] = [
   "test/storage/old_index.test.ts",
 ];
 
-/** Quick files with cases that need an optional peer. The quick gate has no peers, so the long one runs these files again. */
-export const ALSO_WITH_PEERS: readonly string[] = ["modules/blobs/test/coding.test.ts"];
+/** Short files with cases that need an optional peer, which other short files never see. */
+export const WITH_PEERS: readonly string[] = ["modules/blobs/test/coding.test.ts"];
 
-/** Quick files share a process from one of these prefixes to the next, for about half a minute. Larger batches would leave a core idle at
+/** Short files share a process from one of these sorted prefixes to the next, for up to half a minute. Larger batches would leave a core idle at
  *  the end. The cuts do not follow the durations, because a recording must not change which files meet in a process. */
 export const BATCH_STARTS: readonly string[] = [
   "modules/",
   "modules/m",
   "modules/r",
   "test/",
+  "test/chaos/",
+  "test/cli/",
   "test/f",
   "test/node/",
   "test/p",
   "test/scripts/",
-  "test/chaos/",
   "test/simulator/",
   "test/storage/",
 ];
 
-/** Prefixes of quick files that cannot share a process, because they test something that a process has only once. */
+/** Prefixes of short files that cannot share a process, because they test something that a process has only once. */
 export const ALONE: readonly string[] = [
   // The SDK remembers the nonces that it has handed out.
   "test/client/rpc.test.ts",
@@ -81,15 +95,17 @@ export const ALONE: readonly string[] = [
 
 export const hasPrefix = (file: string, prefixes: readonly string[]): boolean => prefixes.some((prefix) => file.startsWith(prefix));
 
-/** A file without a recorded duration is quick, so that it runs. */
+/** A file without a recorded duration is short, so that it runs. */
 export const isLongFile = (file: string, durations: Durations): boolean => durations.get(`node ${file}`)?.isLong === true;
 
 /** The files of one gate on one runtime. */
 export function filesOf(gate: Gate, runtime: RuntimeName, all: readonly string[], durations: Durations): readonly string[] {
   const short = all.filter((file) => !isLongFile(file, durations));
-  const quick = new Set(runtime === "node" ? short : short.filter((file) => hasPrefix(file, QUICK_ON_DENO)));
+  const isQuick = (file: string): boolean =>
+    runtime === "node" ? hasPrefix(file, QUICK_FOLDERS) || !durations.has(`node ${file}`) : hasPrefix(file, QUICK_ON_DENO);
+  const quick = new Set(short.filter(isQuick));
   if (gate === "quick") return [...quick];
-  if (runtime === "node") return all.filter((file) => !quick.has(file) || ALSO_WITH_PEERS.includes(file));
-  const firstOfFolders = new Set([...Map.groupBy(short, (file) => dirname(file)).values()].map(([first]) => first));
+  if (runtime === "node") return all.filter((file) => !quick.has(file));
+  const firstOfFolders = new Set([...Map.groupBy([...short, ...all], (file) => dirname(file)).values()].map(([first]) => first));
   return all.filter((file) => !quick.has(file) && (firstOfFolders.has(file) || hasPrefix(file, ON_DENO)));
 }

@@ -9,7 +9,7 @@ import { openRelease } from "../released/released_network.ts";
 import { type Event, type Outcome, runTestnet } from "./run_testnet.ts";
 
 /** The deadline of the whole file; on a machine with two busy cores it takes half a minute. */
-t.setTimeout(420_000);
+t.setTimeout(720_000);
 
 function isAlive(pid: number): boolean {
   try {

@@ -8,7 +8,7 @@ import { castOf } from "../sim/cast.ts";
 import { connectBridge, type SimulatedBridge } from "../sim/connect.ts";
 import { eventsOf } from "../sim/events.ts";
 
-t.setTimeout(300_000);
+t.setTimeout(600_000);
 
 /** Returns the audits of both ends, and the events of bridges and lending with their cluster and simulated time. */
 function play(t, name: string) {

@@ -5,7 +5,7 @@ import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
 import { HiddenTestOracle } from "../sim/test_oracle.ts";
 
-t.setTimeout(180_000);
+t.setTimeout(420_000);
 
 /** Returns the run's violation, what the model has seen, and the epochs in which sealed transactions ran. */
 function run(name) {

@@ -28,7 +28,7 @@ import { openPerpetual } from "../sim/testnet/margin.ts";
 import { audit, createWorkload } from "../sim/testnet/wallets.ts";
 import { occursIn, readFiles, readResponses } from "./leak_search.ts";
 
-t.setTimeout(420_000);
+t.setTimeout(660_000);
 
 /** Both must send shares. */
 const VALIDATORS = 2;

@@ -54,6 +54,12 @@ t.test("selectAffected: a module's change leaves out the tests of others, and a 
   t.strictSame(jobsAfter("modules/custody/SPEC.md"), []);
 });
 
+t.test("selectAffected: a change of the chaos command or of a scenario selects the tests that run them as processes", async (t) => {
+  for (const changed of ["scripts/chaos.ts", "scripts/chaos/cases.ts", "chaos/scenario/library/halves.yaml"])
+    t.ok(namesOf(jobsAfter(changed)).includes("node test/testnet/scenarios/standby.test.ts"), changed);
+  t.ok(namesOf(jobsAfter("chaos/scenario/library/halves.yaml")).includes("node test/chaos/scenario/library.test.ts"));
+});
+
 t.test("rankingOf: a page is affected by itself, by its module, and by the folders of its section", async (t) => {
   const pages = ["docs/build/perpetuals.md", "docs/venue/perpetuals.md", "docs/operate/restore.md"];
   const after = (path) => pages.filter((page) => Number.isFinite(rankingOf([path], importers)([page])));

@@ -5,15 +5,18 @@ import t from "tap";
 import { rankingOf } from "../../../scripts/gate/affected.ts";
 import { listChecks } from "../../../scripts/gate/checks.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
-import { isExclusive, secondsOf } from "../../../scripts/gate/jobs.ts";
+import { secondsOf } from "../../../scripts/gate/jobs.ts";
 import { readTestOptions } from "../../../scripts/gate/options.ts";
-import { createSchedule, isRotated, ROTATION_SECONDS_MIN } from "../../../scripts/gate/schedule.ts";
+import { createSchedule, isRotated, OVERRUN_SECONDS_MAX, ROTATION_SECONDS_MIN } from "../../../scripts/gate/schedule.ts";
 import { namesOf, selectJobs } from "../../../scripts/gate/select.ts";
 import { findTestFiles } from "../../../scripts/gate/test_files.ts";
 
 const CORES = 2;
-/** What has no row: `npm ci`, bundling the commands, and filling the compilers' caches in a fresh clone. */
-const START_SECONDS = 120;
+/** Estimates of what has no row. The installers run beside the quick gate, and start from an empty home folder. */
+const NPM_CI_SECONDS = 30;
+const INSTALLERS_SECONDS = 300;
+/** Bundling the commands, and filling the compilers' caches in a fresh clone: once for each gate. */
+const WARM_UP_SECONDS = 30;
 const BUDGET_SECONDS = Number(/^budget_seconds=(\d+)$/m.exec(readFileSync(new URL("../../../.ci/run", import.meta.url), "utf8"))[1]);
 
 const [files, durations] = [findTestFiles(), readDurations()];
@@ -21,67 +24,106 @@ const runtimes = [{ name: "node" }, { name: "deno", executable: "deno" }];
 const catalogue = { checks: listChecks(runtimes[1]), files, runtimes, durations };
 const jobsFor = (args, given = catalogue, done = undefined) => selectJobs(given, readTestOptions(args), done);
 const QUICK = jobsFor([]);
+const LONG = jobsFor(["--long"]);
+const SLICES = jobsFor(["--only", "mutants"]);
+const RANKINGS = { nothing: rankingOf([], new Map()), everything: rankingOf(files, new Map()) };
 
 /** As scripts/test.ts runs a gate. Every job takes `slowdown` times its recorded duration. */
 function simulateGate(jobs, budget, slowdown) {
-  const exclusive = jobs.filter(isExclusive);
-  const schedule = createSchedule(
-    jobs.filter((job) => !isExclusive(job)),
-    budget,
-  );
-  const cores = Array.from({ length: CORES }, () => ({ freeAt: secondsOf(exclusive) * slowdown }));
+  const schedule = createSchedule(jobs, budget);
+  const cores = Array.from({ length: CORES }, () => ({ freeAt: WARM_UP_SECONDS * slowdown }));
   for (;;) {
     const [core] = cores.sort((left, right) => left.freeAt - right.freeAt);
     if (core.job !== undefined) schedule.finish(core.job, core.job.seconds * slowdown);
     core.job = schedule.next(core.freeAt);
-    if (core.job === undefined) return { started: [...exclusive, ...schedule.started], seconds: cores.at(-1).freeAt };
+    if (core.job === undefined)
+      return { started: schedule.started, seconds: cores.at(-1).freeAt + secondsOf(schedule.exclusive) * slowdown };
     core.freeAt += core.job.seconds * slowdown;
   }
 }
 
-function simulateCi({ turn, slowdown, changed = [] }) {
+function simulateCi({ turn, slowdown, ranking }) {
   const quick = simulateGate(QUICK, undefined, slowdown);
-  const usedSeconds = START_SECONDS * slowdown + quick.seconds;
-  const ranking = rankingOf(changed, new Map());
+  const usedSeconds = NPM_CI_SECONDS * slowdown + Math.max(quick.seconds, INSTALLERS_SECONDS * slowdown);
   const budget = { seconds: BUDGET_SECONDS - usedSeconds, rotationSecondsMin: ROTATION_SECONDS_MIN, cores: CORES, turn, ranking };
-  const long = simulateGate(jobsFor(["--long", "--budget", "1", "--turn", String(turn)]), budget, slowdown);
-  return { started: [...quick.started, ...long.started], minutes: (usedSeconds + long.seconds) / 60 };
+  const long = simulateGate([...LONG, SLICES[turn % SLICES.length]], budget, slowdown);
+  return { names: new Set(namesOf([...quick.started, ...long.started])), minutes: (usedSeconds + long.seconds) / 60 };
 }
 
-const mustRun = (file) => /^test\/(consensus|engine|released)\//.test(file) || !(durations.get(`node ${file}`)?.seconds > 5);
+const turnsFrom = (first, count) => Array.from({ length: count }, (_, index) => first + index);
+/** The short files, those of consensus and the engine, and the checks of format, house rules and types. */
+const IN_EVERY_RUN = [
+  ...files
+    .filter((file) => /^test\/(consensus|engine)\//.test(file) || !durations.get(`node ${file}`)?.isLong)
+    .map((file) => `node ${file}`),
+  ...namesOf([...QUICK, ...jobsFor(["--only", "check"])]),
+  "check simulate clients, seeds 1..3",
+];
 
 for (const [slowdown, minutesMax] of [
-  [1, 40],
-  [2, 75],
+  [1, 55],
+  [2, 55],
+  [2.7, 75],
 ]) {
   t.test(
     `.ci/run: at 1/${slowdown} of the speed it runs all that it must within ${minutesMax} minutes, with each slice of bugs`,
     async (t) => {
-      const runs = Array.from({ length: 40 }, (_, turn) => simulateCi({ turn, slowdown, changed: turn % 2 === 0 ? [] : files }));
+      const runs = turnsFrom(0, 40).map((turn) => simulateCi({ turn, slowdown, ranking: Object.values(RANKINGS)[turn % 2] }));
       const minutes = Math.max(...runs.map((run) => run.minutes));
       t.ok(minutes <= minutesMax, `${minutes.toFixed(1)} minutes; above the limit, make tests faster that never rotate`);
-      const leftOut = runs.flatMap(({ started }) => {
-        const names = new Set(namesOf(started));
-        return files.filter((file) => mustRun(file) && !names.has(`node ${file}`));
-      });
-      t.strictSame(leftOut, []);
+      t.strictSame(
+        runs.flatMap(({ names }) => IN_EVERY_RUN.filter((name) => !names.has(name))),
+        [],
+      );
     },
   );
 }
 
-t.test(".ci/run: changed files that rotate still run, at half the speed too", async (t) => {
+t.test(".ci/run: it gives up, and reports, before CI stops it after 90 minutes", async (t) => {
+  t.ok(BUDGET_SECONDS + OVERRUN_SECONDS_MAX <= 85 * 60);
+});
+
+for (const [changed, ranking] of Object.entries(RANKINGS)) {
+  t.test(`.ci/run: ${changed} has changed, any 6 turns in a row at the recorded speed run every file, page and check`, async (t) => {
+    const runs = turnsFrom(3_249, 34).map((turn) => simulateCi({ turn, slowdown: 1, ranking }));
+    const all = [...files.map((file) => `node ${file}`), ...namesOf(LONG)];
+    const leftOut = turnsFrom(0, runs.length - 5).flatMap((first) => {
+      const six = runs.slice(first, first + 6);
+      return all.filter((name) => !six.some(({ names }) => names.has(name)));
+    });
+    t.strictSame(leftOut, [], "if this fails, make tests faster");
+  });
+}
+
+t.test(".ci/run: changed files that rotate still run, on slow cores too", async (t) => {
   const rotated = jobsFor(["--long", "--only", "node"]).filter((job) => isRotated(job) && job.seconds <= 10);
   for (const [slowdown, count] of [
-    [1, 25],
-    [2, 7],
+    [1, 50],
+    [2, 14],
+    [2.7, 10],
   ]) {
     const changed = rotated.slice(0, count).flatMap(({ work }) => work.files);
     t.equal(changed.length, count);
-    const leftOut = [0, 1, 2, 3, 4].flatMap((turn) => {
-      const names = new Set(namesOf(simulateCi({ turn, slowdown, changed }).started));
+    const leftOut = turnsFrom(0, 12).flatMap((turn) => {
+      const { names } = simulateCi({ turn, slowdown, ranking: rankingOf(changed, new Map()) });
       return changed.filter((file) => !names.has(`node ${file}`));
     });
     t.strictSame(leftOut, []);
+  }
+});
+
+t.test(".ci/run: a change selects the rotating check or released test that is about it", async (t) => {
+  for (const [path, name] of [
+    ["scripts/package/build.ts", "check the package, installed and run"],
+    ["docs/.vitepress/config.js", "check the manual's site, built and searched"],
+    ["chaos/speed/any.ts", "check chaos, speed under attack on real processes"],
+    ["test/released/releases.ts", "node test/released/upgrades.test.ts"],
+  ].filter(([, name]) => namesOf(LONG).includes(name))) {
+    const runs = turnsFrom(0, 6).map((turn) => simulateCi({ turn, slowdown: 1, ranking: rankingOf([path], new Map()) }));
+    t.ok(
+      runs.every(({ names }) => names.has(name)),
+      name,
+    );
   }
 });
 

@@ -74,7 +74,7 @@ t.test(".ci/run: installs once, runs both gates, and ends with the share and the
     "5 passed, 0 failed, 1 skipped",
   ]);
   t.equal(calls[0], "npm ci --no-audit --no-fund");
-  t.match(calls.at(-1), /^npm run test:long -- --results .* --budget 2\d\d\d --turn 17$/);
+  t.match(calls.at(-1), /^npm run test:long -- --results .* --budget (2\d\d\d|3000) --turn 17$/);
   t.strictSame(["npm test", "z3-solver@", "freqtrade==", "nautilus_trader=="].map(count), [1, 1, 1, 1]);
   t.strictSame(["z3-solver@", "anvil@", "freqtrade==", "@nktkas/"].map(run().count), [0, 0, 0, 0], "the second run finds them");
 });

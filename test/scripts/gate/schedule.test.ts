@@ -4,7 +4,7 @@ import t from "tap";
 import { rankingOf } from "../../../scripts/gate/affected.ts";
 import { secondsOf } from "../../../scripts/gate/jobs.ts";
 import { describeRotation } from "../../../scripts/gate/report.ts";
-import { CHANGED_SHARE, orderOf, runsToCover } from "../../../scripts/gate/rotation.ts";
+import { orderOf, runsToCover } from "../../../scripts/gate/rotation.ts";
 import { createSchedule } from "../../../scripts/gate/schedule.ts";
 import { runSchedule } from "../../../scripts/gate/workers.ts";
 
@@ -59,8 +59,20 @@ t.test("createSchedule: the required jobs exceed the budget, they all run and th
   t.ok(endSeconds < 1_500 + 300 + 500, `it ends after ${endSeconds} s`);
 });
 
+t.test("createSchedule: a job that nothing may run beside is held back, and the rotation ends in time for it", async (t) => {
+  const alone = { ...jobOf("speed/source.ts", 150), work: { type: "check", check: { isExclusive: true } } };
+  const ranking = rankingOf(["speed/source.ts"], new Map());
+  for (const budget of [undefined, { seconds: 1_000, rotationSecondsMin: 0, cores: 1, turn: 0, ranking }]) {
+    const schedule = createSchedule([...ROTATED.slice(1), alone], budget);
+    const handed = [];
+    for (let job = schedule.next(0); job !== undefined; job = schedule.next(secondsOf(handed))) handed.push(job);
+    t.strictSame([handed.includes(alone), schedule.exclusive, schedule.started.has(alone)], [false, [alone], true]);
+    if (budget !== undefined) t.ok(Math.abs(secondsOf(handed) - 850) <= 15, `the others take ${secondsOf(handed)} s`);
+  }
+});
+
 for (const [title, given, runsMax] of [
-  ["nothing has changed", {}, 5],
+  ["nothing has changed", {}, 6],
   ["every folder has changed", { changed: ALL_CHANGED }, 13],
   ["the machine is slow", { slowdown: 2, changed: ALL_CHANGED }, 89],
 ]) {
@@ -90,7 +102,7 @@ t.test("orderOf: everything has changed, the ring still gets its share", async (
   const [ring, changedFirst] = [order([]), order(ALL_CHANGED)];
   t.equal(new Set(changedFirst).size, ROTATED.length);
   const before = changedFirst.slice(0, changedFirst.indexOf(ring[0]));
-  t.ok(before.length > 0 && secondsOf(before) <= 900 * CHANGED_SHARE);
+  t.ok(before.length > 0 && secondsOf(before) <= 900 / 2);
 });
 
 t.test("describeRotation: names each task that was left out, and the number of runs", async (t) => {

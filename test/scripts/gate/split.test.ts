@@ -1,16 +1,26 @@
 /** The quick gate and the long one, over the test files and checks that there are. */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import t from "tap";
 import { manualPages } from "../../../scripts/docs/blocks.ts";
 import { listChecks, pureFolders } from "../../../scripts/gate/checks.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
+import { secondsOf } from "../../../scripts/gate/jobs.ts";
 import { findNpm } from "../../../scripts/gate/npm.ts";
 import { readTestOptions } from "../../../scripts/gate/options.ts";
 import { isRotated } from "../../../scripts/gate/schedule.ts";
 import { namesOf, selectJobs } from "../../../scripts/gate/select.ts";
-import { ALONE, ALSO_WITH_PEERS, filesOf, ON_DENO, QUICK_ON_DENO } from "../../../scripts/gate/split.ts";
+import {
+  ALONE,
+  BATCH_STARTS,
+  filesOf,
+  isLongFile,
+  ON_DENO,
+  QUICK_FOLDERS,
+  QUICK_ON_DENO,
+  WITH_PEERS,
+} from "../../../scripts/gate/split.ts";
 import { findTestFiles } from "../../../scripts/gate/test_files.ts";
 
 const all = findTestFiles();
@@ -21,8 +31,8 @@ const filesOn = (runtime) => ["quick", "long"].map((gate) => filesOf(gate, runti
 const jobsFor = (args, given = catalogue, done = undefined) => selectJobs(given, readTestOptions(args), done);
 const foldersOf = (files) => new Set(files.map((file) => dirname(file)));
 
-t.test("filesOf: on Node the two gates run every file once, and one that needs a peer again", async (t) => {
-  t.strictSame(filesOn("node").flat().sort(), [...all, ...ALSO_WITH_PEERS].sort());
+t.test("filesOf: on Node the two gates run every file once", async (t) => {
+  t.strictSame(filesOn("node").flat().sort(), all);
 });
 
 t.test("filesOf: on Deno they run every listed file once", async (t) => {
@@ -30,8 +40,9 @@ t.test("filesOf: on Deno they run every listed file once", async (t) => {
   t.strictSame(filesOn("deno").flat().filter(isListed).sort(), all.filter(isListed));
 });
 
-t.test("filesOf: on Node the quick gate runs a file of every folder", async (t) => {
-  t.strictSame(foldersOf(filesOn("node")[0]), foldersOf(all));
+t.test("filesOf: on Node the quick gate runs a file of every folder of consensus, engine, network, storage and ledger", async (t) => {
+  const core = (files) => foldersOf(files.filter((file) => /^test\/(consensus|engine|p2p|storage|ledger)\//.test(file)));
+  t.strictSame(core(filesOn("node")[0]), core(all));
 });
 
 t.test("filesOf: on Deno the two gates run a file of every folder", async (t) => {
@@ -46,21 +57,32 @@ t.test("durations.tsv: each long file exists", async (t) => {
   );
 });
 
-t.test("durations.tsv: the quick files take at most 150 s together; mark the slowest `long` to make room", async (t) => {
-  const seconds = filesOn("node")[0].reduce((sum, file) => sum + (durations.get(`node ${file}`)?.seconds ?? 1), 0);
-  t.ok(seconds <= 150, `${seconds.toFixed(0)} s`);
+t.test("durations.tsv: `npm test` takes at most 130 s; mark the slowest of its files `long` to make room", async (t) => {
+  const tasks = jobsFor([]).flatMap(({ tasks }) => tasks);
+  const seconds = secondsOf(tasks.filter(({ name }) => durations.has(name.replace(/^deno/, "node"))));
+  t.ok(seconds <= 130, `${seconds.toFixed(0)} s`);
 });
 
-t.test("split.ts: each prefix selects a file", async (t) => {
+t.test("split.ts: each prefix selects a file, and the batches start in order", async (t) => {
   const unused = (prefixes, files) => prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)));
+  const short = all.filter((file) => !isLongFile(file, durations));
   t.strictSame(unused(ON_DENO, all), []);
-  t.strictSame(unused([...QUICK_ON_DENO, ...ALSO_WITH_PEERS, ...ALONE], filesOn("node")[0]), []);
+  t.strictSame(unused([...QUICK_FOLDERS, ...QUICK_ON_DENO, ...WITH_PEERS, ...ALONE], short), []);
+  t.strictSame(BATCH_STARTS, BATCH_STARTS.toSorted());
 });
 
-t.test("listChecks: the quick gate has lint, house rules, types, seeds and a cluster of real processes", async (t) => {
-  const quick = listChecks(undefined).filter(({ gate }) => gate === "quick");
-  t.strictSame(new Set(quick.map(({ group }) => group)), new Set(["lint", "tidy", "types", "simulate"]));
-  t.ok(quick.some(({ args }) => args.some((word) => word.endsWith("chaos.ts"))));
+t.test("listChecks: the quick gate has seeds and one cluster of real processes", async (t) => {
+  const quick = catalogue.checks.filter(({ gate }) => gate === "quick");
+  const count = (script) => quick.filter(({ args }) => args.includes(script)).length;
+  t.strictSame([count("scripts/simulate.ts"), count("scripts/chaos.ts")], [2, 1]);
+});
+
+t.test("listChecks: each file or folder that selects a rotating check exists", async (t) => {
+  const paths = catalogue.checks.flatMap(({ rotatesAs = [] }) => rotatesAs);
+  t.strictSame(
+    paths.filter((path) => !existsSync(new URL(`../../../${path}`, import.meta.url))),
+    [],
+  );
 });
 
 t.test("pureFolders: their own projects are all the same, so one program can check them", async (t) => {
@@ -74,6 +96,12 @@ t.test("selectJobs: --all has every check, and every file on both runtimes, once
   t.strictSame(namesOf(jobsFor(["--all"])).sort(), [...catalogue.checks.map(({ name }) => `check ${name}`), ...files].sort());
 });
 
+t.test("selectJobs: --all --runtime node has every check, and every file on Node alone", async (t) => {
+  const expected = [...catalogue.checks.map(({ name }) => `check ${name}`), ...all.map((file) => `node ${file}`)];
+  t.strictSame(namesOf(jobsFor(["--all", "--runtime", "node"])).sort(), expected.sort());
+  t.throws(() => readTestOptions(["--runtime", "bun"]), /--runtime/);
+});
+
 t.test("selectJobs: tasks that are done are left out, also from a batch", async (t) => {
   const names = namesOf(jobsFor(["--all"]));
   const done = new Set(names.filter((_, index) => index % 2 === 0));
@@ -81,7 +109,7 @@ t.test("selectJobs: tasks that are done are left out, also from a batch", async 
 });
 
 t.test("selectJobs: a file without a recorded duration runs in the quick gate, in a process of its own", async (t) => {
-  const file = "test/ledger/new.test.ts";
+  const file = "test/cli/new.test.ts";
   const jobs = jobsFor([], { ...catalogue, files: [...all, file].sort() });
   t.strictSame(namesOf(jobs.filter((job) => job.work.files?.includes(file))), [`node ${file}`]);
 });
@@ -128,14 +156,14 @@ t.test("selectJobs: a filter takes files of both gates and no check; with Deno a
 });
 
 t.test(
-  "selectJobs: released tests and the package check never rotate, and pages do",
+  "selectJobs: lint, types and the short released tests never rotate, and pages do",
   { skip: findNpm() === undefined && "no npm" },
   async (t) => {
     const jobs = jobsFor(["--long"]);
     const [always, rotated] = [namesOf(jobs.filter((job) => !isRotated(job))), namesOf(jobs.filter(isRotated))];
-    t.ok(always.includes("check the package, installed and run"));
-    t.ok(always.includes("node test/released/upgrades.test.ts"));
-    t.notOk(rotated.some((name) => name.includes("test/released/")));
+    for (const name of ["check biome check", "check oxlint", "check tidy", "check tsc", "node test/released/ledgers.test.ts"])
+      t.ok(always.includes(name), name);
+    t.ok(rotated.includes("check the package, installed and run"));
     t.ok(manualPages().filter((page) => rotated.includes(`check the code blocks of ${page}`)).length > 30);
   },
 );

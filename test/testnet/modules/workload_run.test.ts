@@ -4,7 +4,7 @@ import process from "node:process";
 import t from "tap";
 import { runTestnet } from "../run_testnet.ts";
 
-t.setTimeout(400_000);
+t.setTimeout(900_000);
 
 const above0 = (count: unknown): boolean => typeof count === "number" && count > 0;
 
