@@ -1,6 +1,7 @@
 /** Turns a run's random outcomes into explicit data, so that the shrinker can remove them one by one: each message that a link fault
  *  affected, the views in which a Byzantine validator acted, and the time at which a triggered fault fired. */
 
+import { isShaping } from "../chaos/network/network.ts";
 import type { ByzantineRole, Fault, Scenario } from "../chaos/scenario/manifest.ts";
 import { unfoldFaults } from "../chaos/scenario/unfold.ts";
 import type { TraceEvent, TraceEventOf } from "../chaos/trace/events.ts";
@@ -15,14 +16,13 @@ export function realise(given: Scenario, options: Pick<RunOptions, "modules" | "
   const { scenario } = unfoldFaults(given);
   const record = createRecord();
   runScenario(given, { ...options, observers: [record.observe], onActs: record.onActs });
-  const isShaped = scenario.faults.some(({ action }) => action.type === "link" || action.type === "bandwidth");
+  const isShaped = scenario.faults.some(({ action }) => isShaping(action));
   const isRealised = isShaped && record.messages.length <= MESSAGES_MAX;
   const faults = scenario.faults.flatMap((planned, index): Fault[] => {
     const struck = record.struck.get(index);
     const { targets, ...rest } = planned;
     const fault = targets === undefined || struck === undefined ? planned : { ...rest, action: struck.fault.action };
-    const { type } = fault.action;
-    if ((type === "link" || type === "bandwidth") && isRealised) return [];
+    if (isShaping(fault.action) && isRealised) return [];
     const atUs = struck?.atUs;
     // A crash during a write keeps its trigger, because no timestamp identifies that point.
     return [

@@ -11,7 +11,6 @@ import { runProbe } from "../chaos/modules/probe.ts";
 import type { Tally } from "../chaos/modules/tally.ts";
 import { nodeCountOf } from "../chaos/scenario/check.ts";
 import { clustersOf } from "../chaos/scenario/clusters.ts";
-import { findUnsimulated } from "../chaos/scenario/kernel_faults.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import {
   baselineOf,
@@ -36,6 +35,7 @@ import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createFixture } from "./cluster/fixture.ts";
 import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
 import { DirectRun } from "./combined/direct_run.ts";
+import { findUnsimulated } from "./unsimulated.ts";
 
 export { ScenarioError };
 

@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import type { FaultInput } from "../chaos/scenario/vocabulary.ts";
+import type { FaultInput } from "../chaos/faults/index.ts";
 import type { Account } from "../client/keys.ts";
 import type { FaucetReceipt, FaucetRequest } from "../client/testnet.ts";
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";

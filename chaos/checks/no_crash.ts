@@ -1,14 +1,11 @@
 /** No crash: no input, fault or restart makes an honest validator's machine throw, and none refuses to start unless its disk was
  *  damaged on purpose. */
 
-import type { FaultType } from "../scenario/manifest.ts";
+import { faultOf } from "../faults/index.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("noCrash", "crash");
-
-/** After these faults a validator may refuse to start. */
-const DAMAGES: readonly FaultType[] = ["bitFlip", "truncate", "rollback"];
 
 /** `lacking`: validators that lack a version of a module, and must stop when they need it (UP7). */
 export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">, lacking: readonly number[] = []): Checker {
@@ -20,7 +17,7 @@ export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">,
       switch (event.type) {
         case "fault": {
           const { action } = event.fault;
-          if ("validator" in action && DAMAGES.includes(action.type)) damaged.add(action.validator);
+          if ("validator" in action && faultOf(action).store === "damaged") damaged.add(action.validator);
           return undefined;
         }
         case "halted":

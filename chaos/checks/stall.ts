@@ -1,7 +1,8 @@
 /** VD6 Stall: in a scenario that leaves no quorum, the chain is seen to stand still, and nothing new is finalized while all its faults
  *  last. Blocks in flight when the last fault began may still finalize, within a grace period derived from the scenario. */
 
-import type { FaultAction, FaultType, Scenario, Topology } from "../scenario/manifest.ts";
+import { faultOf } from "../faults/index.ts";
+import type { FaultAction, Scenario, Topology } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { milliseconds, reporterOf } from "./violations.ts";
@@ -111,21 +112,7 @@ function createStallMeter(graceUs: number): StallMeter {
   return meter;
 }
 
-/** Faults that take validators or links away. */
-const LASTING: readonly FaultType[] = [
-  "partition",
-  "cut",
-  "crash",
-  "pause",
-  "lateStart",
-  "wipe",
-  "diskFull",
-  "bitFlip",
-  "truncate",
-  "rollback",
-];
-
-const isLasting = ({ type }: FaultAction): boolean => LASTING.includes(type);
+const isLasting = (action: FaultAction): boolean => faultOf(action).canEndQuorum === true;
 
 /** Long enough for messages in flight: a few message delays, a repeated request and a slow disk. */
 export function stallGraceMs({ topology, protocol }: Pick<Scenario, "topology" | "protocol">): number {

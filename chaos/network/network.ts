@@ -2,14 +2,22 @@
  *  and reordering follows from the delays. It applies the topology and the active faults. Each link and each fault has its own random
  *  stream, so removing one fault changes nothing elsewhere. */
 
-import { assert } from "../../types/assert.ts";
+import { assert, unreachable } from "../../types/assert.ts";
 import type { Writable } from "../../types/writable.ts";
-import type { FaultAction, MessageKind, Topology } from "../scenario/manifest.ts";
+import { type FaultAction, type FaultNameIn, faultOf } from "../faults/index.ts";
+import type { MessageKind, Topology } from "../scenario/manifest.ts";
 import { isAmongKinds } from "../scenario/message_kinds.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { NetworkEffects } from "./network_effects.ts";
 
-export type NetworkAction = Extract<FaultAction, { type: "partition" | "cut" | "link" | "bandwidth" | "stall" | "message" }>;
+export type NetworkAction = FaultAction<FaultNameIn<"messages">>;
+
+/** Blocked links and scripted messages are looked up. Any other fault shapes each message on its links, in `applyFault`. */
+const LOOKED_UP = ["partition", "cut", "stall", "message"] as const;
+type ShapingAction = Exclude<NetworkAction, { readonly type: (typeof LOOKED_UP)[number] }>;
+
+export const isShaping = (action: FaultAction): action is ShapingAction =>
+  faultOf(action).layer === "messages" && !LOOKED_UP.some((type) => type === action.type);
 
 export interface Dispatch {
   readonly from: number;
@@ -47,7 +55,7 @@ const HELD_MAX = 1_000;
 
 interface Active {
   readonly index: number;
-  readonly action: Extract<NetworkAction, { type: "link" | "bandwidth" }>;
+  readonly action: ShapingAction;
   readonly streams: Map<number, Stream>;
   /** Bandwidth: when the link is free again, by link. */
   readonly freeAtUs: Map<number, number>;
@@ -142,7 +150,7 @@ export function createSimulatedNetwork(options: {
     },
     begin(index, action) {
       actions.set(index, action);
-      if (action.type === "link" || action.type === "bandwidth") shaping.push({ index, action, streams: new Map(), freeAtUs: new Map() });
+      if (isShaping(action)) shaping.push({ index, action, streams: new Map(), freeAtUs: new Map() });
       change(index, action, 1);
     },
     end(index) {
@@ -183,21 +191,35 @@ interface Step {
   readonly seed: number;
 }
 
+/** The delays of the message's copies under this fault. Returns `step.copies` itself if the fault does not apply. */
 function applyFault(fault: Active, step: Step): number[] {
   const { action } = fault;
-  const { dispatch, link, copies } = step;
+  const { dispatch, copies } = step;
   if (!action.from.includes(dispatch.from) || !action.to.includes(dispatch.to)) return copies;
-  if (action.type === "bandwidth") {
-    const freeAtUs = Math.max(step.nowUs, fault.freeAtUs.get(link) ?? 0) + Math.ceil((dispatch.bytes * 1_000_000) / action.bytesPerSecond);
-    fault.freeAtUs.set(link, freeAtUs);
-    return copies.map((delay) => delay + freeAtUs - step.nowUs);
+  if ("kinds" in action && action.kinds.length > 0 && !isAmongKinds(action.kinds, dispatch.kind)) return copies;
+  switch (action.type) {
+    case "bandwidth":
+      return throttled(action, fault, step);
+    case "link":
+      return troubled(action, streamOf(fault, step), copies);
+    default:
+      return unreachable(action);
   }
-  if (action.kinds.length > 0 && !isAmongKinds(action.kinds, dispatch.kind)) return copies;
-  let stream = fault.streams.get(link);
-  if (stream === undefined) {
-    stream = createStream(step.seed, `fault/${fault.index}/${dispatch.from}/${dispatch.to}`);
-    fault.streams.set(link, stream);
-  }
+}
+
+function streamOf({ index, streams }: Active, { dispatch, link, seed }: Step): Stream {
+  const stream = streams.get(link) ?? createStream(seed, `fault/${index}/${dispatch.from}/${dispatch.to}`);
+  streams.set(link, stream);
+  return stream;
+}
+
+function throttled({ bytesPerSecond }: FaultAction<"bandwidth">, fault: Active, { dispatch, link, copies, nowUs }: Step): number[] {
+  const freeAtUs = Math.max(nowUs, fault.freeAtUs.get(link) ?? 0) + Math.ceil((dispatch.bytes * 1_000_000) / bytesPerSecond);
+  fault.freeAtUs.set(link, freeAtUs);
+  return copies.map((delay) => delay + freeAtUs - nowUs);
+}
+
+function troubled(action: FaultAction<"link">, stream: Stream, copies: readonly number[]): number[] {
   const isLost = stream.chance(action.loss);
   const isDoubled = stream.chance(action.duplicate);
   const isReordered = stream.chance(action.reorder);

@@ -1,6 +1,6 @@
 /** One validator's lane in the timeline: its views and how each ended, its downtimes and their causes, and its totals. */
 
-import type { FaultAction } from "../scenario/manifest.ts";
+import { keptDownBy } from "../faults/traits.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { labelOfAction } from "./describe_fault.ts";
 
@@ -124,7 +124,7 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
         if (event.delaysUs.length === 0) totals.lost++;
       } else if (event.type === "delivered") totals.received++;
       else if (event.type === "fault") {
-        if (isDownAction(event.fault.action) && event.fault.action.validator === validator) {
+        if (keptDownBy(event.fault.action) === validator) {
           cause = event.edge === "begin" ? labelOfAction(event.fault.action) : undefined;
           if (down !== undefined && cause !== undefined) down.label = cause;
         }
@@ -135,11 +135,4 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
       comeUp(atUs);
     },
   };
-}
-
-const DOWN_TYPES = ["crash", "upgrade", "lateStart", "wipe", "bitFlip", "truncate", "rollback"] as const;
-
-/** These faults are shown as the validator's downtime, not as separate fault bands. */
-export function isDownAction(action: FaultAction): action is Extract<FaultAction, { type: (typeof DOWN_TYPES)[number] }> {
-  return DOWN_TYPES.some((type) => type === action.type);
 }

@@ -2,12 +2,15 @@
  *  Bounded whatever the run's length; `samplingNotes` says what was left out and by which rule. */
 
 import { unreachable } from "../../types/assert.ts";
+import type { Layer } from "../faults/define.ts";
+import { faultOf } from "../faults/index.ts";
+import { keptDownBy } from "../faults/traits.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import type { MessageKind, Scenario } from "../scenario/manifest.ts";
 import type { Phase, TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { describeTraceEvent } from "./describe_event.ts";
 import { describeFault, labelOfAction, validatorsTouched } from "./describe_fault.ts";
-import { createLane, type DownTime, isDownAction, type LaneBuilder, type LaneTotals, type ViewSegment } from "./lanes.ts";
+import { createLane, type DownTime, type LaneBuilder, type LaneTotals, type ViewSegment } from "./lanes.ts";
 import { createSampler, type Sampler } from "./sampler.ts";
 
 /** What an entry is about. The first row is drawn on the lane. */
@@ -259,6 +262,16 @@ function entryOf(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered">>,
   }
 }
 
+const GROUPS: Readonly<Record<Layer, FaultBand["group"]>> = {
+  messages: "network",
+  connections: "network",
+  names: "network",
+  process: "process",
+  store: "disk",
+  disk: "disk",
+  clock: "clock",
+};
+
 interface Bands {
   observe(event: TraceEventOf<"phase" | "fault">): void;
   finish(endUs: number): { readonly phases: readonly PhaseBand[]; readonly faults: readonly FaultBand[] };
@@ -276,13 +289,21 @@ function createBands(count: number): Bands {
     if (faults.length >= FAULT_BANDS_MAX) return;
     const { action } = fault;
     const validators = validatorsTouched(action, count);
-    faults.push({ fromUs, toUs, validators, group: groupOf(action.type), label: labelOfAction(action), text: describeFault(fault) });
+    faults.push({
+      fromUs,
+      toUs,
+      validators,
+      group: GROUPS[faultOf(action).layer],
+      label: labelOfAction(action),
+      text: describeFault(fault),
+    });
   }
 
   return {
     observe(event) {
       if (event.type === "phase") phases.push({ phase: event.phase, fromUs: event.atUs, core: event.core });
-      else if (isDownAction(event.fault.action) || event.fault.action.type === "message") return;
+      // A fault that keeps its validator down is shown as downtime.
+      else if (keptDownBy(event.fault.action) !== undefined || event.fault.action.type === "message") return;
       else if (event.edge === "begin") open.set(event.index, event);
       else {
         const begun = open.get(event.index);
@@ -297,10 +318,4 @@ function createBands(count: number): Bands {
       return { phases: bands.filter(({ phase }) => phase !== "end"), faults };
     },
   };
-}
-
-function groupOf(type: TraceEventOf<"fault">["fault"]["action"]["type"]): FaultBand["group"] {
-  if (type === "clockSkew" || type === "clockDrift") return "clock";
-  if (type === "diskFull" || type === "slowDisk") return "disk";
-  return type === "pause" || type === "wrongResult" ? "process" : "network";
 }

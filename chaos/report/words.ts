@@ -1,6 +1,6 @@
 /** Text helpers shared by the whole report. */
 
-import type { Target } from "../scenario/manifest.ts";
+import type { Target } from "../faults/roles.ts";
 
 /** Characters of a hash that people are shown. */
 const HASH_SHOWN = 12;

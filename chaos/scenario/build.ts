@@ -2,6 +2,8 @@
  *  schema of scenario files. */
 
 import { assert } from "../../types/assert.ts";
+import { type Direction, links } from "../faults/fields.ts";
+import { FAULTS, type FaultName } from "../faults/index.ts";
 import type {
   BuilderPlan,
   FaultAction,
@@ -50,12 +52,6 @@ export interface ScenarioOptions {
 /** When a fault begins, and how long it lasts. */
 export type Moment = ({ readonly atMs: number } | { readonly when: Trigger }) & { readonly forMs?: number };
 
-/** The direction of messages from `from` to `to`. */
-export interface Direction {
-  readonly from: readonly number[];
-  readonly to: readonly number[];
-}
-
 export interface LinkTrouble {
   readonly kinds?: readonly MessageKind[];
   readonly loss?: number;
@@ -65,15 +61,15 @@ export interface LinkTrouble {
   readonly extraDelayMs?: readonly [number, number];
 }
 
-export interface ScenarioBuilder {
+/** The link faults that have no field besides their direction. */
+type PlainLinkFault = {
+  [Name in FaultName]: keyof FaultAction<Name> extends "type" | keyof Direction ? Name : never;
+}[FaultName];
+
+export interface ScenarioBuilder extends Record<PlainLinkFault, (direction: Direction, moment: Moment) => ScenarioBuilder> {
   partition(groups: readonly (readonly number[])[], moment: Moment): ScenarioBuilder;
-  cut(direction: Direction, moment: Moment): ScenarioBuilder;
   link(trouble: Direction & LinkTrouble, moment: Moment): ScenarioBuilder;
   bandwidth(limit: Direction & { readonly bytesPerSecond: number }, moment: Moment): ScenarioBuilder;
-  stall(direction: Direction, moment: Moment): ScenarioBuilder;
-  reset(direction: Direction, moment: Moment): ScenarioBuilder;
-  halfOpen(direction: Direction, moment: Moment): ScenarioBuilder;
-  freeze(direction: Direction, moment: Moment): ScenarioBuilder;
   message(fate: { readonly message: MessageName; readonly delaysMs: readonly number[] }, moment: Moment): ScenarioBuilder;
   crash(validator: number, moment: Moment & { readonly unsynced?: "kept" | "lost" | "torn" }): ScenarioBuilder;
   pause(validator: number, moment: Moment): ScenarioBuilder;
@@ -141,15 +137,15 @@ function builderOf(draft: Draft): ScenarioBuilder {
     const length = moment.forMs === undefined ? {} : { forMs: moment.forMs };
     return builderOf({ ...draft, faults: [...draft.faults, { when, action, ...length }] });
   };
+  const plainLinkFaults = FAULTS.filter(({ fields }) => fields === links).map(({ name }) => [
+    name,
+    (direction: Direction, moment: Moment) => add({ type: name as PlainLinkFault, ...direction }, moment),
+  ]);
   return {
+    ...(Object.fromEntries(plainLinkFaults) as Pick<ScenarioBuilder, PlainLinkFault>),
     partition: (groups, moment) => add({ type: "partition", groups }, moment),
-    cut: (direction, moment) => add({ type: "cut", ...direction }, moment),
     link: (trouble, moment) => add({ type: "link", ...trouble }, moment),
     bandwidth: (limit, moment) => add({ type: "bandwidth", ...limit }, moment),
-    stall: (direction, moment) => add({ type: "stall", ...direction }, moment),
-    reset: (direction, moment) => add({ type: "reset", ...direction }, moment),
-    halfOpen: (direction, moment) => add({ type: "halfOpen", ...direction }, moment),
-    freeze: (direction, moment) => add({ type: "freeze", ...direction }, moment),
     message: (fate, moment) => add({ type: "message", ...fate }, moment),
     crash: (validator, { unsynced, ...moment }) =>
       add({ type: "crash", validator, ...(unsynced === undefined ? {} : { unsynced }) }, moment),

@@ -1,9 +1,10 @@
 /** Cross-field validation of a scenario: named validators exist, lists are consistent, times lie within their phase, and the expectation
  *  is achievable (SC2). schema.ts has checked each value by itself. */
 
+import { isInstant, storeLostBy } from "../faults/traits.ts";
 import { faultCountMistakes, timingMistakes } from "./check_timing.ts";
 import { matrixMistakes } from "./latency.ts";
-import { LOST_FOR_GOOD, lastingAtWorst, nodeCountOf } from "./losses.ts";
+import { lastingAtWorst, nodeCountOf } from "./losses.ts";
 import type { Fault, FaultAction, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
 import type { Mistake } from "./mistake.ts";
 
@@ -188,7 +189,7 @@ function faultMistakes(fault: Fault, path: string, scenario: Scenario): Mistake[
   if (action.type === "lateStart" && !(when.on === "time" && when.atMs === 0)) {
     mistakes.push({ path: `${path}.when`, message: "lateStart begins with the run: must be at time 0" });
   }
-  if ((action.type === "reset" || action.type === "halfOpen") && forMs !== undefined)
+  if (isInstant(action) && forMs !== undefined)
     mistakes.push({ path: `${path}.forMs`, message: `a ${action.type} is over at once: must be left out` });
   if (action.type === "wrongResult" && scenario.application !== "null")
     mistakes.push({
@@ -199,8 +200,8 @@ function faultMistakes(fault: Fault, path: string, scenario: Scenario): Mistake[
 }
 
 /** Link, crash and disk faults apply to builders too. Permanent loss of a store applies only to validators. */
-function nodesOf({ type }: FaultAction, scenario: Scenario): number {
-  return LOST_FOR_GOOD.includes(type) ? scenario.weights.length : nodeCountOf(scenario);
+function nodesOf(action: FaultAction, scenario: Scenario): number {
+  return storeLostBy(action) === undefined ? nodeCountOf(scenario) : scenario.weights.length;
 }
 
 function triggerMistakes(when: Trigger, path: string, { weights, phases }: Scenario): Mistake[] {

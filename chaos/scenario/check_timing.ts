@@ -1,22 +1,17 @@
 /** Validates a fault's roles, repeats and length (SC16 to SC19). */
 
 import { formatDuration } from "../../node/command/duration.ts";
+import { faultOf } from "../faults/index.ts";
+import { endsByItself, isInstant } from "../faults/traits.ts";
 import { clustersOf } from "./clusters.ts";
 import { REPEATS_MAX } from "./fields.ts";
-import { LOST_FOR_GOOD } from "./losses.ts";
-import type { Fault, FaultType, Scenario } from "./manifest.ts";
+import type { Fault, Scenario } from "./manifest.ts";
 import type { Mistake } from "./mistake.ts";
 import { candidatesOf, minorityOf, namesRole } from "./targets.ts";
 import { occurrencesOf } from "./unfold.ts";
-import { writtenNameOf } from "./write_fault.ts";
 
 /** Of one cluster, with each repeat and each member of a minority counted. */
 export const FAULTS_MAX = 10_000;
-
-/** Drivers prepare these before the run, and each can happen to a validator only once. */
-const PREPARED: readonly FaultType[] = [...LOST_FOR_GOOD, "lateStart", "wrongResult", "message"];
-/** These end by themselves. */
-const MOMENTARY: readonly FaultType[] = ["reset", "halfOpen"];
 
 export function timingMistakes(fault: Fault, path: string, scenario: Scenario): readonly Mistake[] {
   return [...roleMistakes(fault, scenario), ...repeatMistakes(fault, scenario), ...permanenceMistakes(fault, scenario)].map(
@@ -65,8 +60,8 @@ function roleMistakes(fault: Fault, scenario: Scenario): readonly KeyMistake[] {
   if (targets.validator === "others") return [[key, "others needs a list of validators, as in from, to and groups"]];
   if (namesRole(fault, "minority") && minorityOf(candidatesOf(scenario), scenario).length === 0)
     return [[key, "there is no minority: each validator has a third of the weight or more"]];
-  if (namesRole(fault, "leader") && PREPARED.includes(action.type))
-    return [[key, `the target of ${writtenNameOf(action)} must be known before the run: use random or an index, not leader`]];
+  if (namesRole(fault, "leader") && faultOf(action).isPrepared)
+    return [[key, `the target of ${faultOf(action).name} must be known before the run: use random or an index, not leader`]];
   if (namesRole(fault, "leader") && isPermanent && scenario.members !== undefined)
     return [[key, "with members, a validator that is lost forever must be known before the run: use random or an index, not leader"]];
   const [only] = targets.from ?? [];
@@ -79,9 +74,8 @@ function repeatMistakes(fault: Fault, { phases: { faultsMs } }: Scenario): reado
   const { when, action, forMs, repeat, isPermanent } = fault;
   if (repeat === undefined) return [];
   if (when.on !== "time") return [["every", 'goes with "at", not with "when"']];
-  if (PREPARED.includes(action.type)) return [["every", `${writtenNameOf(action)} happens only once: must be left out`]];
-  const endsByItself = MOMENTARY.includes(action.type) || action.type === "upgrade";
-  if (isPermanent || (forMs === undefined ? !endsByItself : forMs >= repeat.everyMs))
+  if (faultOf(action).isPrepared) return [["every", `${faultOf(action).name} happens only once: must be left out`]];
+  if (isPermanent || (forMs === undefined ? !endsByItself(action) : forMs >= repeat.everyMs))
     return [["forMs", `must be shorter than "every", which is ${formatDuration(repeat.everyMs)}`]];
   const times = occurrencesOf(fault, faultsMs);
   if (times > REPEATS_MAX) return [["every", `gives ${times} repeats in the fault phase: must give at most ${REPEATS_MAX}`]];
@@ -93,7 +87,7 @@ function repeatMistakes(fault: Fault, { phases: { faultsMs } }: Scenario): reado
 
 function permanenceMistakes({ action, isPermanent, targets }: Fault, { signers, weights }: Scenario): readonly KeyMistake[] {
   if (isPermanent === undefined) return [];
-  if (MOMENTARY.includes(action.type)) return [["forMs", `a ${action.type} is over at once: must be left out`]];
+  if (isInstant(action)) return [["forMs", `a ${action.type} is over at once: must be left out`]];
   if (action.type === "message") return [["forMs", "a message is sent only once: must not be forever"]];
   if (signers === undefined) return [];
   const validator = action.type === "crash" && targets === undefined ? action.validator : weights.length;

@@ -82,6 +82,3 @@ export const DEFAULT_MEMBERS: MembersParameters = {
 export function defaultPhases(validators: number): Phases {
   return { faultsMs: 6_000, coreHeights: 4, viewsMax: 6 * validators + 40, settleMsMax: 60_000 };
 }
-
-/** How long a damaged or wiped validator is down before its operator tries to start it. */
-export const RESTART_AFTER_MS = 200;

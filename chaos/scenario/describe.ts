@@ -2,6 +2,9 @@
  *  parsed. */
 
 import { unreachable } from "../../types/assert.ts";
+import { links } from "../faults/fields.ts";
+import { faultOf, type NamedAction, valuesOf } from "../faults/index.ts";
+import { compactLink } from "../faults/texts.ts";
 import { clustersOf } from "./clusters.ts";
 import type {
   BuilderPlan,
@@ -12,12 +15,11 @@ import type {
   ModulesPlan,
   Scenario,
   SealingPlan,
-  Target,
   Topology,
   Trigger,
 } from "./manifest.ts";
 import type { SignersPlan } from "./signer_plan.ts";
-import { type NamedAction, namedActionOf } from "./targets.ts";
+import { namedActionOf } from "./targets.ts";
 
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
@@ -142,54 +144,12 @@ function triggerText(when: Trigger): string {
 }
 
 function actionText(action: NamedAction): string {
-  switch (action.type) {
-    case "partition":
-      return `partition(${action.groups.map((group) => group.join(",")).join("|")})`;
-    case "cut":
-    case "stall":
-    case "reset":
-    case "halfOpen":
-    case "freeze":
-      return `${action.type}(${linkText(action)})`;
-    case "link": {
-      const { kinds, loss, duplicate, reorder, reorderMs, extraDelayMs } = action;
-      const parts = [`loss:${loss}`, `duplicate:${duplicate}`, `reorder:${reorder}:${reorderMs}ms`, `extra:${extraDelayMs.join("-")}ms`];
-      return `link(${linkText(action)},${kinds.join("/") || "all"},${parts.join(",")})`;
-    }
-    case "bandwidth":
-      return `bandwidth(${linkText(action)},${action.bytesPerSecond}B/s)`;
-    case "message": {
-      const { from, to, kind, view, nth } = action.message;
-      return `message(${from}>${to},${kind},v${view},#${nth},${action.delaysMs.map((ms) => `${ms}ms`).join("/") || "lost"})`;
-    }
-    case "crash":
-      return action.isPowerCut === true ? `powerCut(${action.validator})` : `crash(${action.validator},${action.unsynced})`;
-    case "slowDisk":
-      return `slowDisk(${action.validator},${action.syncMs.join("-")}ms)`;
-    case "rollback":
-      return `rollback(${action.validator},${action.saves}${action.hidesCounter === true ? ",hidden" : ""})`;
-    case "clockSkew":
-      return `clockSkew(${action.validator},${action.offsetMs}ms)`;
-    case "wrongResult":
-      return `wrongResult(${action.validator},${action.height})`;
-    case "clockDrift":
-      return `clockDrift(${action.validator},${action.partsPerMillion}ppm)`;
-    case "pause":
-    case "upgrade":
-    case "lateStart":
-    case "wipe":
-    case "diskFull":
-    case "deadName":
-    case "bitFlip":
-    case "truncate":
-      return `${action.type}(${action.validator})`;
-    default:
-      return unreachable(action);
-  }
+  const fault = faultOf(action);
+  if (fault.compact !== undefined) return fault.compact(action);
+  const values = valuesOf(fault, action) ?? {};
+  const own = Object.keys(fault.fields).flatMap((key) => (key in links || values[key] === undefined ? [] : [values[key]].flat().join("-")));
+  return `${action.type}(${[...("from" in action ? [compactLink(action)] : []), ...own].join(",")})`;
 }
-
-const linkText = ({ from, to }: { readonly from: readonly Target[]; readonly to: readonly Target[] }): string =>
-  `${from.join(",")}>${to.join(",")}`;
 
 const byText = (validator: number | undefined): string => (validator === undefined ? "" : `,${validator}`);
 

@@ -1,16 +1,30 @@
 /** Draws one fault action of a given type, within the run's loss budget. */
 
 import { unreachable } from "../../types/assert.ts";
+import type { Direction } from "../faults/fields.ts";
 import type { Stream } from "../trace/streams.ts";
-import type { Direction } from "./build.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 
-/** Seeds draw no wrong results, which can halt a chain until they are corrected. */
-export type SampledType = Exclude<FaultType, "wrongResult" | "deadName">;
-
-/** Faults that need two validators. */
+/** The actions that seeds draw, between two validators and of one. Any change of these lists changes every seed, so a new fault is in
+ *  neither. Seeds draw no wrong results, which can halt a chain until they are corrected. */
 export const LINK_TYPES = ["partition", "cut", "link", "bandwidth", "stall", "reset", "message"] as const satisfies readonly FaultType[];
+export const NODE_TYPES = [
+  "crash",
+  "pause",
+  "upgrade",
+  "lateStart",
+  "wipe",
+  "diskFull",
+  "slowDisk",
+  "bitFlip",
+  "truncate",
+  "rollback",
+  "clockSkew",
+  "clockDrift",
+] as const satisfies readonly FaultType[];
+
+export type SampledType = (typeof LINK_TYPES)[number] | (typeof NODE_TYPES)[number];
 
 /** Message kinds that a link fault may select. The encrypted mempool's messages are affected by link faults that apply to all kinds. */
 const SAMPLED_KINDS = MESSAGE_KINDS.slice(0, MESSAGE_KINDS.indexOf("list"));
@@ -43,9 +57,6 @@ export function sampleAction(stream: Stream, type: SampledType, draw: ActionSamp
     case "reset":
     case "message":
       return sampleLinkAction(stream, type, weights.length);
-    case "halfOpen":
-    case "freeze":
-      return { type, ...sampleEnds(stream, weights.length) };
     case "crash":
       return crash();
     case "wipe":

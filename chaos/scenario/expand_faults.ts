@@ -1,7 +1,7 @@
 /** Draws the faults of a seed from the classes that its swarm enables: single faults, and scenes of several that belong together. */
 
 import type { Stream } from "../trace/streams.ts";
-import { type ActionSampler, LINK_TYPES, type SampledType, sampleAction } from "./expand_actions.ts";
+import { type ActionSampler, LINK_TYPES, NODE_TYPES, type SampledType, sampleAction } from "./expand_actions.ts";
 import { SAVE_CONTENTS } from "./fault_schema.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type Fault, type FaultAction, MESSAGE_KINDS, type Trigger } from "./manifest.ts";
@@ -27,20 +27,6 @@ const OPEN_CONTENTS = SAVE_CONTENTS.slice(0, SAVE_CONTENTS.indexOf("shares"));
 const SEALED_MESSAGES = MESSAGE_KINDS.slice(MESSAGE_KINDS.indexOf("list"), MESSAGE_KINDS.indexOf("bid"));
 
 const TRIGGERS = ["time", "height", "view", "leader", "save"] as const satisfies readonly Trigger["on"][];
-const NODE_TYPES: readonly SampledType[] = [
-  "crash",
-  "pause",
-  "upgrade",
-  "lateStart",
-  "wipe",
-  "diskFull",
-  "slowDisk",
-  "bitFlip",
-  "truncate",
-  "rollback",
-  "clockSkew",
-  "clockDrift",
-];
 
 export function sampleSwarm(stream: Stream, count: number): Swarm {
   const share = stream.pick([0.1, 0.3, 0.6]);

@@ -1,7 +1,10 @@
-/** SC8: the one reader of faults (vocabulary.ts), for scenario files, the command line and code. It accepts every former spelling, and
- *  its result has the present names, with times in milliseconds. */
+/** SC8: the one reader of faults, for scenario files, the command line and code. It is made from their declarations in `chaos/faults/`.
+ *  It accepts every former spelling, and its result has the present names, with times in milliseconds. */
 
 import * as z from "zod";
+import { unreachable } from "../../types/assert.ts";
+import { DELAY_MS_MAX, type Fields, type FieldType } from "../faults/fields.ts";
+import { type AnyFault, FAULTS, type ReadFault } from "../faults/index.ts";
 import {
   either,
   flag,
@@ -23,12 +26,8 @@ import { bytesPerSecond, duration, durationRange, probability, wholeDuration } f
 import { scheduleSchema } from "./schedule.ts";
 
 const TIME_MS_MAX = 3_600_000;
-const DELAY_MS_MAX = 600_000;
 
 export const SAVE_CONTENTS = ["proposal", "vote", "commit", "timeout", "admission", "finality", "block", "shares", "boundary"] as const;
-
-/** The former names of faults, by their present names. */
-const FORMER_FAULT_NAMES = { kill: "crash", restart: "upgrade" } as const;
 
 const count = integer(1, 1_000_000);
 const viewOrHeight = integer(0, Number.MAX_SAFE_INTEGER);
@@ -54,11 +53,9 @@ const validators = either([everybody, some], (value) => (typeof value === "numbe
   id: "validators",
   description: "A validator's index, a list of indices, or all.",
 });
-const bothWays = flag.default(false).describe("Also affects the opposite direction.");
 const kinds = oneOrMore(kind, { what: `kinds of messages (${MESSAGE_KINDS.join(", ")})`, max: MESSAGE_KINDS.length });
-const chance = { chance: probability.describe("The probability for each message: 0.3 or 30%.") };
 const delay = duration(DELAY_MS_MAX).meta({ id: "delay" });
-const delays = durationRange(DELAY_MS_MAX).meta({ id: "delayRange" });
+const delayRange = durationRange(DELAY_MS_MAX).meta({ id: "delayRange" });
 
 const group = listOf(validatorIndex, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
 const GROUPS = { what: "groups of validators", max: VALIDATOR_INDEX_MAX + 1 };
@@ -80,7 +77,7 @@ const roleGroup = role.transform((name) => [name]);
 const targetGroup = listOf(target, { what: "validators", max: VALIDATOR_INDEX_MAX + 1 });
 
 /** SC16: how a scenario names them. The roles are hidden from the types until `splitTargets` takes them out (entries.ts). */
-const ROLES = {
+const ROLES: Naming = {
   validator: target,
   validators: either([anybody, targets], (value) =>
     typeof value === "number" || Array.isArray(value) || isRole(value) ? targets : anybody,
@@ -89,88 +86,77 @@ const ROLES = {
     either([roleGroup, targetGroup], (value) => (typeof value === "string" ? roleGroup : targetGroup)),
     GROUPS,
   ),
-} as unknown as typeof INDICES;
-
-const unsynced = oneOf(["kept", "lost", "torn"])
-  .default("lost")
-  .describe("What happens to writes that were not synced. On real processes lost is the same as kept: the operating system has them.");
-const rollback = {
-  saves: count.exactOptional().describe("The number of writes that the store loses. Default: 1."),
-  hidesCounter: flag.exactOptional().describe("Also rolls the write counter back, so that the validator cannot notice by itself."),
-};
-const combined = {
-  loss: probability.default(0),
-  duplicate: probability.default(0),
-  reorder: probability.default(0),
-  reorderMs: delay.default(0),
-  extraDelayMs: delays.default([0, 0]),
-};
-const scripted = {
-  message: strict({
-    from: validatorIndex,
-    to: validatorIndex,
-    kind,
-    view: viewOrHeight.default(0),
-    nth: integer(0, 1_000_000_000).default(0),
-  }),
-  delaysMs: listOf(delay, { what: "delays", max: 16 }),
 };
 
+const messageName = strict({
+  from: validatorIndex,
+  to: validatorIndex,
+  kind,
+  view: viewOrHeight.default(0),
+  nth: integer(0, 1_000_000_000).default(0),
+});
+
+type Naming = Readonly<Record<keyof typeof INDICES, z.ZodType>>;
 type Shape = Readonly<Record<string, z.ZodType>>;
 
-/** All faults, each with the fields of `extra` behind its own. */
-function faultsWith<Extra extends Shape>(naming: typeof INDICES, extra: Extra, formerExtra: Readonly<Record<string, string>> = {}) {
-  const { groups } = naming;
-  const one = { validator: naming.validator };
-  const links = { from: naming.validators, to: naming.validators, bothWays };
-  const messages = { ...links, kinds: kinds.default([]).describe("Affects only these kinds of messages. Default: all.") };
-  function fault<const Name extends string, Fields extends Shape>(name: Name, about: string, fields: Fields, formerly = {}) {
-    const formerNames = Object.entries(FORMER_FAULT_NAMES).flatMap(([present, former]) => (present === name ? [former] : []));
-    const shape = { type: tag(name, formerNames).describe(about), ...fields, ...extra };
-    return renamed<{ type: ReturnType<typeof tag<Name>> } & Fields & Extra>(shape, { ...formerly, ...formerExtra } as never);
+function schemaOfType(type: FieldType, naming: Naming): z.ZodType {
+  switch (type.kind) {
+    case "validator":
+    case "validators":
+    case "groups":
+      return naming[type.kind];
+    case "messageKinds":
+      return kinds;
+    case "flag":
+      return flag;
+    case "chance":
+      return probability;
+    case "bytesPerSecond":
+      return bytesPerSecond;
+    case "message":
+      return messageName;
+    case "delays":
+      return listOf(delay, { what: "delays", max: 16 });
+    // The JSON Schema defines the two common ranges only once.
+    case "duration":
+      return type.maxMs === DELAY_MS_MAX ? delay : duration(type.maxMs);
+    case "durationRange":
+      return type.maxMs === DELAY_MS_MAX ? delayRange : durationRange(type.maxMs);
+    case "offset":
+      return wholeDuration(-type.maxMs, type.maxMs);
+    case "integer":
+      return integer(type.min, type.max);
+    case "choice":
+      return oneOf(type.names);
+    default:
+      return unreachable(type);
   }
-  return variants("type", [
-    fault("partition", "Only validators that share a group reach each other.", { groups }),
-    fault("cut", "All messages are lost.", links),
-    fault("delay", "Messages take longer.", { ...messages, by: delays }, { by: "extraDelayMs" }),
-    fault("drop", "Some messages are lost.", { ...messages, ...chance }, { chance: "loss" }),
-    fault("duplicate", "Some messages arrive twice.", { ...messages, ...chance }),
-    fault("reorder", "Some messages are overtaken by later ones.", { ...messages, ...chance, by: delay }, { by: "reorderMs" }),
-    fault("link", "Delay, drop, duplicate and reorder in one fault.", { ...messages, ...combined }),
-    fault("bandwidth", "Limits the bandwidth of each link.", { ...links, bytesPerSecond }),
-    fault("stall", "Messages wait until the fault ends.", links),
-    fault("reset", "The connections break, and are made again.", links),
-    fault("halfOpen", 'The connections are lost at "from", and "to" does not notice.', links),
-    fault("freeze", "The connections stay open, and nothing flows.", links),
-    fault("kill", "Kills the process. It starts again when the fault ends.", { ...one, unsynced }),
-    fault("stop", "Shuts the validator down cleanly. It starts again when the fault ends.", one),
-    fault("restart", "Shuts the validator down cleanly and starts it again, as a rolling upgrade does.", one),
-    fault("pause", "Suspends the process.", one),
-    fault("lateStart", "The validator starts only when the fault ends.", one),
-    fault("wipe", "Deletes the store. The validator then follows the chain and signs nothing.", one),
-    fault("bitFlip", "Flips one bit in the store. The validator must refuse to start.", one),
-    fault("truncate", "Cuts the end off the store. The validator must refuse to start.", one),
-    fault("rollback", "Replaces the store with an older state.", { ...one, ...rollback }),
-    fault("diskFull", "The disk has no free space.", {
-      ...one,
-      only: oneOf(["index"]).exactOptional().describe("Only the writes of this file fail. In the simulator, all do."),
-    }),
-    fault("slowDisk", "Each durable write takes this long.", { ...one, by: durationRange(60_000) }, { by: "syncMs" }),
-    fault("clockSkew", "The clock is ahead, or behind.", { ...one, by: wholeDuration(-DELAY_MS_MAX, DELAY_MS_MAX) }, { by: "offsetMs" }),
-    fault("clockDrift", "The clock runs fast, or slow. Simulator only.", { ...one, partsPerMillion: integer(-500_000, 500_000) }),
-    fault("wrongResult", "Executes one block wrongly, and restarts corrected when the fault ends. Simulator only.", {
-      ...one,
-      height: count,
-    }),
-    fault("powerCut", "Kills the validator, and loses its unsynced writes. Real processes need --kernel.", one),
-    fault("deadName", "Queries for the validator's DNS name get no response. Needs --kernel.", one),
-    fault("message", "Sets the delay of each copy of one message. The shrinker writes this. Simulator only.", scripted),
-  ]);
+}
+
+function schemaOfField(field: Fields[string], naming: Naming): z.ZodType {
+  const required = schemaOfType(field.type, naming);
+  const schema =
+    field.presence === "required" ? required : field.presence === "optional" ? required.exactOptional() : required.default(field.default);
+  return field.about === undefined ? schema : schema.describe(field.about);
+}
+
+/** All faults, each with the fields of `extra` behind its own. */
+function faultsWith<Extra extends Shape>(naming: Naming, extra: Extra, formerExtra: Readonly<Record<string, string>> = {}) {
+  function variantOf({ name, formerly, about, fields }: AnyFault) {
+    const shape: Record<string, z.ZodType> = { type: tag(name, formerly === undefined ? [] : [formerly]).describe(about) };
+    const formerKeys: Record<string, string> = { ...formerExtra };
+    for (const [key, field] of Object.entries(fields)) {
+      shape[key] = schemaOfField(field, naming);
+      if (field.formerly !== undefined) formerKeys[key] = field.formerly;
+    }
+    return renamed<Shape>({ ...shape, ...extra }, formerKeys);
+  }
+  // A schema that is built in a loop has no useful type, so the declarations give it.
+  return variants("type", FAULTS.map(variantOf) as never) as unknown as z.ZodType<ReadFault & z.output<z.ZodObject<Extra>>>;
 }
 
 /** A fault without its timing. Building all variants takes a noticeable time, so commands that read no fault skip it. */
-export const faultSchema = z.lazy(() => faultsWith(INDICES, {}));
-export type ReadFault = z.output<typeof faultSchema>;
+export const faultSchema = z.lazy(() => faultsWith(INDICES, {}) as z.ZodType<ReadFault>);
 
 const time = duration(TIME_MS_MAX).meta({ id: "time" });
 const forever = z.literal("forever");

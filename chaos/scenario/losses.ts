@@ -1,10 +1,8 @@
 /** The nodes that faults take for good: by the loss of a store, or by `for: forever` (SC18). Nothing is expected of them at the end. */
 
-import type { Fault, FaultType, Scenario } from "./manifest.ts";
+import { storeLostBy } from "../faults/traits.ts";
+import type { Fault, Scenario } from "./manifest.ts";
 import { aimFault, candidatesOf } from "./targets.ts";
-
-/** Faults after which the validator never signs again. */
-export const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
 
 type Nodes = Pick<Scenario, "weights" | "builders" | "signers">;
 
@@ -46,8 +44,6 @@ export function lastingAtWorst(scenario: Scenario): readonly number[] {
 }
 
 function lostBy(fault: Fault, nodes: Nodes): readonly number[] {
-  const { action, targets } = fault;
-  return LOST_FOR_GOOD.includes(action.type) && "validator" in action && targets === undefined
-    ? [action.validator]
-    : takenForeverBy(fault, nodes);
+  const lost = fault.targets === undefined ? storeLostBy(fault.action) : undefined;
+  return lost === undefined ? takenForeverBy(fault, nodes) : [lost];
 }

@@ -7,6 +7,9 @@ import type { ByzantineRole, Fault } from "./fault_plan.ts";
 import type { SignersPlan } from "./signer_plan.ts";
 import type { Topology } from "./topology.ts";
 
+export type { MessageName } from "../faults/fields.ts";
+export type { FaultAction, FaultType } from "../faults/index.ts";
+export type { Role, Target, Targets } from "../faults/roles.ts";
 export type * from "./fault_plan.ts";
 export * from "./message_kinds.ts";
 export type { ScheduleRule } from "./schedule.ts";

@@ -1,14 +1,8 @@
 /** SC16 Roles in place of validator indices. Pure: the caller supplies the leader and the random order. */
 
 import { assert } from "../../types/assert.ts";
+import type { NamedAction } from "../faults/index.ts";
 import type { Fault, FaultAction, Role, Scenario, Target, Targets } from "./manifest.ts";
-
-/** The action as the file names it, with roles among its indices. */
-export type NamedAction = FaultAction extends infer Action
-  ? Action extends FaultAction
-    ? { readonly [Key in keyof Action]: Key extends keyof Targets ? Action[Key] | NonNullable<Targets[Key]> : Action[Key] }
-    : never
-  : never;
 
 export interface Cast {
   readonly leader: number;

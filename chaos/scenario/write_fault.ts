@@ -1,12 +1,13 @@
 /** A fault in the form that a scenario file has, without its defaults: the inverse of fault_schema.ts and fault_actions.ts. */
 
 import { formatDuration, parseDuration } from "../../node/command/duration.ts";
-import type { Fault, FaultAction, Target } from "./manifest.ts";
+import type { Fields, FieldType, MessageName } from "../faults/fields.ts";
+import { faultOf, type NamedAction, valuesOf } from "../faults/index.ts";
+import type { Fault, Target } from "./manifest.ts";
 import { probability } from "./quantities.ts";
-import { type NamedAction, namedActionOf } from "./targets.ts";
+import { namedActionOf } from "./targets.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
-type LinkAction = Extract<NamedAction, { readonly type: "link" }>;
 
 /** Fields that have their default are undefined. `validators` is the number that "all" stands for. */
 export function writeFault(fault: Fault, validators: number): Plain {
@@ -30,53 +31,39 @@ function writeDuration(ms: number): string | number {
   return parseDuration(text, "ms") === ms ? text : ms;
 }
 
-/** "kill", "delay": the name of the fault that this action performs. */
-export const writtenNameOf = (action: FaultAction): string => String(writeAction(action, 0).type);
-
 function writeAction(action: NamedAction, validators: number): Plain {
-  if ("from" in action) {
-    const ends = { from: writeEnd(action.from, validators), to: writeEnd(action.to, validators) };
-    if (action.type !== "link") return { ...action, ...ends };
-    const { type, ...fields } = writeLink(action);
-    return { type, ...ends, ...fields, kinds: action.kinds.length === 0 ? undefined : action.kinds };
-  }
-  switch (action.type) {
-    case "message":
-      return { ...action, message: { ...action.message, view: unless(action.message.view, 0), nth: unless(action.message.nth, 0) } };
-    case "crash":
-      if (action.isPowerCut === true) return { type: "powerCut", validator: action.validator };
-      return { ...action, type: "kill", unsynced: unless(action.unsynced, "lost") };
-    case "upgrade":
-      return { ...action, type: "restart" };
-    case "rollback":
-      return { ...action, saves: unless(action.saves, 1) };
-    case "slowDisk":
-      return { type: action.type, validator: action.validator, by: writeRange(action.syncMs) };
-    case "clockSkew":
-      return { type: action.type, validator: action.validator, by: writeDuration(action.offsetMs) };
-    default:
-      return action;
-  }
+  const fault = faultOf(action);
+  const values = valuesOf(fault, action) ?? {};
+  const write = ([key, field]: [string, Fields[string]]): [string, unknown] => {
+    const isDefault = values[key] === undefined || JSON.stringify(values[key]) === JSON.stringify(field.default);
+    return [key, isDefault ? undefined : writeValue(field.type, values[key], validators)];
+  };
+  const { kinds, ...fields } = Object.fromEntries(
+    Object.entries(fault.fields)
+      .map(write)
+      .filter(([, value]) => value !== undefined),
+  );
+  return { type: fault.name, ...fields, ...(kinds !== undefined && { kinds }) };
 }
 
-/** A link with one kind of trouble is written as that fault. */
-function writeLink({ loss, duplicate, reorder, reorderMs, extraDelayMs }: LinkAction): Plain {
-  const singles = [
-    ...(extraDelayMs[1] > 0 ? [{ type: "delay", by: writeRange(extraDelayMs) }] : []),
-    ...(loss > 0 ? [{ type: "drop", chance: writeChance(loss) }] : []),
-    ...(duplicate > 0 ? [{ type: "duplicate", chance: writeChance(duplicate) }] : []),
-    ...(reorder > 0 || reorderMs > 0 ? [{ type: "reorder", chance: writeChance(reorder), by: writeDuration(reorderMs) }] : []),
-  ];
-  const [only] = singles;
-  if (only !== undefined && singles.length === 1) return only;
-  return {
-    type: "link",
-    loss: unless(loss, 0, writeChance),
-    duplicate: unless(duplicate, 0, writeChance),
-    reorder: unless(reorder, 0, writeChance),
-    reorderMs: unless(reorderMs, 0, writeDuration),
-    extraDelayMs: extraDelayMs[1] === 0 ? undefined : writeRange(extraDelayMs),
-  };
+function writeValue({ kind }: FieldType, value: unknown, validators: number): unknown {
+  switch (kind) {
+    case "validators":
+      return writeEnd(value as readonly Target[], validators);
+    case "chance":
+      return writeChance(value as number);
+    case "duration":
+    case "offset":
+      return writeDuration(value as number);
+    case "durationRange":
+      return writeRange(value as readonly [number, number]);
+    case "message": {
+      const message = value as MessageName;
+      return { ...message, view: unless(message.view, 0), nth: unless(message.nth, 0) };
+    }
+    default:
+      return value;
+  }
 }
 
 function writeEnd(list: readonly Target[], validators: number): unknown {

@@ -1,12 +1,13 @@
-/** EF1 The unit in which each fault and strategy counts its effects, and the `FaultEffects` of a scenario. The simulator and real
+/** EF1 The unit in which each strategy and fault of a signer counts its effects, and the `FaultEffects` of a scenario. The simulator and real
  *  processes both count by index, and name the result here. */
 
+import { faultNamed, faultOf } from "../faults/index.ts";
+import { isProcessOutage } from "../faults/traits.ts";
 import { describeFault } from "../report/describe_fault.ts";
 import { nameOf } from "../report/words.ts";
 import { byzantineEntriesOf, faultEntriesOf } from "../scenario/entries.ts";
-import type { BuilderPlan, BuilderStrategyName, Fault, FaultAction, FaultType, Scenario, StrategyName } from "../scenario/manifest.ts";
+import type { BuilderPlan, BuilderStrategyName, Fault, Scenario, StrategyName } from "../scenario/manifest.ts";
 import type { SignerFaultType } from "../scenario/signer_plan.ts";
-import { writtenNameOf } from "../scenario/write_fault.ts";
 import type { FaultEffects } from "./verdict.ts";
 
 /** What a driver has counted for one fault or strategy. */
@@ -49,40 +50,6 @@ export const NO_EFFECT = {
   idle: "it had nothing to act on",
 } as const;
 
-export const FAULT_UNITS: Readonly<Record<FaultType, string>> = {
-  partition: "messages dropped",
-  cut: "messages dropped",
-  link: "messages affected",
-  bandwidth: "messages delayed",
-  stall: "messages held",
-  reset: "connections reset",
-  halfOpen: "connections lost",
-  freeze: "messages held",
-  message: "messages scripted",
-  crash: "kills",
-  deadName: "queries ignored",
-  pause: "pauses",
-  upgrade: "shutdowns",
-  lateStart: "starts delayed",
-  wipe: "stores wiped",
-  diskFull: "writes refused",
-  slowDisk: "writes slowed",
-  bitFlip: "stores damaged",
-  truncate: "stores damaged",
-  rollback: "stores rolled back",
-  wrongResult: "blocks executed wrongly",
-  clockSkew: "clock readings changed",
-  clockDrift: "clock readings changed",
-};
-
-/** A `link` with one kind of trouble, by its name in a file. */
-const LINK_UNITS: Readonly<Record<string, string>> = {
-  delay: "messages delayed",
-  drop: "messages dropped",
-  duplicate: "messages duplicated",
-  reorder: "messages delayed",
-};
-
 const STRATEGY_UNIT = "messages forged, altered or withheld";
 const STRATEGY_UNITS: Readonly<Partial<Record<StrategyName, string>>> = {
   equivocatingLeader: "conflicting proposals sent",
@@ -92,12 +59,12 @@ const STRATEGY_UNITS: Readonly<Partial<Record<StrategyName, string>>> = {
 };
 
 const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
-  kill: FAULT_UNITS.crash,
-  freeze: FAULT_UNITS.pause,
-  isolate: FAULT_UNITS.partition,
-  partition: FAULT_UNITS.partition,
-  hungDisk: FAULT_UNITS.slowDisk,
-  wrongClock: FAULT_UNITS.clockSkew,
+  kill: faultNamed("kill").unit,
+  freeze: faultNamed("pause").unit,
+  isolate: faultNamed("partition").unit,
+  partition: faultNamed("partition").unit,
+  hungDisk: faultNamed("slowDisk").unit,
+  wrongClock: faultNamed("clockSkew").unit,
   stuckWorkers: "messages dropped",
   splitBrain: "reports dropped",
   killSigner: "kills",
@@ -105,15 +72,10 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
   conflicts: "conflicting requests sent",
   handover: "handovers requested",
   hostile: "invented requests sent",
-  lose: FAULT_UNITS.crash,
+  lose: faultNamed("kill").unit,
 };
 
-/** Whether these have an effect is no matter of chance. */
-const OF_PROCESS: readonly FaultType[] = ["crash", "pause", "upgrade"];
-
 export const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
-
-export const unitOfFault = (action: FaultAction): string => LINK_UNITS[writtenNameOf(action)] ?? FAULT_UNITS[action.type];
 
 export const unitOfStrategy = (strategy: StrategyName): string => STRATEGY_UNITS[strategy] ?? STRATEGY_UNIT;
 
@@ -172,10 +134,11 @@ function faultRowsOf(faults: readonly Fault[], { faults: counts, origins = [...f
     return {
       path: `faults[${entry}]`,
       fault: `${describeFault(fault)}${indices.some((index) => origins[index] !== entry) ? ", both ways" : ""}`,
-      unit: unitOfFault(fault.action),
+      unit: faultOf(fault.action).unit,
       isOptional: fault.isOptional,
       counted: indices.map((index) => counts[index]),
-      needsEach: OF_PROCESS.includes(fault.action.type),
+      // Whether a kill, stop or pause has an effect is no matter of chance.
+      needsEach: isProcessOutage(fault.action),
     };
   });
 }

@@ -1,8 +1,8 @@
 /** Finds out which drivers run each built-in scenario. That reads and plans every file, so `chaos --list` shows the stored result. */
 
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
-import { findUnsimulated } from "../../chaos/scenario/kernel_faults.ts";
 import { listLibrary } from "../../chaos/scenario/library.ts";
+import { findUnsimulated } from "../../simulator/unsimulated.ts";
 import { planProcesses } from "../../testnet/scenarios/plan.ts";
 import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
 import { readScenario } from "./cases.ts";

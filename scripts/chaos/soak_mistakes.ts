@@ -1,18 +1,19 @@
 /** CF7 What a soak cannot take from the given scenarios. It is refused, so that nothing is dropped or planned in vain. */
 
 import { isDeepStrictEqual } from "node:util";
+import { faultOf } from "../../chaos/faults/index.ts";
 import { FAULTS_MAX } from "../../chaos/scenario/check_timing.ts";
 import { clustersOf } from "../../chaos/scenario/clusters.ts";
 import type { Fault, FaultType, Scenario } from "../../chaos/scenario/manifest.ts";
 import { QUIET_MS, roundsOf, type SoakOptions } from "../../chaos/scenario/soak/soak_scenario.ts";
 import { occurrencesOf } from "../../chaos/scenario/unfold.ts";
-import { writtenNameOf } from "../../chaos/scenario/write_fault.ts";
 import { effectsOf } from "../../chaos/verdict/effects.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { obstacleIf } from "../../testnet/scenarios/parts/part.ts";
 
-/** After the first three the validator stays down, and the others name one height or message. */
-const ONCE: readonly FaultType[] = ["bitFlip", "truncate", "rollback", "wrongResult", "message"];
+/** The faults that drivers prepare, and that a soak can repeat all the same. After the others the validator stays down, or they name one
+ *  height or message. */
+const REPEATABLE: readonly FaultType[] = ["wipe", "lateStart"];
 
 /** One message for each mistake. */
 export function findSoakMistakes(options: Pick<SoakOptions, "scenarios" | "lastsMs">): readonly string[] {
@@ -71,5 +72,5 @@ function mistakesOf({ name, cluster, faults, expect, expectSpeed }: Scenario): r
 const whyOnce = ({ when, action, isPermanent }: Fault): readonly string[] => [
   ...obstacleIf(when.on !== "time", "a trigger counts from the start of the chain, so a soak cannot repeat it; give the fault a time"),
   ...obstacleIf(isPermanent === true, "a soak cannot repeat a fault that lasts forever"),
-  ...obstacleIf(ONCE.includes(action.type), `a soak cannot repeat a ${writtenNameOf(action)}`),
+  ...obstacleIf(faultOf(action).isPrepared === true && !REPEATABLE.includes(action.type), `a soak cannot repeat a ${faultOf(action).name}`),
 ];

@@ -5,11 +5,11 @@ import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 import type { ScenarioOptions, ScenarioRun } from "../chaos/scenario_options.ts";
 
+export type { FaultInput as Fault } from "../../chaos/faults/index.ts";
 export type { Checker, CheckerResult } from "../../chaos/history/checker.ts";
 export type { Call, History } from "../../chaos/history/history.ts";
 export { linearizable, type Model } from "../../chaos/history/linearizable.ts";
 export { failed } from "../../chaos/history/recorder.ts";
-export type { FaultInput as Fault } from "../../chaos/scenario/vocabulary.ts";
 export type { Check, Verdict } from "../../chaos/verdict/verdict.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
 export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";

@@ -2,6 +2,7 @@
  *  affects core members, or in the heal phase. Permanent losses stay: a wiped validator returns as an observer, and one with a corrupt or
  *  outdated store stays down (SIM7). */
 
+import { defaultDurationMsOf, keptDownBy } from "../../chaos/faults/traits.ts";
 import { bareFaultOf } from "../../chaos/scenario/entries.ts";
 import { createLeaderTracker } from "../../chaos/scenario/leader_tracker.ts";
 import { takenForeverBy } from "../../chaos/scenario/losses.ts";
@@ -10,11 +11,9 @@ import { isReachedBy, isReachedBySaving, timesOf } from "../../chaos/scenario/tr
 import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { type EffectCount, NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
-import { assert, unreachable } from "../../types/assert.ts";
-import { TimestampMs } from "../../types/ids.ts";
 import type { SimulatedCluster } from "./cluster.ts";
-import { type Meter, meterOf } from "./fault_meters.ts";
-import type { SimulatedValidator } from "./simulated_validator.ts";
+import type { Meter } from "./fault_meters.ts";
+import { type FaultContext, meterOf, simulationOf } from "./fault_table.ts";
 
 export interface FaultController {
   /** Schedules the timed faults and starts all nodes except those that start late. */
@@ -37,11 +36,6 @@ interface Watched {
   seen: number;
 }
 
-import { RESTART_AFTER_MS } from "../../chaos/scenario/defaults.ts";
-
-/** How long a half-open connection keeps the other end from accepting a new one: `takeoverMs` in `p2p/limits.ts`. */
-const HALF_OPEN_MS = 2_000;
-
 export function createFaultController(cluster: SimulatedCluster, scenario: Scenario): FaultController {
   const { scheduler, network } = cluster;
   const watched: Watched[] = [];
@@ -53,12 +47,6 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   const leaders = scenario.faults.some(({ targets }) => targets !== undefined) ? createLeaderTracker(scenario) : undefined;
   /** Faults of the leader that are due before the first view. */
   const leaderless: Omit<Watched, "seen">[] = [];
-
-  const validatorAt = (index: number): SimulatedValidator => {
-    const validator = cluster.nodes[index];
-    assert(validator !== undefined, "the scenario's validators exist");
-    return validator;
-  };
 
   function fire(due: Omit<Watched, "seen">): void {
     if (isOver) return;
@@ -74,7 +62,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     meters.set(index, meter);
     apply(index, action);
     meter.reach("applied");
-    const lastsMs = isPermanent ? undefined : (forMs ?? momentMs(action));
+    const lastsMs = isPermanent ? undefined : (forMs ?? simulationOf(action).lastsMs ?? defaultDurationMsOf(action));
     if (lastsMs !== undefined) scheduler.after(lastsMs * 1_000, () => finish(index));
   }
 
@@ -83,110 +71,19 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     if (fault === undefined || fault.isPermanent) return;
     active.delete(index);
     meters.get(index)?.reach("lifted");
-    lift(index, fault.action);
+    simulationOf(fault.action).end(fault.action, contextOf(index));
     cluster.emit({ type: "fault", atUs: scheduler.nowUs, index, fault, edge: "end" });
   }
 
-  function apply(index: number, action: FaultAction): void {
-    assert(action.type !== "deadName", "KN5: the scenario was refused");
-    switch (action.type) {
-      case "partition":
-      case "cut":
-      case "stall":
-      case "link":
-      case "bandwidth":
-      case "message":
-        network.begin(index, action);
-        return cluster.refreshLinks();
-      case "reset":
-        return cluster.resetLinks(action.from, action.to);
-      case "halfOpen":
-        for (const [name, cut] of cutsOf(index, action)) network.begin(name, cut);
-        return cluster.resetLinks(action.from, action.to);
-      // The simulator has no connections, so a frozen connection is the same as a stalled link.
-      case "freeze":
-        network.begin(index, { ...action, type: "stall" });
-        return cluster.refreshLinks();
-      case "crash":
-        return cluster.stopValidator(action.validator, { why: "crash", unsynced: action.unsynced });
-      case "upgrade":
-        return cluster.stopValidator(action.validator, { why: "upgrade", unsynced: "kept" });
-      case "pause":
-        return validatorAt(action.validator).pause();
-      case "lateStart":
-        return;
-      case "wipe":
-        cluster.stopValidator(action.validator, { why: "wipe", unsynced: "lost" });
-        return validatorAt(action.validator).wipe();
-      case "diskFull":
-        return validatorAt(action.validator).setDisk({ isFull: true });
-      case "slowDisk":
-        return validatorAt(action.validator).setDisk({ syncMs: action.syncMs });
-      case "bitFlip":
-      case "truncate":
-        cluster.stopValidator(action.validator, { why: "crash", unsynced: "lost" });
-        return validatorAt(action.validator).disk.damage(action.type);
-      case "rollback":
-        cluster.stopValidator(action.validator, { why: "crash", unsynced: "lost" });
-        return validatorAt(action.validator).disk.rollBack({ saves: action.saves, hidesCounter: action.hidesCounter === true });
-      case "wrongResult":
-        return executeWrongly(validatorAt(action.validator), action.height);
-      case "clockSkew":
-        return validatorAt(action.validator).clock.skew(action.offsetMs);
-      case "clockDrift":
-        return validatorAt(action.validator).clock.drift(action.partsPerMillion);
-      default:
-        return unreachable(action);
-    }
-  }
+  const contextOf = (id: number): FaultContext => ({ cluster, id, scenario, start: startUnlessDown });
 
-  function lift(index: number, action: FaultAction): void {
-    assert(action.type !== "deadName", "KN5: the scenario was refused");
-    switch (action.type) {
-      case "partition":
-      case "cut":
-      case "stall":
-      case "link":
-      case "bandwidth":
-      case "message":
-      case "freeze":
-        network.end(index);
-        return cluster.refreshLinks();
-      case "halfOpen":
-        for (const [name] of cutsOf(index, action)) network.end(name);
-        return cluster.refreshLinks();
-      case "crash":
-      case "upgrade":
-      case "lateStart":
-      case "wipe":
-      case "bitFlip":
-      case "truncate":
-      case "rollback":
-        return startUnlessDown(action.validator);
-      case "wrongResult":
-        cluster.stopValidator(action.validator, { why: "upgrade", unsynced: "kept" });
-        return startUnlessDown(action.validator);
-      case "pause":
-        return validatorAt(action.validator).resume();
-      case "diskFull":
-        validatorAt(action.validator).setDisk({ isFull: false });
-        return startUnlessDown(action.validator);
-      case "slowDisk":
-        return validatorAt(action.validator).setDisk({ syncMs: scenario.protocol.syncMs });
-      case "clockSkew":
-        return validatorAt(action.validator).clock.skew(0);
-      case "clockDrift":
-        return validatorAt(action.validator).clock.drift(0);
-      case "reset":
-        return;
-      default:
-        return unreachable(action);
-    }
+  function apply(id: number, action: FaultAction): void {
+    simulationOf(action).begin(action, contextOf(id));
   }
 
   /** Starts the validator unless another fault still keeps it down. */
   function startUnlessDown(validator: number): void {
-    const isHeld = [...active.values()].some(({ action }) => isDown(action) && action.validator === validator);
+    const isHeld = [...active.values()].some(({ action }) => keptDownBy(action) === validator);
     if (!isHeld) cluster.startValidator(validator);
   }
 
@@ -246,53 +143,4 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
           meters.get(index)?.read() ?? { count: 0, reason: NO_EFFECT[isOver ? (when.on === "time" ? "late" : "unreached") : "ended"] },
       ),
   };
-}
-
-/** Changes the running application, so the next start is corrected. */
-function executeWrongly(validator: SimulatedValidator, height: number): void {
-  const { application } = validator;
-  if (application === undefined) return;
-  const execute = application.execute.bind(application);
-  application.execute = (block) => {
-    if (block.height !== height) return execute(block);
-    validator.wrongBlocks++;
-    return execute({ ...block, timeMs: TimestampMs.plus(block.timeMs, 1) });
-  };
-}
-
-/** The default duration of faults from which the validator recovers by itself. */
-function momentMs(action: FaultAction): number | undefined {
-  switch (action.type) {
-    case "reset":
-      return 0;
-    case "halfOpen":
-      return HALF_OPEN_MS;
-    case "upgrade":
-    case "wipe":
-    case "bitFlip":
-    case "truncate":
-    case "rollback":
-      return RESTART_AFTER_MS;
-    default:
-      return undefined;
-  }
-}
-
-/** Cuts both directions. Each cut has its own id in the network. */
-function cutsOf(
-  index: number,
-  { from, to }: Extract<FaultAction, { type: "halfOpen" }>,
-): readonly (readonly [number, Extract<FaultAction, { type: "cut" }>])[] {
-  return [
-    [index, { type: "cut", from, to }],
-    [-1 - index, { type: "cut", from: to, to: from }],
-  ];
-}
-
-type DownAction = Extract<FaultAction, { type: "crash" | "upgrade" | "lateStart" | "wipe" | "bitFlip" | "truncate" | "rollback" }>;
-
-const DOWN_TYPES: readonly FaultAction["type"][] = ["crash", "upgrade", "lateStart", "wipe", "bitFlip", "truncate", "rollback"];
-
-function isDown(action: FaultAction): action is DownAction {
-  return DOWN_TYPES.includes(action.type);
 }

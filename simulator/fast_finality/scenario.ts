@@ -1,8 +1,9 @@
 /** A scripted scenario of fast finality: an ordinary run with all its checkers, in which a script takes over at one fast block. */
 
 import type { Violation } from "../../chaos/checks/checker.ts";
+import type { Direction } from "../../chaos/faults/fields.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
-import { type Direction, type ScenarioOptions, scenario } from "../../chaos/scenario/build.ts";
+import { type ScenarioOptions, scenario } from "../../chaos/scenario/build.ts";
 import type { Fault, MessageKind, Scenario } from "../../chaos/scenario/manifest.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";

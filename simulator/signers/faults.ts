@@ -8,7 +8,8 @@ import { type EffectCount, NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
-import { createMeter, type Meter, meterOf } from "../cluster/fault_meters.ts";
+import { createMeter, type Meter } from "../cluster/fault_meters.ts";
+import { meterOf } from "../cluster/fault_table.ts";
 import type { Pair, PairNode } from "./pairs.ts";
 
 const CLOCK_OFFSET_MS = -60_000;

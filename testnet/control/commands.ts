@@ -1,14 +1,15 @@
 /** The commands of a testnet's control socket. Those for faults come from `faults/live_command.ts`. */
 
 import * as z from "zod";
+import { FAULTS, type FaultNameIn } from "../../chaos/faults/index.ts";
+import { CONNECTION_FAULTS } from "../../chaos/faults/traits.ts";
 import { actionsOf, rolesOf } from "../../chaos/scenario/fault_actions.ts";
 import { byzantineSchema, faultSchema, isByzantine } from "../../chaos/scenario/fault_schema.ts";
 import { either } from "../../chaos/scenario/fields.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { pathText } from "../../node/config/json_file.ts";
 import type { StoreDamage } from "../disk/damage.ts";
-import { type FaultInForce, PROCESS_FAULTS } from "../faults/in_force.ts";
-import type { LinkFault } from "../faults/port.ts";
+import type { FaultInForce } from "../faults/in_force.ts";
 
 /** The highest load of a live testnet, in transactions per second. Its accounts are sized for this. */
 export const LIVE_LOAD_MAX = 5_000;
@@ -28,7 +29,7 @@ export interface FaultCommand {
 /** A fault at the TCP level. "freeze" stops all traffic until `thaw` with the same label, or `heal`. */
 export interface ConnectionCommand {
   readonly type: "connections";
-  readonly act: (typeof CONNECTION_ACTS)[number];
+  readonly act: FaultNameIn<"connections"> | "thaw";
   readonly label: string;
   readonly ways: readonly { readonly from: readonly number[]; readonly to: readonly number[] }[];
 }
@@ -61,10 +62,10 @@ export type LiveCommand =
   | { readonly type: "load"; readonly perSecond: number }
   | { readonly type: "down" };
 
-const CONNECTION_ACTS = ["reset", "halfOpen", "freeze", "thaw"] as const;
-
-const LINK_FAULTS = ["partition", "cut", "link", "bandwidth", "stall"] as const satisfies readonly LinkFault["type"][];
-const LIVE_FAULTS: readonly string[] = [...LINK_FAULTS, ...PROCESS_FAULTS];
+/** The faults that validators apply themselves. Only a replayed run can name a single message. */
+const LIVE_FAULTS: readonly string[] = FAULTS.filter(({ name, layer, command }) =>
+  layer === "messages" ? name !== "message" : (layer === "disk" || layer === "clock") && command !== undefined,
+).map(({ name }) => name);
 
 const lastingSchema = faultSchema.refine(({ type }) => LIVE_FAULTS.includes(type), { error: `must be one of ${LIVE_FAULTS.join(", ")}` });
 const liveFaultSchema = either([lastingSchema, byzantineSchema], (action) => (isByzantine(action) ? byzantineSchema : lastingSchema));
@@ -79,7 +80,7 @@ const someValidators = z.array(z.int().min(0)).min(1).max(64);
 const commandSchema = z.discriminatedUnion("type", [
   z.strictObject({
     type: z.literal("connections"),
-    act: z.enum(CONNECTION_ACTS),
+    act: z.enum([...CONNECTION_FAULTS, "thaw"]),
     label: z.string().min(1).max(1_000),
     ways: z
       .array(z.strictObject({ from: someValidators, to: someValidators }))

@@ -1,13 +1,13 @@
 /** Reads a fault from a command line, such as `delay 0-3 200ms` or `kill 2 unsynced=torn`. It only assigns words to fields; the reader of
  *  scenario files validates their values. */
 
-import type { FaultInput } from "../../chaos/scenario/vocabulary.ts";
+import type { FaultInput } from "../../chaos/faults/index.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { HONEST, strategiesOf } from "../byzantine/names.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import { liveCommandOf } from "../faults/live_command.ts";
 import { type LiveCommand, noSuchValidator } from "./commands.ts";
-import { FAULT_COMMANDS, type FaultName, type faultNameOf, LINK_HELP } from "./fault_commands.ts";
+import { FAULT_COMMANDS, type FaultCommandName, type faultNameOf, LINK_HELP } from "./fault_commands.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -39,12 +39,13 @@ export function faultCommandOf(
   return { ...command, label: [...words, ...(kinds.length === 0 ? [] : [`(${kinds.join(", ")})`])].join(" ") };
 }
 
-const exampleOf = (type: FaultName): string => `${type} ${FAULT_COMMANDS[type].example}`;
+const exampleOf = (type: FaultCommandName): string => `${type} ${FAULT_COMMANDS[type].example}`;
 
-function fieldsOf(type: FaultName, words: readonly string[], validators: number): Fields {
+/** The fields that these words after the command's name stand for. */
+export function fieldsOf(type: FaultCommandName, words: readonly string[], validators: number): Fields {
   const named = words.filter((word) => word.includes("=")).map((word) => word.split(/=(.*)/, 2) as [string, string]);
   const isNamed = (field: string): boolean => named.some(([key]) => key === (field === "links" ? "from" : field));
-  const open = FAULT_COMMANDS[type].fields.filter((field) => !isNamed(field));
+  const open = FAULT_COMMANDS[type].words.filter((field) => !isNamed(field));
   const plain = words.filter((word) => !word.includes("="));
   if (type === "byzantine" && plain.length > open.length && open.includes("strategy")) plain.push(plain.splice(open.length - 1).join(","));
   if (plain.length !== open.length) throw usage(syntaxError(type, { given: plain.length, wanted: open.length }));
@@ -55,9 +56,9 @@ function fieldsOf(type: FaultName, words: readonly string[], validators: number)
   return Object.fromEntries(all);
 }
 
-function syntaxError(type: FaultName, { given, wanted }: { readonly given: number; readonly wanted: number }): string {
+function syntaxError(type: FaultCommandName, { given, wanted }: { readonly given: number; readonly wanted: number }): string {
   const error = wordCountError(type, { given, wanted, example: exampleOf(type) });
-  if (FAULT_COMMANDS[type].fields[0] !== "links") return error;
+  if (FAULT_COMMANDS[type].words[0] !== "links") return error;
   // The shell took an unquoted "0>3" as a redirection, which leaves only the value.
   return `${error}${given > 0 && given < wanted ? " (a shell takes a bare > for itself: write 0:3, or quote it)" : ""}; ${LINK_HELP}`;
 }
@@ -140,9 +141,9 @@ const FORMER_USAGE = {
 } as const;
 
 /** Translates `clock 2 behind 5s` and `disk 1 full` of earlier releases. */
-function presentFormOf(name: "clock" | "disk", words: readonly string[]): readonly [FaultName, readonly string[]] {
+function presentFormOf(name: "clock" | "disk", words: readonly string[]): readonly [FaultCommandName, readonly string[]] {
   const [validator = "", how, amount] = words;
-  const forms: Readonly<Record<string, readonly [FaultName, readonly string[]]>> = {
+  const forms: Readonly<Record<string, readonly [FaultCommandName, readonly string[]]>> = {
     "clock ahead 3": ["clockSkew", [validator, `${amount}`]],
     "clock behind 3": ["clockSkew", [validator, `-${amount}`]],
     "clock right 2": ["clockSkew", [validator, "0"]],

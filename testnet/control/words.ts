@@ -1,11 +1,12 @@
 /** Parses the typed commands of a running testnet. Every error message says what is allowed. */
 
+import { joined } from "../../chaos/report/words.ts";
 import { suggestionFor } from "../../chaos/scenario/spelling.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { namesRole } from "../signers/options.ts";
 import { LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
-import { FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";
+import { COMMANDS_WITH_KINDS, FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";
 import { faultCommandOf, validatorOf, wordCountError } from "./fault_words.ts";
 
 export { validatorOf };
@@ -31,8 +32,8 @@ export function commandOf(words: readonly string[], { validators, kinds, resumes
   const [name = "", ...rest] = words;
   const fault = faultNameOf(name);
   if (resumesSigning && name !== "restart") throw usage("--resume-signing goes with restart: restart 2 --resume-signing");
-  const usesKinds = fault === "delay" || fault === "drop" || fault === "duplicate" || fault === "reorder";
-  if (kinds.length > 0 && !usesKinds) throw usage("--kind goes with delay, drop, duplicate and reorder: the others take all messages");
+  if (kinds.length > 0 && !COMMANDS_WITH_KINDS.includes(fault ?? name))
+    throw usage(`--kind goes with ${joined(COMMANDS_WITH_KINDS)}: the others take all messages`);
   if (namesRole(rest)) {
     if (resumesSigning) throw usage("--resume-signing is for a validator with local keys");
     return { type: "named", words };

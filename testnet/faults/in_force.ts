@@ -1,14 +1,15 @@
 /** The active faults of a live testnet, as they are sent to each validator: link faults, and faults inside one validator's process. */
 
-import type { ByzantineRole, FaultAction } from "../../chaos/scenario/manifest.ts";
+import type { FaultAction, FaultNameIn, LiveFaultName } from "../../chaos/faults/index.ts";
+import type { ByzantineRole } from "../../chaos/scenario/manifest.ts";
 import type { ActiveFault, LinkFault } from "./port.ts";
 
 export type RoleFault = { readonly type: "byzantine" } & ByzantineRole;
 
-export type InsideFault = RoleFault | Extract<FaultAction, { readonly type: (typeof PROCESS_FAULTS)[number] }>;
+/** The faults that a validator injects into its own process. */
+export type InsideFaultName = FaultNameIn<"disk" | "clock"> & LiveFaultName;
 
-/** The faults of scenario files that a validator injects into its own process. */
-export const PROCESS_FAULTS = ["clockSkew", "slowDisk", "diskFull"] as const satisfies readonly FaultAction["type"][];
+export type InsideFault = RoleFault | FaultAction<InsideFaultName>;
 
 export interface FaultInForce {
   /** Identifies the fault and seeds its random decisions. */

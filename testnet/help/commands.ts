@@ -1,10 +1,11 @@
 /** The help of `testnet up`, and of each command for a running testnet (TN40). */
 
+import { type FieldType, ownOptionsOf } from "../../chaos/faults/fields.ts";
 import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
 import { assert } from "../../types/assert.ts";
 import { HONEST } from "../byzantine/names.ts";
 import { LIVE_LOAD_MAX } from "../control/commands.ts";
-import { FAULT_COMMANDS, type FaultName, faultNameOf, LINK_HELP } from "../control/fault_commands.ts";
+import { COMMANDS_WITH_KINDS, FAULT_COMMANDS, type FaultCommandName, faultNameOf, LINK_HELP } from "../control/fault_commands.ts";
 import { NAMES } from "../control/names.ts";
 import { UP_OPTIONS } from "../control/up_options.ts";
 import { COMMAND_OPTIONS } from "../control/words.ts";
@@ -63,46 +64,19 @@ const COMMANDS: Readonly<Record<CommandName, CommandHelp>> = {
   },
 };
 
-const ARGUMENTS: Readonly<Record<string, Row>> = {
+const TIME: Row = ["TIME", "a duration in ms, s or m; a plain number is milliseconds"];
+
+/** By the kind of a field, or by a word that is no single field. */
+const ARGUMENTS: Readonly<Partial<Record<FieldType["kind"] | "links" | "strategy", Row>>> = {
   groups: ["GROUPS", "validators with commas between them, and a slash between groups; groups may overlap"],
   links: ["LINKS", LINK_HELP],
-  by: ["TIME", "a duration in ms, s or m; a plain number is milliseconds"],
+  duration: TIME,
+  durationRange: TIME,
+  offset: TIME,
   chance: ["CHANCE", "the share of messages, such as 30%"],
   bytesPerSecond: ["RATE", "bytes per second, such as 100kB"],
   validator: ["VALIDATOR", "its index, counted from 0"],
   strategy: ["STRATEGY", `one or several, with commas between them: ${[...STRATEGIES, HONEST].join(", ")}`],
-};
-
-const UNTIL_HEAL = "It lasts until heal.";
-const UNTIL_ZERO = "It lasts until heal, or until the same command with 0ms or 0%.";
-const ROLES = "With --signers, active0, standby0 and signer0 name the processes of validator 0.";
-const UNTIL_RESTART = `The validator stays down until restart. ${ROLES}`;
-const ON_STORE = "Use kill or stop before it, and restart after it.";
-
-const FAULT_DETAILS: Readonly<Record<FaultName, string>> = {
-  partition: `Blocks become final only in a group with a quorum, which is more than two thirds of the validators. A new partition replaces the last one. ${UNTIL_HEAL}`,
-  cut: `The connections stay open. ${UNTIL_HEAL}`,
-  delay: UNTIL_ZERO,
-  drop: UNTIL_ZERO,
-  duplicate: UNTIL_ZERO,
-  reorder: UNTIL_ZERO,
-  bandwidth: UNTIL_HEAL,
-  stall: UNTIL_HEAL,
-  reset: "This happens once, and the validators reconnect.",
-  halfOpen: "With 0:3, it is validator 3 that does not notice.",
-  freeze: `${UNTIL_HEAL} ${ROLES}`,
-  kill: UNTIL_RESTART,
-  stop: UNTIL_RESTART,
-  restart: "A validator that is running shuts down cleanly first.",
-  pause: `Its connections stay open. ${ROLES}`,
-  byzantine: "The command heal ends it too.",
-  clockSkew: `Timers are unaffected. ${UNTIL_ZERO}`,
-  slowDisk: UNTIL_ZERO,
-  diskFull: "Writes fail with ENOSPC.",
-  wipe: ON_STORE,
-  bitFlip: ON_STORE,
-  truncate: ON_STORE,
-  rollback: ON_STORE,
 };
 
 /** The hidden commands of earlier releases show the help of a fault that replaces them. */
@@ -114,20 +88,17 @@ const OPTIONS = {
   ...COMMAND_OPTIONS,
 } as const;
 
-const OWN_OPTIONS: Readonly<Partial<Record<CommandName | FaultName, string>>> = {
+const OWN_OPTIONS: Readonly<Record<string, string>> = {
   logs: "follow",
   restart: "resume-signing",
-  delay: "kind",
-  drop: "kind",
-  duplicate: "kind",
-  reorder: "kind",
+  ...Object.fromEntries(COMMANDS_WITH_KINDS.map((name) => [name, "kind"])),
 };
 
 const UP_COMMON = ["validators", "workload", "load", "venue", "application", "module", "builders", "name", "port", "json"];
 
 /** The line of a command in a list: an example, and what it does. */
-export function commandRowOf(name: CommandName | FaultName): Row {
-  if (!isCommandName(name)) return [`${name} ${FAULT_COMMANDS[name].example}`, FAULT_COMMANDS[name].about];
+export function commandRowOf(name: CommandName | FaultCommandName): Row {
+  if (!isCommandName(name)) return [`${name} ${FAULT_COMMANDS[name].example}`, clauseOf(FAULT_COMMANDS[name].about)];
   const { words, about } = COMMANDS[name];
   return [words === undefined ? name : `${name} ${words[1]}`, about];
 }
@@ -136,16 +107,32 @@ export function commandRowOf(name: CommandName | FaultName): Row {
 export function commandHelpOf(word: string, { showsAll }: { readonly showsAll: boolean }): string {
   if (word === "up") return upHelpOf({ showsAll });
   const name = isCommandName(word) ? word : presentFaultOf(word);
-  const fields = isCommandName(name) ? [] : FAULT_COMMANDS[name].fields.map((field): Row => ARGUMENTS[field] ?? [field, ""]);
+  const fields = isCommandName(name) ? [] : requiredRowsOf(name);
   const usage = isCommandName(name) ? (COMMANDS[name].words?.slice(0, 1) ?? []) : fields.map(([term]) => term);
   const [example, about] = commandRowOf(name);
   return [
     `Usage: sealstone testnet ${[name, ...usage].join(" ")} [options]`,
-    paragraph(`${sentenceOf(about)} ${isCommandName(name) ? COMMANDS[name].details : FAULT_DETAILS[name]}`),
-    ...(fields.length === 0 ? [] : [section("Arguments:", fields)]),
+    paragraph(`${sentenceOf(about)} ${isCommandName(name) ? COMMANDS[name].details : FAULT_COMMANDS[name].details}`),
+    ...(fields.length === 0 ? [] : [section("Arguments:", [...fields, ...(isCommandName(name) ? [] : optionalRowsOf(name))])]),
     optionsSection(OPTIONS, [OWN_OPTIONS[name] ?? [], "name", name === "down" ? [] : "cluster", "json"].flat()),
     examplesSection([example]),
   ].join("\n\n");
+}
+
+function requiredRowsOf(name: FaultCommandName): readonly Row[] {
+  const { words, fields } = FAULT_COMMANDS[name];
+  return words.map((word) => {
+    const { type, about = "" } = fields[word] ?? {};
+    return ARGUMENTS[type?.kind ?? (word as keyof typeof ARGUMENTS)] ?? [word.toUpperCase(), clauseOf(about)];
+  });
+}
+
+function optionalRowsOf(name: FaultCommandName): readonly Row[] {
+  const valueOfType = (type: FieldType): string => {
+    if (type.kind === "choice") return type.names.join("|");
+    return type.kind === "flag" ? "true" : (ARGUMENTS[type.kind]?.[0] ?? "N");
+  };
+  return ownOptionsOf(FAULT_COMMANDS[name].fields).map(([key, { type, about = "" }]) => [`${key}=${valueOfType(type)}`, clauseOf(about)]);
 }
 
 function upHelpOf({ showsAll }: { readonly showsAll: boolean }): string {
@@ -159,7 +146,7 @@ function upHelpOf({ showsAll }: { readonly showsAll: boolean }): string {
   ].join("\n\n");
 }
 
-function presentFaultOf(word: string): FaultName {
+function presentFaultOf(word: string): FaultCommandName {
   const name = faultNameOf(word);
   assert(name !== undefined, "only a command has help");
   return name === "clock" || name === "disk" || name === "damage" ? SUCCESSORS[name] : name;
@@ -168,3 +155,5 @@ function presentFaultOf(word: string): FaultName {
 const isCommandName = (word: string): word is CommandName => NAMES.some((name) => name === word);
 
 const sentenceOf = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+
+const clauseOf = (sentence: string): string => `${sentence.charAt(0).toLowerCase()}${sentence.slice(1).replace(/\.$/, "")}`;

@@ -1,13 +1,13 @@
 /** `sealstone testnet --help`, which fits 40 lines, and `--help-all` (TN40). */
 
-import { FAULT_COMMANDS, type FaultName, LINK_HELP } from "../control/fault_commands.ts";
+import { FAULT_COMMANDS, type FaultCommandName, LINK_HELP } from "../control/fault_commands.ts";
 import { EXPORT, NAMES, WORKLOADS } from "../control/names.ts";
 import { testnetOptionsOf } from "../options/options.ts";
 import { commandRowOf } from "./commands.ts";
 import { examplesSection, optionsSection, paragraph, type Row, section } from "./layout.ts";
 
-const FAULTS = Object.keys(FAULT_COMMANDS) as readonly FaultName[];
-const COMMON_FAULTS: readonly FaultName[] = ["partition", "delay", "kill", "restart", "byzantine"];
+const FAULTS = Object.keys(FAULT_COMMANDS) as readonly FaultCommandName[];
+const COMMON_FAULTS: readonly FaultCommandName[] = ["partition", "delay", "kill", "restart", "byzantine"];
 const COMMON_OPTIONS = ["validators", "load", "workload", "duration", "json"];
 
 const OTHER_ROWS: readonly Row[] = [

@@ -1,6 +1,7 @@
 /** Injects TCP-level faults into a live testnet, through a relay on its own thread, and tracks the active ones. */
 
 import { Worker } from "node:worker_threads";
+import { faultNamed } from "../../chaos/faults/index.ts";
 import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { oneWayMsOf, type RegionsTopology } from "../options/regions.ts";
@@ -78,10 +79,10 @@ export function createConnections(nowMs: () => number, topology?: RegionsTopolog
         stalls.delete(label);
         if (act === "freeze") stalls.set(label, { label, sinceMs: nowMs(), pairs });
         reportStalls();
-        return act === "freeze" ? `${label}: the connections stay, and nothing flows` : `${label}: that is over`;
-      }
-      counts.set(label, ask({ type: act, pairs }));
-      return act === "reset" ? `${label}: those connections are broken off` : `${label}: one end has lost them, the other does not know`;
+      } else counts.set(label, ask({ type: act, pairs }));
+      if (act === "thaw") return `${label}: that is over`;
+      const { command, about } = faultNamed(act);
+      return `${label}: ${command?.response ?? about}`;
     },
     heal() {
       const labels = [...stalls.keys()];

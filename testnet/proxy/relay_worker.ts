@@ -1,13 +1,14 @@
 /** Runs the relay on its own thread, so that a busy testnet process does not delay the validators' connections. */
 
 import { parentPort } from "node:worker_threads";
+import type { FaultNameIn } from "../../chaos/faults/index.ts";
 import type { Distance } from "./delay_line.ts";
 import { createRelay, type Pair } from "./relay.ts";
 
 /** The orders that get a number as their response: a port, or a count of connections. */
 export type RelayRequest =
   | { readonly type: "route"; readonly pair: Pair; readonly port: number; readonly distance: Distance | undefined }
-  | { readonly type: "reset" | "halfOpen" | "countHeld"; readonly pairs: readonly Pair[] };
+  | { readonly type: Exclude<FaultNameIn<"connections">, "freeze"> | "countHeld"; readonly pairs: readonly Pair[] };
 
 export type RelayOrder = (RelayRequest & { readonly id: number }) | { readonly type: "stall"; readonly pairs: readonly Pair[] };
 

@@ -1,6 +1,7 @@
 /** Connects the check of CF10 to the validators of a scenario. */
 
-import { isPowerCut } from "../../chaos/scenario/kernel_faults.ts";
+import { faultOf } from "../../chaos/faults/index.ts";
+import { isProcessOutage, storeLostBy } from "../../chaos/faults/traits.ts";
 import type { FaultAction } from "../../chaos/scenario/manifest.ts";
 import type { Check } from "../../chaos/verdict/verdict.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
@@ -17,19 +18,16 @@ export interface AttachedHistory {
 
 const REQUEST_MS = 10_000;
 const INDEX_WAIT_MS = 10_000;
-/** The faults after which a validator starts again from its own store, and those that take that store. */
-const OUTAGES: readonly FaultAction["type"][] = ["crash", "upgrade", "diskFull"];
-const STORE_LOSSES: readonly FaultAction["type"][] = ["wipe", "bitFlip", "truncate", "rollback"];
+
+/** Whether the validator starts again from its own store after this fault. */
+const restartsFromStore = (action: FaultAction): boolean =>
+  faultOf(action).process === "mayExit" || (faultOf(action).process === "down" && isProcessOutage(action));
 
 export function attachHistory(testnet: Pick<LiveTestnet, "serving">, { scenario, chaos }: ProcessPlan): AttachedHistory {
   const actions = scenario.faults.map(({ action }) => action);
-  if (scenario.expect === "break" || !actions.some(({ type }) => OUTAGES.includes(type)))
-    return { checks: async () => [], stop: () => undefined };
+  if (scenario.expect === "break" || !actions.some(restartsFromStore)) return { checks: async () => [], stop: () => undefined };
   const rpc = createRpcClient();
-  const left = [
-    ...actions.flatMap((action) => (STORE_LOSSES.includes(action.type) && "validator" in action ? action.validator : [])),
-    ...scenario.byzantine.map(({ validator }) => validator),
-  ];
+  const left = [...actions.flatMap((action) => storeLostBy(action) ?? []), ...scenario.byzantine.map(({ validator }) => validator)];
   const askOf =
     (validator: number): Ask =>
     async (path) => {
@@ -41,7 +39,7 @@ export function attachHistory(testnet: Pick<LiveTestnet, "serving">, { scenario,
   const history = watchServedHistory({
     validators: () => [...scenario.weights.keys()].filter((each) => !left.includes(each) && chaos.exempt?.includes(each) !== true),
     askOf,
-    isRequired: actions.some(isPowerCut),
+    isRequired: actions.some((action) => faultOf(action).name === "powerCut"),
   });
   return {
     checks: async () => [await history.check(INDEX_WAIT_MS)],

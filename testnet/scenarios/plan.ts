@@ -1,23 +1,22 @@
 /** Translates a scenario into a plan for real processes: which start, the delays between them, and the schedule of faults.
  *
  *  TN10: whatever cannot be done on real processes is reported by its path in the scenario before anything starts; nothing is left out or
- *  replaced. Each kind of fault has a file in `kinds/`, and each other part of a scenario one in `parts/`. */
+ *  replaced. Each fault has a row in `../faults/table.ts`, and each other part of a scenario a file in `parts/`. */
 
 import { stallGraceMs } from "../../chaos/checks/stall.ts";
+import { faultOf } from "../../chaos/faults/index.ts";
+import { defaultDurationMsOf, heldBy } from "../../chaos/faults/traits.ts";
 import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../../chaos/modules/declared.ts";
 import { clustersOf } from "../../chaos/scenario/clusters.ts";
 import { faultText } from "../../chaos/scenario/describe.ts";
-import { needsKernel } from "../../chaos/scenario/kernel_faults.ts";
 import { takenForeverBy } from "../../chaos/scenario/losses.ts";
 import type { Fault, Scenario, Trigger } from "../../chaos/scenario/manifest.ts";
 import { unfoldFaults } from "../../chaos/scenario/unfold.ts";
-import { writtenNameOf } from "../../chaos/scenario/write_fault.ts";
 import type { GenesisHooks } from "../../chaos/workload/genesis.ts";
 import { assert } from "../../types/assert.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
-import { kindOf } from "../faults/kinds/all.ts";
 import type { FaultActs } from "../faults/kinds/kind.ts";
-import { kernelKindOf } from "../kernel/kinds.ts";
+import { planOf } from "../faults/table.ts";
 import { kernelObstacles } from "../kernel/obstacles.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options/options.ts";
 import { chainOf } from "./chain.ts";
@@ -138,24 +137,22 @@ function plannedFault(fault: Fault, index: number, { isKernel = false }: KernelC
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
-  if (!isKernel && needsKernel(action)) return `${slot}: ${writtenNameOf(action)} needs --kernel`;
-  const kind = (isKernel ? kernelKindOf(action) : undefined) ?? kindOf(action.type);
-  if (kind === undefined) return `${slot}: ${action.type} exists only in the simulator`;
-  const acts = kind.plan(action, { slot, label });
-  const process = kind.takesProcess === true && "validator" in action ? action.validator : undefined;
-  return { index, fault, label, when, lastsMs: lastsMs(fault), process, ...acts };
+  const plan = planOf(action, { isKernel });
+  if ("unsupported" in plan) return `${slot}: ${faultOf(action).name} ${plan.unsupported}`;
+  return { index, fault, label, when, lastsMs: lastsMs(fault), process: heldBy(action), ...plan(action, { slot, label }) };
 }
 
 const lastsMs = ({ action, forMs, isPermanent }: Fault): number =>
-  (isPermanent ? undefined : (forMs ?? kindOf(action.type)?.lastsMs)) ?? Number.POSITIVE_INFINITY;
+  (isPermanent ? undefined : (forMs ?? defaultDurationMsOf(action))) ?? Number.POSITIVE_INFINITY;
 
 /** Finds faults that would kill, pause or delay the same process at the same time. Those with a role wait for the process (CF4). */
 function overlaps({ faults, phases }: Scenario): readonly string[] {
   const spans = faults.flatMap((fault, index) => {
     const { when, action, targets } = fault;
     if (targets !== undefined) return [];
-    if (!("validator" in action) || when.on !== "time" || kindOf(action.type)?.takesProcess !== true) return [];
-    return [{ index, validator: action.validator, from: when.atMs, to: Math.min(phases.faultsMs, when.atMs + lastsMs(fault)) }];
+    const validator = heldBy(action);
+    if (validator === undefined || when.on !== "time") return [];
+    return [{ index, validator, from: when.atMs, to: Math.min(phases.faultsMs, when.atMs + lastsMs(fault)) }];
   });
   return spans.flatMap(({ index, validator, from }) => {
     const other = spans.find((each) => each.validator === validator && each.index !== index && each.from <= from && from <= each.to);

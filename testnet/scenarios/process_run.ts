@@ -1,12 +1,12 @@
 /** Runs one scenario on real processes. The clock starts at the first final block. After the fault phase everything is healed, and the
  *  run checks that finality resumes soon, that all validators agree, and that every transaction has an outcome. */
 
+import { faultOf } from "../../chaos/faults/index.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import { runProbe } from "../../chaos/modules/probe.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
 import { wordsOfAction } from "../../chaos/report/summary/faults.ts";
 import { createRecovery } from "../../chaos/report/summary/recovery.ts";
-import { LOST_FOR_GOOD } from "../../chaos/scenario/losses.ts";
 import type { Speed } from "../../chaos/speed/meter.ts";
 import type { Check, FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { formatDuration } from "../../node/command/duration.ts";
@@ -183,7 +183,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     const { action } = planned.fault;
     if (edge === "begin") recovery.begin(performance.now());
-    if (edge === "begin" && LOST_FOR_GOOD.includes(action.type) && "validator" in action) storesLost.add(action.validator);
+    if (edge === "begin" && faultOf(action).store !== undefined && "validator" in action) storesLost.add(action.validator);
     if (edge === "over" || edge === "stays") recovery.end(performance.now());
     if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
     if (edge === "ending") return schedule.isHealing ? stopChecking() : undefined;

@@ -1,6 +1,7 @@
 /** Checks that the chain makes progress while a connected quorum runs, whatever happens to the other validators. */
 
 import { isQuorumOf } from "../../chaos/checks/quorum.ts";
+import { faultOf } from "../../chaos/faults/index.ts";
 import type { FaultAction } from "../../chaos/scenario/manifest.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { Finding } from "../control/conclusion.ts";
@@ -26,7 +27,7 @@ export function impairedBy(action: FaultAction | RoleFault): readonly number[] {
   if (action.type === "slowDisk") return action.syncMs[1] > DELAY_MS_MAX ? [action.validator] : [];
   // Two clocks may be off in opposite directions.
   if (action.type === "clockSkew") return 2 * Math.abs(action.offsetMs) > BLOCK_TIME_DRIFT_MS_MAX ? [action.validator] : [];
-  return [];
+  return action.type !== "byzantine" && faultOf(action).process === "mayExit" && "validator" in action ? [action.validator] : [];
 }
 
 /** The largest set of running validators in which each has good links in both directions to a quorum, itself included, so that any of

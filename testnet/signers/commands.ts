@@ -1,6 +1,7 @@
 /** TN43: what the commands of a live testnet mean for a validator with a signer. `active0`, `standby0` and `signer0` name the processes of
  *  validator 0. Its index names the active node in a fault of a process, and both nodes in a fault of connections. */
 
+import { CONNECTION_FAULTS } from "../../chaos/faults/traits.ts";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
@@ -24,7 +25,6 @@ export type ResolvedCommand = Exclude<LiveCommand, { readonly type: "named" }> &
 type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
 
 const PROCESS_ACTS = ["kill", "stop", "pause", "resume", "restart"] as const;
-const CONNECTION_ACTS = ["freeze", "reset", "halfOpen"] as const;
 const ROLE = /^(active|standby|signer)(\d{1,4})$/;
 const GONE: readonly (ValidatorState | undefined)[] = ["stopped", "killed", "ended", "refused"];
 
@@ -82,11 +82,11 @@ function namedCommandOf(words: readonly string[], context: SignersContext): Reso
   const name = faultNameOf(typed) ?? typed;
   const act = PROCESS_ACTS.find((each) => each === name);
   if (act !== undefined && rest.length === 0) return { type: "process", act, ...processNamed(target.toLowerCase(), context) };
-  const onLinks = CONNECTION_ACTS.find((each) => each === name);
+  const onLinks = CONNECTION_FAULTS.find((each) => each === name);
   if (onLinks !== undefined && rest.length === 0)
     return { type: "connections", act: onLinks, label: words.join(" "), ways: waysOf(target.toLowerCase(), context) };
   throw usageFailure(
-    `active0, standby0 and signer0 go with ${PROCESS_ACTS.join(", ")}, as in "kill active0", and with ${CONNECTION_ACTS.join(", ")}, as in "freeze active0-all"`,
+    `active0, standby0 and signer0 go with ${PROCESS_ACTS.join(", ")}, as in "kill active0", and with ${CONNECTION_FAULTS.join(", ")}, as in "freeze active0-all"`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** Draws the faults of a soak run from a seed, as a series of episodes. Each has one kind of trouble and time to recover from it. No
  *  fault here keeps a validator from recovering by itself. */
 
+import { isInstant } from "../../faults/traits.ts";
 import type { Stream } from "../../trace/streams.ts";
 import type { Fault, FaultAction } from "../manifest.ts";
 
@@ -62,8 +63,7 @@ export function sampleEpisode(stream: Stream, count: number): Episode {
   const actions = stream.pick(IDEAS)(stream, count);
   const forMs = stream.between(...FAULT_MS);
   const faults = actions.map((action): Fault => {
-    const isMoment = action.type === "reset" || action.type === "halfOpen";
-    return { when: { on: "time", atMs: 0 }, action, ...(isMoment ? {} : { forMs }) };
+    return { when: { on: "time", atMs: 0 }, action, ...(isInstant(action) ? {} : { forMs }) };
   });
   return { faults, lastsMs: forMs + stream.between(...QUIET_MS) };
 }

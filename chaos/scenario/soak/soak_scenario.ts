@@ -3,10 +3,11 @@
  *  CF7 Each key of a given scenario is used, or `findSoakMistakes` refuses it. */
 
 import { assert } from "../../../types/assert.ts";
+import { endsByItself } from "../../faults/traits.ts";
 import { createStream } from "../../trace/streams.ts";
 import { scenario } from "../build.ts";
 import { clustersOf, mapClusters } from "../clusters.ts";
-import type { Fault, FaultType, Phases, Scenario } from "../manifest.ts";
+import type { Fault, Phases, Scenario } from "../manifest.ts";
 import { repeatsOf } from "../unfold.ts";
 import { sampleEpisode } from "./episodes.ts";
 
@@ -27,8 +28,6 @@ export interface Round {
 /** The pause before the first drawn fault and between two scenarios. */
 export const QUIET_MS = 5_000;
 const SETTLE_MS_MAX = 60_000;
-/** Without a duration, these are over soon. Any other fault lasts until the heal. */
-const SELF_ENDING: readonly FaultType[] = ["reset", "halfOpen", "upgrade", "wipe"];
 
 export function soakScenario(options: SoakOptions): Scenario {
   const { lastsMs, seed, scenarios } = options;
@@ -93,7 +92,7 @@ function endingFaultsOf({ faults, phases }: Scenario): readonly Fault[] {
     .flatMap((fault) => repeatsOf(fault, phases.faultsMs))
     .map((fault): Fault => {
       const { action, forMs } = fault;
-      if (forMs === undefined && SELF_ENDING.includes(action.type)) return fault;
+      if (forMs === undefined && endsByItself(action)) return fault;
       const late = action.type === "lateStart" ? ({ type: "crash", validator: action.validator, unsynced: "kept" } as const) : action;
       return { ...fault, action: late, forMs: Math.min(forMs ?? phases.faultsMs, phases.faultsMs - startMsOf(fault)) };
     });

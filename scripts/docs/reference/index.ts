@@ -1,10 +1,11 @@
-/** The pages of docs/reference/ and the schema of venue files, which are generated from the code. */
+/** The pages of docs/reference/, the tables of faults and the schema of venue files, which are generated from the code. */
 
 import { MODULES } from "../../../modules/index.ts";
 import { venueJsonSchema } from "../../../node/venue_file/json_schema.ts";
 import type { HelpText } from "../help_texts.ts";
 import { commandsPage } from "./commands.ts";
 import { costsPage } from "./costs.ts";
+import { FAULTS_PAGE, faultsPage } from "./faults.ts";
 import { configurationPage, genesisPage } from "./files.ts";
 import { indexTablesPage } from "./index_tables.ts";
 import { metricsPage } from "./metrics.ts";
@@ -31,8 +32,7 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
     "index-tables": indexTablesPage(),
     sdk: sdkPage(),
   };
-  return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text])).set(
-    "node/venue_file/venue.schema.json",
-    venueSchema,
-  );
+  return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]))
+    .set("node/venue_file/venue.schema.json", venueSchema)
+    .set(FAULTS_PAGE, faultsPage());
 }

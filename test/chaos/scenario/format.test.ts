@@ -6,6 +6,7 @@ import { parse } from "yaml";
 import { faultSchema, timedFaultSchema } from "../../../chaos/scenario/fault_schema.ts";
 import { STRATEGIES } from "../../../chaos/scenario/manifest.ts";
 import { readScenario } from "../../../chaos/scenario/read.ts";
+import { faultsPage } from "../../../scripts/docs/reference/faults.ts";
 import { commandOf } from "../../../testnet/control/words.ts";
 import { liveCommandOf } from "../../../testnet/faults/live_command.ts";
 import { planProcesses } from "../../../testnet/scenarios/plan.ts";
@@ -25,13 +26,13 @@ t.test("faults.md: each row's command and fields are the same fault, and no faul
     const typed = commandOf(line.split(" "), { validators: 4, kinds: [] });
     t.strictSame({ ...typed, label: "" }, { ...liveCommandOf(parse(`{ type: ${type}, ${fields} }`), 4), label: "" }, line);
   }
+  const inFiles = [...FAULTS.matchAll(/^\| `(\w+)` \| `[^`]+` \|/gm)].map(([, type]) => type);
   const missing = namesIn(faultSchema.safeParse({ type: "" })).filter((name) => !rows.some(([, , type]) => type === name));
-  t.same(
-    missing,
-    ["link", "lateStart", "clockDrift", "wrongResult", "powerCut", "deadName", "message"],
-    "a former name, three in scenarios.md, two in kernel.md, and what only the shrinker writes",
-  );
-  t.match(SCENARIOS, /`lateStart`.*`clockDrift`.*`wrongResult`/s);
+  t.same(missing, inFiles, "the others are in the table of scenario files");
+});
+
+t.test("SC8: the tables of faults.md are what the declarations give", async (t) => {
+  t.equal(FAULTS, faultsPage(), "if not: npm run docs -- generate");
 });
 
 t.test("faults.md: the list that it links to has every strategy", async (t) => {

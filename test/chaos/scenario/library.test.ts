@@ -1,7 +1,7 @@
 /** Scenarios by name. */
 
 import t from "tap";
-import { findUnsimulated } from "../../../chaos/scenario/kernel_faults.ts";
+import { findUnsimulated } from "../../../simulator/unsimulated.ts";
 import { findScenario, listLibrary, missedFaults, runScenario } from "../../support/simulator.ts";
 
 // Its last case runs every chaos scenario, which takes minutes on a busy machine.

@@ -1,9 +1,9 @@
 /** One vocabulary: a fault means the same in a scenario file, on the command line and in code, and in every former spelling. */
 
 import t from "tap";
+import type { FaultInput } from "../../../chaos/faults/index.ts";
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { mistakesText, readScenario } from "../../../chaos/scenario/read.ts";
-import type { FaultInput } from "../../../chaos/scenario/vocabulary.ts";
 import type { LiveCommand } from "../../../testnet/control/commands.ts";
 import { FAULT_COMMANDS } from "../../../testnet/control/fault_commands.ts";
 import { isLiveCommand } from "../../../testnet/control/names.ts";

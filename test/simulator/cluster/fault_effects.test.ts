@@ -5,8 +5,9 @@ import t from "tap";
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { readScenario } from "../../../chaos/scenario/read.ts";
 import type { TraceEvent } from "../../../chaos/trace/events.ts";
-import { FAULT_UNITS, NO_EFFECT } from "../../../chaos/verdict/effects.ts";
+import { NO_EFFECT } from "../../../chaos/verdict/effects.ts";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { SIMULATED_FAULTS } from "../../../simulator/cluster/fault_table.ts";
 import { EVERY_FAULT_FILE, runEveryFault } from "../../../simulator/mutants/named_cases.ts";
 import { readMutants } from "../../../simulator/mutants/table.ts";
 import { realise } from "../../../simulator/realise.ts";
@@ -20,7 +21,19 @@ function scenarioOf(text: string): Scenario {
 }
 
 t.test("EF2, EF4: every fault type of the simulator has an effect in every_fault.yaml, and a planted bug that takes it away", async (t) => {
-  const types = Object.keys(FAULT_UNITS).filter((type) => type !== "deadName");
+  // These faults have the action of another one, or of another name.
+  const actions = {
+    kill: "crash",
+    powerCut: "crash",
+    stop: "upgrade",
+    restart: "upgrade",
+    delay: "link",
+    drop: "link",
+    duplicate: "link",
+    reorder: "link",
+  };
+  const simulated = Object.entries(SIMULATED_FAULTS).filter(([, row]) => !("unsupported" in row));
+  const types = [...new Set(simulated.map(([name]) => actions[name] ?? name))];
   const { scenario } = findScenario(join(PROJECT_ROOT, EVERY_FAULT_FILE));
   t.same(scenario.faults.map(({ action }) => action.type).sort(), types.toSorted());
   const { violation, faults } = runEveryFault(modules);

@@ -1,11 +1,20 @@
-/** Faults at the TCP level. */
+/** Faults at the TCP level, which the relay makes. */
 
+import type { FaultNameIn } from "../../../chaos/faults/index.ts";
+import { directionsOf } from "../../../chaos/scenario/fault_actions.ts";
 import type { ConnectionCommand } from "../../control/commands.ts";
-import type { ActionOf, FaultKind } from "./kind.ts";
+import type { FaultKind, LiveCommandOf } from "./kind.ts";
 
-/** These faults have no duration. */
-export const brokenKind: FaultKind<ActionOf<"reset" | "halfOpen">> = {
-  lastsMs: 0,
+const live: LiveCommandOf<FaultNameIn<"connections">> = (fault, { label, validators }) => ({
+  type: "connections",
+  act: fault.type,
+  label,
+  ways: directionsOf(fault, validators),
+});
+
+/** These faults have no duration. Each is the relay's method of the same name. */
+export const brokenKind: FaultKind<Exclude<FaultNameIn<"connections">, "freeze">> = {
+  live,
   plan: ({ type, from, to }, { slot, label }) => ({
     begin: [{ type: "connections", act: type, label: `${slot} ${label}`, ways: [{ from, to }] }],
     end: [],
@@ -13,7 +22,8 @@ export const brokenKind: FaultKind<ActionOf<"reset" | "halfOpen">> = {
   }),
 };
 
-export const freezeKind: FaultKind<ActionOf<"freeze">> = {
+export const freezeKind: FaultKind<"freeze"> = {
+  live,
   plan({ from, to }, { slot, label }) {
     const act = (name: "freeze" | "thaw"): ConnectionCommand => {
       return { type: "connections", act: name, label: `${slot} ${label}`, ways: [{ from, to }] };
@@ -27,6 +37,3 @@ export const freezeKind: FaultKind<ActionOf<"freeze">> = {
     };
   },
 };
-
-/** These faults need connections that go through the relay. */
-export const CONNECTION_FAULTS = ["reset", "halfOpen", "freeze"] as const;

@@ -1,18 +1,15 @@
-/** Faults that a validator injects into its own process: clock skew, and a slow or full disk. */
+/** Faults that a validator injects into its own process: those of its disk and of its clock. */
 
-import type { PROCESS_FAULTS } from "../../faults/in_force.ts";
-import type { ActionOf, FaultKind } from "./kind.ts";
+import type { InsideFaultName } from "../in_force.ts";
+import type { FaultKind } from "./kind.ts";
+import { lastingCommandOf } from "./lasting.ts";
 
-const REASONS = {
-  clockSkew: "no reading of its validator's clock was changed",
-  slowDisk: "no write of its validator was slowed",
-  diskFull: "no write of its validator was refused",
-} as const;
-
-export const insideKind: FaultKind<ActionOf<(typeof PROCESS_FAULTS)[number]>> = {
+/** On a running testnet, a fault replaces the validator's earlier one with the same `slot`. `noEffect` is the reason for a count of 0. */
+export const insideKind = (own: { readonly slot: string; readonly noEffect: string }): FaultKind<InsideFaultName> => ({
+  live: (fault, context) => lastingCommandOf(fault, { ...context, slot: `${own.slot} ${fault.validator}` }),
   plan: (action, { slot, label }) => ({
     begin: [{ type: "fault", slot, label, actions: [action] }],
     end: [{ type: "fault", slot, label, actions: [] }],
-    count: ({ inValidators }) => ({ count: inValidators, reason: REASONS[action.type] }),
+    count: ({ inValidators }) => ({ count: inValidators, reason: own.noEffect }),
   }),
-};
+});

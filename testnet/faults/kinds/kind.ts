@@ -1,20 +1,28 @@
-/** A kind of fault on real processes. Each has a file here and a line in `all.ts`. A scenario with any other kind is refused. */
+/** What a row of `../table.ts` consists of. */
 
-import type { FaultAction, FaultType } from "../../../chaos/scenario/manifest.ts";
+import type { Unsupported } from "../../../chaos/faults/define.ts";
+import type { FaultAction, FaultName, ReadFault } from "../../../chaos/faults/index.ts";
 import type { EffectCount } from "../../../chaos/verdict/effects.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { KernelCommand } from "../../kernel/hosts.ts";
 
-export interface FaultKind<Action extends FaultAction = FaultAction> {
-  /** Set if the fault stops the validator's process, so that no other fault can act on it meanwhile. */
-  readonly takesProcess?: true;
-  /** The default duration of the fault. Without it, the fault lasts until the heal. */
-  readonly lastsMs?: number;
-  /** The commands that inject the fault. */
-  plan(action: Action, fault: FaultContext): FaultActs;
+/** How real processes suffer the faults of these names. */
+export interface FaultKind<Name extends FaultName> {
+  /** On a running testnet. Throws CommandFailure "usage". */
+  readonly live: LiveCommandOf<Name> | Unsupported;
+  /** In a scenario. */
+  readonly plan: FaultPlan<Name> | Unsupported;
+  /** In a scenario under `--kernel`. Default: `plan`. */
+  readonly kernel?: FaultPlan<Name> | Unsupported;
 }
 
-export type ActionOf<Type extends FaultType> = Extract<FaultAction, { readonly type: Type }>;
+/** `label` is the fault as it is typed, and `validators` their number. */
+export type LiveCommandOf<Name extends FaultName> = (
+  fault: ReadFault<Name>,
+  context: { readonly label: string; readonly validators: number },
+) => LiveCommand;
+
+export type FaultPlan<Name extends FaultName> = (action: FaultAction<Name>, fault: FaultContext) => FaultActs;
 
 export interface FaultActs {
   /** Commands that run in order. Empty if the fault is active from the start. */

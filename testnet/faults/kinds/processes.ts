@@ -1,35 +1,34 @@
 /** Faults of whole processes: killed, restarted, paused, late. */
 
-import { RESTART_AFTER_MS } from "../../../chaos/scenario/defaults.ts";
+import type { FaultAction } from "../../../chaos/faults/index.ts";
 import type { LiveCommand, ProcessAct } from "../../control/commands.ts";
-import type { ActionOf, FaultActs, FaultKind } from "./kind.ts";
+import type { FaultActs, FaultKind, FaultPlan } from "./kind.ts";
 
-const act = (name: ProcessAct, validator: number): readonly LiveCommand[] => [{ type: "process", act: name, validator }];
+export const act = (name: ProcessAct, validator: number): LiveCommand => ({ type: "process", act: name, validator });
 
 const count: FaultActs["count"] = ({ outages }) => ({ count: outages, reason: "its process went on responding" });
 
-export const crashKind: FaultKind<ActionOf<"crash">> = {
-  takesProcess: true,
-  // `lost` is a plain kill: the process loses what it has buffered, and the operating system keeps what it was given.
-  plan: ({ validator, unsynced }) => ({
-    begin: [{ type: "process", act: "kill", validator, ...(unsynced === "torn" && { isTorn: true }) }],
-    end: act("restart", validator),
-    count,
-  }),
+/** `lost` is a plain kill: the process loses what it has buffered, and the operating system keeps what it was given. */
+const kill = ({ validator, unsynced }: Omit<FaultAction<"kill">, "type">): LiveCommand => ({
+  type: "process",
+  act: "kill",
+  validator,
+  ...(unsynced === "torn" && { isTorn: true }),
+});
+
+export const killKind: FaultKind<"kill"> = {
+  live: kill,
+  plan: (action) => ({ begin: [kill(action)], end: [act("restart", action.validator)], count }),
 };
 
-export const upgradeKind: FaultKind<ActionOf<"upgrade">> = {
-  takesProcess: true,
-  lastsMs: RESTART_AFTER_MS,
-  plan: ({ validator }) => ({ begin: act("stop", validator), end: act("restart", validator), count }),
+export const shutdownKind: FaultKind<"stop" | "restart"> = {
+  live: ({ type, validator }) => act(type, validator),
+  plan: ({ validator }) => ({ begin: [act("stop", validator)], end: [act("restart", validator)], count }),
 };
 
-export const pauseKind: FaultKind<ActionOf<"pause">> = {
-  takesProcess: true,
-  plan: ({ validator }) => ({ begin: act("pause", validator), end: act("resume", validator), count }),
+export const pauseKind: FaultKind<"pause"> = {
+  live: ({ validator }) => act("pause", validator),
+  plan: ({ validator }) => ({ begin: [act("pause", validator)], end: [act("resume", validator)], count }),
 };
 
-export const lateStartKind: FaultKind<ActionOf<"lateStart">> = {
-  takesProcess: true,
-  plan: ({ validator }) => ({ begin: [], end: act("restart", validator), count }),
-};
+export const planLateStart: FaultPlan<"lateStart"> = ({ validator }) => ({ begin: [], end: [act("restart", validator)], count });

@@ -1,12 +1,11 @@
 /** Builders beside the validators: the standard one, or one that bids with transactions that it does not have. */
 
+import { isProcessOutage } from "../../../chaos/faults/traits.ts";
 import { DEFAULT_BUILDER } from "../../../chaos/scenario/defaults.ts";
-import type { BuilderStrategyName, FaultAction, Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { BuilderStrategyName, Scenario } from "../../../chaos/scenario/manifest.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
 const STRATEGIES: readonly BuilderStrategyName[] = ["plain", "aggressive", "unheldTails"];
-/** The faults that act on a whole process. */
-const FAULTS: readonly FaultAction["type"][] = ["crash", "upgrade", "pause"];
 
 export const buildersPart: ScenarioPart = {
   obstacles(scenario) {
@@ -30,7 +29,7 @@ function faultObstacles({ weights, builders, faults }: Scenario): readonly strin
   return faults.flatMap(({ action }, index) => {
     const isOfBuilder =
       "validator" in action
-        ? isBuilder(action.validator) && !FAULTS.includes(action.type)
+        ? isBuilder(action.validator) && !isProcessOutage(action)
         : action.type === "partition" || ("from" in action && [...action.from, ...action.to].some(isBuilder));
     return obstacleIf(
       isOfBuilder,

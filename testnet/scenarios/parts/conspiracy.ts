@@ -2,7 +2,7 @@
  *  validator that has once received both sides' messages detects the Byzantine ones and throttles their connections. */
 
 import { faultText } from "../../../chaos/scenario/describe.ts";
-import { kindOf } from "../../faults/kinds/all.ts";
+import { planOf } from "../../faults/table.ts";
 import type { ScenarioPart } from "./part.ts";
 
 export const conspiracyPart: ScenarioPart = {
@@ -12,9 +12,10 @@ export const conspiracyPart: ScenarioPart = {
     return faults.flatMap((fault, index) => {
       const { when, action } = fault;
       if (when.on !== "time" || when.atMs > 0 || fault.targets !== undefined) return [];
+      const plan = planOf(action, { isKernel: false });
+      if ("unsupported" in plan) return [];
       // Uses the slot that the scheduled fault will have, so that the fault replaces this one.
-      const acts = kindOf(action.type)?.plan(action, { slot: `faults[${index}]`, label: faultText(fault) });
-      return acts?.begin.filter((command) => command.type === "fault") ?? [];
+      return plan(action, { slot: `faults[${index}]`, label: faultText(fault) }).begin.filter((command) => command.type === "fault");
     });
   },
 };

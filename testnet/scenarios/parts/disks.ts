@@ -1,7 +1,7 @@
 /** Gives a small disk to each validator whose disk is to fill up, if the machine allows it. That disk ends with the process and holds
  *  only a short run's blocks. Other validators get a simulated "no space" error. */
 
-import { kindOf } from "../../faults/kinds/all.ts";
+import { heldBy } from "../../../chaos/faults/traits.ts";
 import type { ScenarioPart } from "./part.ts";
 
 const SHORT_MS = 60_000;
@@ -10,11 +10,9 @@ export const disksPart: ScenarioPart = {
   obstacles: () => [],
   chaos({ faults: all, phases }) {
     // Any validator may be the leader.
-    if (all.some(({ action, targets }) => targets !== undefined && kindOf(action.type)?.takesProcess === true)) return { smallDisks: [] };
+    if (all.some(({ action, targets }) => targets !== undefined && heldBy(action) !== undefined)) return { smallDisks: [] };
     const faults = all.filter(({ targets }) => targets === undefined);
-    const ending = faults.flatMap(({ action }) =>
-      kindOf(action.type)?.takesProcess === true && "validator" in action ? [action.validator] : [],
-    );
+    const ending = faults.map(({ action }) => heldBy(action));
     const full = faults.flatMap(({ action }) =>
       action.type === "diskFull" && action.only === undefined && !ending.includes(action.validator) ? [action.validator] : [],
     );

@@ -1,10 +1,8 @@
 /** What real processes cannot do while the validator set changes. */
 
-import type { FaultAction, FaultType, MembersPlan } from "../../../chaos/scenario/manifest.ts";
-import { CONNECTION_FAULTS } from "../../faults/kinds/connections.ts";
+import { isConnectionFault } from "../../../chaos/faults/traits.ts";
+import type { FaultAction, MembersPlan } from "../../../chaos/scenario/manifest.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
-
-const RELAYED: readonly FaultType[] = CONNECTION_FAULTS;
 
 export const membersPart: ScenarioPart = {
   obstacles({ members, faults, byzantine }) {
@@ -25,6 +23,6 @@ function obstaclesOf(action: FaultAction, { seats, changes }: MembersPlan): read
       `a request names the store of ${action.validator}, which has none before it starts`,
     );
   }
-  const isOfNewcomer = RELAYED.includes(action.type) && "from" in action && [...action.from, ...action.to].some((node) => node >= seats);
+  const isOfNewcomer = isConnectionFault(action) && "from" in action && [...action.from, ...action.to].some((node) => node >= seats);
   return obstacleIf(isOfNewcomer, `${action.type} reaches only connections between validators of genesis`);
 }

@@ -1,11 +1,11 @@
 /** TV8 The effects of a script's faults. Those of the network and of a disk are counted where they happen (CF1). */
 
 import { dirname } from "node:path";
+import { CONNECTION_FAULTS } from "../../../chaos/faults/traits.ts";
 import type { Counted, FaultEffects } from "../../../chaos/verdict/verdict.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import { ofLinks } from "../../faults/in_force.ts";
-import { CONNECTION_FAULTS } from "../../faults/kinds/connections.ts";
 import { sumIn } from "../counts.ts";
 
 export interface ScriptEffects {

@@ -1,0 +1,20 @@
+/** SIGSTOP, or a long pause of the machine. */
+
+import { nameOf } from "../report/words.ts";
+import { defineFault } from "./define.ts";
+import { oneValidator } from "./fields.ts";
+import { WITH_SIGNERS } from "./texts.ts";
+
+export const pause = defineFault({
+  name: "pause",
+  about: "Suspends the process.",
+  fields: oneValidator,
+  command: { example: "1", details: `It lasts until "resume 1", and its connections stay open. ${WITH_SIGNERS}` },
+  layer: "process",
+  duration: "lasting",
+  unit: "pauses",
+  process: "paused",
+  canEndQuorum: true,
+  describe: ({ validator }) => `${nameOf(validator)} is paused`,
+  label: () => "pause",
+});

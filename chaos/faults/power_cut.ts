@@ -1,0 +1,21 @@
+/** A crash of the validator's whole machine (KN6). */
+
+import { nameOf } from "../report/words.ts";
+import { defineFault } from "./define.ts";
+import { oneValidator } from "./fields.ts";
+import type { CrashAction } from "./kill.ts";
+
+export const powerCut = defineFault({
+  name: "powerCut",
+  about: "Kills the validator, and loses its unsynced writes.",
+  fields: oneValidator,
+  layer: "process",
+  duration: "lasting",
+  unit: "kills",
+  process: "down",
+  canEndQuorum: true,
+  toAction: ({ validator }): CrashAction => ({ type: "crash", validator, unsynced: "lost", isPowerCut: true }),
+  describe: ({ validator }) => `${nameOf(validator)} loses power`,
+  label: () => "power cut",
+  compact: ({ validator }) => `powerCut(${validator})`,
+});

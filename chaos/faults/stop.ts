@@ -1,0 +1,15 @@
+/** A clean shutdown. In a scenario it is a `restart` whose `for` defaults to the whole fault phase. */
+
+import { defineFault } from "./define.ts";
+import { restart } from "./restart.ts";
+import { UNTIL_RESTART } from "./texts.ts";
+
+const { formerly: _, ...shutdown } = restart;
+
+export const stop = defineFault({
+  ...shutdown,
+  name: "stop",
+  about: "Shuts the validator down cleanly, until the fault ends.",
+  command: { example: "2", details: UNTIL_RESTART },
+  duration: "lasting",
+});
