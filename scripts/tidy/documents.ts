@@ -103,7 +103,15 @@ interface SpecificationRule {
 }
 
 function checkRules(project: Project): Finding[] {
-  const titles = project.sources.filter(({ path }) => path.endsWith(".test.ts")).flatMap(testTitles);
+  const titles = project.sources.filter(isTestFile).flatMap(testTitles);
+  const code = Map.groupBy(
+    project.sources.filter((file) => !isTestFile(file)),
+    ({ folder }) => folder,
+  );
+  const named = {
+    inTitles: idsIn(titles),
+    inCode: new Map([...code].map(([folder, files]) => [folder, idsIn(files.map(({ text }) => text))])),
+  };
   const first = new Map<string, SpecificationRule>();
   const isSpecification = ({ path }: MarkdownFile): boolean => posix.basename(path) === SPECIFICATION;
   const findings = project.documents.filter(isSpecification).flatMap((document): Finding[] => {
@@ -114,7 +122,7 @@ function checkRules(project: Project): Finding[] {
       const other = first.get(rule.id);
       if (other !== undefined) return [findingAt(rule, `${rule.id} is taken: ${other.path}:${other.line}`)];
       first.set(rule.id, rule);
-      return checkRule(project, rule, titles);
+      return checkRule(rule, named);
     });
   });
   const elsewhere = project.documents.filter((document) => !isSpecification(document)).flatMap(readRules);
@@ -129,15 +137,20 @@ function findingAt({ path, line }: SpecificationRule, message: string): Finding 
   return { path, line, rule: "rule-id", message };
 }
 
-function checkRule(project: Project, rule: SpecificationRule, titles: readonly string[]): Finding[] {
-  const home = folderOf(rule.path);
-  const isNamed = new RegExp(`\\b${rule.id}\\b`);
-  const folders = rule.folders.length > 0 ? rule.folders : [home];
-  const silent = folders.filter(
-    (folder) => !project.sources.some((file) => file.folder === folder && !file.path.endsWith(".test.ts") && isNamed.test(file.text)),
-  );
+const isTestFile = ({ path }: SourceFile): boolean => path.endsWith(".test.ts");
+const idsIn = (texts: readonly string[]): ReadonlySet<string> => new Set(texts.flatMap((text) => text.match(/\b[A-Z]+\d+\b/g) ?? []));
+
+/** The ids that titles of tests name, and those that the code of each folder names. */
+interface NamedIds {
+  readonly inTitles: ReadonlySet<string>;
+  readonly inCode: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+function checkRule(rule: SpecificationRule, { inTitles, inCode }: NamedIds): Finding[] {
+  const folders = rule.folders.length > 0 ? rule.folders : [folderOf(rule.path)];
+  const silent = folders.filter((folder) => inCode.get(folder)?.has(rule.id) !== true);
   const findings = silent.map((folder) => findingAt(rule, `${rule.id} is named by no code in ${folder}`));
-  if (!titles.some((title) => isNamed.test(title))) findings.push(findingAt(rule, `${rule.id} is named in no title of a test`));
+  if (!inTitles.has(rule.id)) findings.push(findingAt(rule, `${rule.id} is named in no title of a test`));
   return findings;
 }
 

@@ -49,6 +49,7 @@ function checkFunctions(file: SourceFile): Finding[] {
   const findings: Finding[] = [];
   walk(file.tree, (node) => {
     if (!ts.isFunctionLike(node) || !("body" in node) || node.body === undefined || isFlatDispatcher(node)) return;
+    if (linesOf(file, node) <= FUNCTION_LINES_MAX) return;
     const lines = ownLines(file, node);
     if (lines <= FUNCTION_LINES_MAX) return;
     const message = `${nameOf(node)} has ${lines} lines; at most ${FUNCTION_LINES_MAX}`;
@@ -57,14 +58,15 @@ function checkFunctions(file: SourceFile): Finding[] {
   return findings;
 }
 
+const linesOf = (file: SourceFile, node: ts.Node): number => lineOf(file, node.getEnd()) - lineOfNode(file, node) + 1;
+
 function ownLines(file: SourceFile, node: ts.Node): number {
-  const linesOf = (part: ts.Node): number => lineOf(file, part.getEnd()) - lineOfNode(file, part) + 1;
-  let lines = linesOf(node);
+  let lines = linesOf(file, node);
   const subtractNested = (part: ts.Node): void => {
     const isNamed =
       ts.isFunctionDeclaration(part) || ts.isMethodDeclaration(part) || ts.isArrowFunction(part) || ts.isFunctionExpression(part);
     // What remains of a nested function is the line that it begins on.
-    if (isNamed && part.body !== undefined) lines -= linesOf(part) - 1;
+    if (isNamed && part.body !== undefined) lines -= linesOf(file, part) - 1;
     else ts.forEachChild(part, subtractNested);
   };
   ts.forEachChild(node, subtractNested);

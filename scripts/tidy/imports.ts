@@ -130,7 +130,8 @@ function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import, nee
       : `${row} may not import a module: take the list as an argument`;
     return error === undefined ? [] : refuse("import-direction", `${error} (${specifier})`);
   }
-  if (folder === row) return [];
+  // A module's simulation has hooks for both drivers.
+  if (folder === row || (folder === "simulator" && partOf(file.path) === "sim")) return [];
   const allowed = MAY_IMPORT[row];
   if (allowed === undefined) return refuse("import-direction", `folder ${row || "(root)"} has no row in the map`);
   if (allowed.values.includes(folder)) return [];

@@ -38,6 +38,9 @@ export interface Project {
 }
 
 const FOLDERS_LEFT_OUT = new Set(["node_modules", "bench-results", "coverage", "dist"]);
+const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g;
+/** No rule looks inside a doc comment's tags. */
+const PARSING = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
 
 /** Folders below the top level that have a row of their own in the map. */
 const NESTED_FOLDERS = [
@@ -66,10 +69,24 @@ export function readProject(root: string): Project {
   };
 }
 
-/** Calls `visit` for every node below and including `node`. */
-export function walk(node: ts.Node, visit: (node: ts.Node) => void): void {
-  visit(node);
-  ts.forEachChild(node, (child) => walk(child, visit));
+/** Several rules walk each file, and a list is faster to go through than a tree. */
+const nodeLists = new WeakMap<ts.Node, readonly ts.Node[]>();
+
+/** Calls `visit` for every node below and including `root`, in the order of the text. */
+export function walk(root: ts.Node, visit: (node: ts.Node) => void): void {
+  const nodes = nodeLists.get(root) ?? listNodes(root);
+  nodeLists.set(root, nodes);
+  for (const node of nodes) visit(node);
+}
+
+function listNodes(root: ts.Node): ts.Node[] {
+  const nodes: ts.Node[] = [];
+  function descend(node: ts.Node): void {
+    nodes.push(node);
+    ts.forEachChild(node, descend);
+  }
+  descend(root);
+  return nodes;
 }
 
 export function lineOf(file: SourceFile, position: number): number {
@@ -81,33 +98,21 @@ export function lineOfNode(file: SourceFile, node: ts.Node): number {
   return lineOf(file, node.getStart(file.tree));
 }
 
-/** All comments of a file, with the position of each. */
-export function commentsOf(file: SourceFile): Comment[] {
-  const positions = new Set<number>();
+/** All comments of a file, with the position of each. It searches the text between the literals, since asking the compiler for every
+ *  token takes longer than all rules together. */
+export function commentsOf({ text, tree }: SourceFile): Comment[] {
   const comments: Comment[] = [];
-  const add = (ranges: readonly ts.CommentRange[] | undefined): void => {
-    for (const range of ranges ?? []) {
-      if (positions.has(range.pos)) continue;
-      positions.add(range.pos);
-      comments.push({ text: file.text.slice(range.pos, range.end), position: range.pos });
-    }
-  };
-  // Comments hang on tokens: those of each token's leading and trailing trivia, found through the tree, never inside of strings.
-  walkTokens(file.tree, (token) => {
-    add(ts.getLeadingCommentRanges(file.text, token.getFullStart()));
-    add(ts.getTrailingCommentRanges(file.text, token.getEnd()));
+  let start = 0;
+  function searchTo(end: number): void {
+    for (const match of text.slice(start, end).matchAll(COMMENT)) comments.push({ text: match[0], position: start + match.index });
+  }
+  walk(tree, (node) => {
+    if (node.kind < ts.SyntaxKind.FirstLiteralToken || node.kind > ts.SyntaxKind.LastTemplateToken) return;
+    searchTo(node.getStart(tree));
+    start = node.end;
   });
+  searchTo(text.length);
   return comments;
-}
-
-function walkTokens(node: ts.Node, visit: (token: ts.Node) => void): void {
-  const sourceFile = node.getSourceFile();
-  const descend = (parent: ts.Node): void => {
-    const children = parent.getChildren(sourceFile);
-    if (children.length === 0) visit(parent);
-    for (const child of children) descend(child);
-  };
-  descend(node);
 }
 
 function listFiles(root: string, folder: string): string[] {
@@ -127,7 +132,7 @@ function readSource(root: string, path: string): SourceFile {
     path,
     folder: folderOf(path),
     text,
-    tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true, path.endsWith("x") ? ts.ScriptKind.TSX : ts.ScriptKind.TS),
+    tree: ts.createSourceFile(path, text, PARSING, true, path.endsWith("x") ? ts.ScriptKind.TSX : ts.ScriptKind.TS),
   };
 }
 
