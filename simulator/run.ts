@@ -6,6 +6,7 @@ import type { Violation } from "../chaos/checks/checker.ts";
 import { decisiveOf } from "../chaos/checks/expectation.ts";
 import type { ParticipationOptions } from "../chaos/checks/participation.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
+import { WorkloadError } from "../chaos/modules/application/source.ts";
 import { findChoiceError } from "../chaos/modules/declared.ts";
 import { runProbe } from "../chaos/modules/probe.ts";
 import type { Tally } from "../chaos/modules/tally.ts";
@@ -77,11 +78,19 @@ export interface RunResult extends ClusterResult {
 }
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
+  try {
+    return probeAndRun(scenario, options);
+  } catch (error) {
+    throw error instanceof WorkloadError ? new ScenarioError(`with seed ${scenario.seed}, ${error.message}`, { cause: error }) : error;
+  }
+}
+
+function probeAndRun(scenario: Scenario, options: RunOptions): RunResult {
   const probed: Check[] = [];
   for (const each of clustersOf(scenario)) {
     const error = findChoiceError(each, options.modules) ?? findUnsimulated(each);
     if (error !== undefined) throw new ScenarioError(each.cluster === undefined ? error : `clusters[${each.cluster - 1}].${error}`);
-    const { violation, checks } = runProbe(each, options.modules);
+    const { violation, checks } = runProbe(each, options.modules, options.tally);
     if (violation !== undefined) return { ...failureWithoutRun(violation), checks };
     probed.push(...checks);
   }

@@ -14,7 +14,7 @@ import {
 } from "../chaos/modules/counterexample.ts";
 import { type DeclaredModule, findChosen } from "../chaos/modules/declared.ts";
 import type { ModuleFinding } from "../chaos/modules/model_kernel.ts";
-import { type ProbedApplication, runListedChain } from "../chaos/modules/probe_chain.ts";
+import { runListedChain, unwatched } from "../chaos/modules/probe_chain.ts";
 import type { CounterexampleRequest } from "../chaos/replay/counterexample_process.ts";
 import { askFreshProcess } from "../chaos/replay/fresh_process.ts";
 import { scenario as buildScenario } from "../chaos/scenario/build.ts";
@@ -38,15 +38,19 @@ interface Options {
   readonly isTimeOver: () => boolean;
 }
 
+/** The candidates of `renumbered` grow with the third power of the operations. */
+const RENUMBERED_MAX = 24;
+
 /** Undefined if the violation names no operations, or they do not repeat it without the cluster. */
 export function shrinkOperations(violation: Violation, { modules, isTimeOver }: Options): ShrunkOperations | undefined {
   const { invariant, counterexample: given } = violation;
   if (given === undefined) return undefined;
   const calm = withChosen(buildScenario("calm", { phases: { faultsMs: 1_000 } }).build(), { modules, chosen: [given.name] });
-  const probed = { application: findChosen(modules, given) as DeclaredModule, protocol: calm.protocol };
-  const { api } = probed.application.state;
+  const application = findChosen(modules, given) as DeclaredModule;
+  const { api } = application.state;
   const search = new Search((candidate) => {
-    const finding = invariant === "determinism" ? runFresh(probed, candidate) : runListedChain(probed, candidate).kernel.finding;
+    const finding =
+      invariant === "determinism" ? runFresh(application, candidate) : runListedChain(unwatched(application), candidate).kernel.finding;
     return finding?.invariant === invariant ? finding : undefined;
   }, isTimeOver);
   if (!search.findPrefix(given)) return undefined;
@@ -65,8 +69,8 @@ export function shrinkOperations(violation: Violation, { modules, isTimeOver }: 
 }
 
 /** Earlier runs have changed the application's variables in this process. */
-function runFresh({ application, protocol }: ProbedApplication, counterexample: Counterexample): ModuleFinding | undefined {
-  const request: CounterexampleRequest = { file: application.file as string, protocol, counterexample };
+function runFresh(application: DeclaredModule, counterexample: Counterexample): ModuleFinding | undefined {
+  const request: CounterexampleRequest = { file: application.file as string, counterexample };
   const result = askFreshProcess<ModuleFinding | undefined>("chaos/replay/counterexample_process.ts", request, {});
   return result.ok ? result.response : undefined;
 }
@@ -139,7 +143,7 @@ class Search {
   }
 }
 
-/** Each has one account less, all its numbers at 1, or one more of them. */
+/** Each has one account less, all its numbers at 1, one more of them, or fewer operations. */
 function* simplerThan(given: Counterexample, api: ModuleApi): Generator<Counterexample> {
   const accounts = fundedIn(given).toSorted();
   for (const [at, gone] of accounts.entries()) {
@@ -148,8 +152,8 @@ function* simplerThan(given: Counterexample, api: ModuleApi): Generator<Countere
       yield { ...given, blocks };
     }
   }
-  const isLarge = ({ operation, input }: ListedOperation, field: string): boolean =>
-    /^u\d+$/.test(api.operations[operation]?.fields[field]?.kind.type ?? "") && Number(input[field]) > 1;
+  const isLarge = (operation: ListedOperation, field: string): boolean =>
+    isInteger(api, operation, field) && Number(operation.input[field]) > 1;
   const large = operationsOf(given).flatMap((operation) =>
     Object.keys(operation.input).flatMap((field) => (isLarge(operation, field) ? [{ operation, field }] : [])),
   );
@@ -161,7 +165,38 @@ function* simplerThan(given: Counterexample, api: ModuleApi): Generator<Countere
     });
   if (large.length > 0) yield lowered(large);
   for (const one of large) yield lowered([one]);
+  if (operationsOf(given).length <= RENUMBERED_MAX) yield* renumbered(given, api);
 }
+
+/** Operations that `removeParts` cannot take: two that undo each other, and one that uses up an id or a token. Without that one, the
+ *  later operations must name a number that is one lower. */
+function* renumbered(given: Counterexample, api: ModuleApi): Generator<Counterexample> {
+  const all = operationsOf(given);
+  for (const [at, first] of all.entries()) {
+    const later = all.slice(at + 1);
+    const numbers = later.flatMap(({ input }) =>
+      Object.entries(input).filter(([, value]) => Number(value) > 1 && Number(value) <= all.length),
+    );
+    for (const second of [first, ...later]) {
+      const fewer = mapOperations(given, (each) => (each === first || each === second ? [] : [each]));
+      yield fewer;
+      for (const [field, from] of numbers) {
+        const lower = (value: unknown) => (typeof value === "number" ? value - 1 : String(Number(value) - 1));
+        const isShifted = (each: ListedOperation) =>
+          later.includes(each) &&
+          isInteger(api, each, field) &&
+          Number(each.input[field]) >= Number(from) &&
+          Number(each.input[field]) <= all.length;
+        yield mapOperations(fewer, (each) => [
+          isShifted(each) ? { ...each, input: { ...each.input, [field]: lower(each.input[field]) } } : each,
+        ]);
+      }
+    }
+  }
+}
+
+const isInteger = (api: ModuleApi, { operation }: ListedOperation, field: string): boolean =>
+  /^u\d+$/.test(api.operations[operation]?.fields[field]?.kind.type ?? "");
 
 const mapOperations = (given: Counterexample, convert: (operation: ListedOperation) => readonly ListedOperation[]): Counterexample => ({
   ...given,

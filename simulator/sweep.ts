@@ -6,7 +6,7 @@ import { createTally, type TallySummary } from "../chaos/modules/tally.ts";
 import type { JunitCase } from "../chaos/report/junit.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { type CoveragePoint, mergeCoverage, unreachedIn } from "../chaos/trace/coverage.ts";
-import { type ApplicationChoice, applicationsOf, checkOperations } from "../chaos/verdict/operations.ts";
+import { type ApplicationChoice, applicationsOf, checkOperations, checkOperationsOfSeeds } from "../chaos/verdict/operations.ts";
 import { addUp, addUpWritten } from "../chaos/verdict/totals.ts";
 import {
   asOptional,
@@ -141,8 +141,10 @@ export class Sweep {
   }
 
   #withOperations({ checks, faults }: Parts): Verdict {
-    const operations = checkOperations(this.operations, applicationsOf(this.options));
-    return (this.options.file === undefined ? asOptional : verdictOf)({ checks: [...checks, ...operations], faults });
+    const isDrawn = this.options.file === undefined;
+    const operations = (isDrawn ? checkOperationsOfSeeds : checkOperations)(this.operations, applicationsOf(this.options));
+    const own = isDrawn ? asOptional({ checks, faults }) : { checks, faults };
+    return verdictOf({ checks: [...own.checks, ...operations], faults: own.faults });
   }
 }
 

@@ -232,6 +232,7 @@ async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster
     files,
     client: parts.client,
     targets: () => cluster.serving(),
+    fail: (failure) => fail(context, parts, failure),
     finalized,
     rememberMs: rememberMsOf(context),
   });
@@ -252,7 +253,7 @@ async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor
   parts.keyReadyMs = nowMs();
   output.say(`sealing key ready after ${Math.round(parts.keyReadyMs)} ms`);
   output.event({ type: "sealingKey", atMs: Math.round(parts.keyReadyMs), keyId: key.keyId, threshold: key.threshold });
-  parts.sealed = await createSealedWorkload(workload, key);
+  parts.sealed = await createSealedWorkload({ ...workload, fail: (failure) => fail(context, parts, failure) }, key);
   while (parts.sealed.source.readyCount < options.sealed) await pause(context, SEALED_AHEAD_INTERVAL_MS);
   parts.sealed.load.start();
 }

@@ -5,9 +5,10 @@ import { checkBuilderFile } from "../../node/builder/file_thread.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { meantHint } from "../../types/near.ts";
-import { loadModules, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
+import { loadModules, type ModuleSim, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
 import { withBuilderFile } from "../scenario/builder_files.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { loadMonitored } from "./application/chaos_file.ts";
 import type { ModuleOptions } from "./choice_options.ts";
 import { choicesOf, declaredOf, needsLegacy } from "./declared.ts";
 import { wrapHostFunctions } from "./host_reads.ts";
@@ -38,20 +39,38 @@ export async function loadChoice(
     wrapHostFunctions();
     Error.stackTraceLimit = STACK_FRAMES;
   }
-  const loaded = await loadModules(await withApplication(entries, file));
+  const all = await withApplication(entries, file);
+  const hooks = file === undefined ? [] : await loadApplicationHooks(file);
+  // The application's versions come last. The kernel's clients get the list as it is loaded, so it must have their hooks.
+  const firstOwn = all.length - hooks.length;
+  const loaded = await loadModules(
+    all.map((entry, at) => (at < firstOwn ? entry : { ...entry, sim: () => Promise.resolve({ sim: hooks[at - firstOwn] as ModuleSim }) })),
+  );
   const names = [...new Set(declaredOf(loaded).map(({ state }) => state.api.name))];
   if (moduleName !== undefined && !names.includes(moduleName)) {
     throw new CommandFailure("usage", `--module takes one of ${names.join(", ")}, not "${moduleName}"${meantHint(moduleName, names)}`);
   }
   const chosen = moduleName === undefined ? [] : [moduleName];
-  if (file === undefined) return { modules: loaded, chosen };
+  return {
+    modules: loaded,
+    chosen: [
+      ...chosen,
+      ...all
+        .slice(firstOwn)
+        .slice(-1)
+        .map(({ api }) => api.name),
+    ],
+  };
+}
+
+/** By version, oldest first. */
+async function loadApplicationHooks(file: string): Promise<readonly ModuleSim[]> {
   const [original, copy] = [await loadApplication(file), await loadApplication(file, { copy: ++copies })];
-  const modules = loaded.map((module) => {
-    const at = original.versions.findIndex(({ api }) => api.name === module.name && api.version === module.state?.api.version);
+  const monitored = await loadMonitored(original);
+  return original.versions.map((_, at) => {
     const [first, second] = [original, copy].map(({ versions }) => versions[at]?.application?.handlers);
-    return at < 0 ? module : { ...module, file: original.file, handlers: first && second && { original: first, copy: second } };
+    return { file: original.file, handlers: first && second && { original: first, copy: second }, chaos: monitored[at]?.chaos };
   });
-  return { modules, chosen: [...chosen, original.api.name] };
 }
 
 /** `withChosen` for the scenario of a seed, which a chosen module may give further clusters. */

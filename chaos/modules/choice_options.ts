@@ -10,7 +10,11 @@ export interface ModuleOptions {
 }
 
 export const MODULE_OPTIONS = {
-  application: { type: "string", value: "FILE", about: "also run your own application, with operations drawn from its field types" },
+  application: {
+    type: "string",
+    value: "FILE",
+    about: "also run your own application, with its workload and with operations drawn from its state",
+  },
   module: { type: "string", value: "NAME", about: "also run this built-in module, with operations drawn from its field types" },
   ...BUILDER_OPTION,
 } as const;

@@ -44,8 +44,12 @@ export const fundedIn = (counterexample: Counterexample): readonly string[] => [
 
 /** Such as "a1a1a1a1… sends wallet.send { amount: 1n, to: 'a1a1a1a1…' }". */
 export function describeOperation({ sender, name, input }: Record<"sender" | "name", string> & { readonly input: Values }): string {
+  return `${shortened(sender)} sends ${name} ${describeInput(input)}`;
+}
+
+export function describeInput(input: Values): string {
   const fields = shortened(describeValue(input));
-  return `${shortened(sender)} sends ${name} ${fields.length <= INPUT_LENGTH_MAX ? fields : `${fields.slice(0, INPUT_LENGTH_MAX)}…`}`;
+  return fields.length <= INPUT_LENGTH_MAX ? fields : `${fields.slice(0, INPUT_LENGTH_MAX)}…`;
 }
 
 export const describeListed = ({ sender, operation, input }: ListedOperation, api: ModuleApi): string =>

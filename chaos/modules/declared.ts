@@ -2,6 +2,7 @@
 
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
+import type { DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { declaredVersionsOf, type ModuleApi, type Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
@@ -32,6 +33,8 @@ export interface DeclaredHooks {
   readonly legacyOperations?: LegacyOperations | undefined;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
+  /** Of an application: its workload, `sometimes` and properties. */
+  readonly chaos?: DefinedChaos | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
   readonly file?: string | undefined;
 }
@@ -69,9 +72,18 @@ export function versionsOf(modules: readonly DeclaredHooks[]): readonly Declared
 export const choicesOf = (plan: ModulesPlan | undefined): readonly ModuleChoice[] =>
   plan === undefined ? [] : [...plan.genesis, ...plan.upgrades.flatMap(({ modules }) => modules)];
 
-/** MK51: whether it is an application with something to check after each block. */
-export const declaresChecks = ({ handlers }: DeclaredHooks): boolean =>
-  handlers?.original.liabilities !== undefined || Object.keys(handlers?.original.invariants ?? {}).length > 0;
+/** MK51, DM12: whether it is an application with something to check after each block. */
+export const declaresChecks = ({
+  handlers,
+  chaos,
+}: Pick<DeclaredHooks, "chaos"> & { readonly handlers?: { readonly original: ApplicationHandlers } | undefined }): boolean =>
+  handlers?.original.liabilities !== undefined || Object.keys({ ...handlers?.original.invariants, ...chaos?.properties }).length > 0;
+
+/** The versions of applications among the modules. */
+export const applicationsAmong = (
+  modules: readonly DeclaredHooks[],
+): readonly (Pick<ModuleState, "api"> & Required<Pick<DeclaredHooks, "chaos">>)[] =>
+  declaredOf(modules).flatMap(({ state: { api }, handlers, chaos }) => (handlers === undefined ? [] : [{ api, chaos }]));
 
 export const isCombined = ({ modules }: Scenario): boolean => modules?.isCombined === true;
 

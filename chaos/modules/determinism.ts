@@ -36,7 +36,7 @@ export class DeterminismCheck {
 
   /** What the auditor runs for this module. */
   stateOf({ state, model, handlers }: DeclaredModule): ModuleState {
-    if (handlers === undefined) return model ?? state;
+    if (handlers === undefined || model !== undefined) return model ?? state;
     const { original } = handlers;
     const { api } = state;
     const watch = (name: string, input: Values | undefined, context: HookContext) =>

@@ -1,7 +1,11 @@
 /** One call of a handler or hook in the kernel's model: its bound on work, aborts, failures and rollback (MK5 to MK8). */
 
+import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
+import type { QueryResult } from "../../ledger/modules/reader.ts";
+import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { type HostRead, withHostReads } from "./host_reads.ts";
+import { describeThrow } from "./tally.ts";
 
 export interface Call {
   /** Such as "names.claim". */
@@ -66,6 +70,23 @@ export class ModelCalls {
     this.workLeft = this.current.work;
     body();
     this.current = undefined;
+  }
+
+  /** DM6: runs the handler of a query, as a node does between blocks. */
+  query(name: string, handler: () => unknown): QueryResult {
+    this.current = { name, work: WORK_DEFAULTS.query, isReadOnly: true };
+    this.workLeft = this.current.work;
+    this.#abortCode = undefined;
+    let result: QueryResult = { ok: false, message: "it must return an object or undefined" };
+    try {
+      const output = handler();
+      if (output === undefined || (typeof output === "object" && output !== null))
+        result = { ok: true, output: output as Values | undefined };
+    } catch (error) {
+      result = { ok: false, message: describeThrow(error) };
+    }
+    this.current = undefined;
+    return this.#abortCode === undefined ? result : { ok: false, message: "workExceeded" };
   }
 
   spend(work: number): void {

@@ -18,8 +18,9 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
+import type { FollowedBlock } from "./application/monitor.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { type DeclaredHooks, type DeclaredModule, declaresChecks, versionsOf } from "./declared.ts";
+import { applicationsAmong, type DeclaredHooks, type DeclaredModule, declaresChecks, versionsOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
@@ -53,7 +54,7 @@ export interface RunContext {
   readonly isAlone: boolean;
 }
 
-/** What is wrong with a module's own code (DM4, DM5, MK51). */
+/** What is wrong with a module's own code (DM4 to DM6, DM12, MK51). */
 export interface ModuleFinding {
   readonly invariant: "determinism" | "application";
   readonly detail: string;
@@ -90,10 +91,14 @@ export class KernelModel {
     this.log = new OperationLog(ledger);
     this.transfers = new PredictedTransfers(ledger.onUndo);
     this.#calls = new ModelCalls(options.attempt, {
-      onThrow: (handler, error) => ledger.run?.tally?.addThrow(handler, error),
+      onThrow: (handler, error) => {
+        ledger.run?.tally?.addThrow(handler, error);
+        this.#audit.noteThrow(handler, error);
+      },
       onHostRead: (handler, read) => this.determinism.noteHostRead(handler, read),
     });
-    this.#audit = new ModelAudit(ledger, this.#calls);
+    const applications = applicationsAmong(options.modules);
+    this.#audit = new ModelAudit({ ledger, calls: this.#calls, log: this.log, block: this.#block, applications });
     const onTransfer: ModuleHost["onTransfer"] = (transfer) => {
       this.transfers.add(transfer);
       this.#audit.noteTransfer(transfer);
@@ -110,8 +115,13 @@ export class KernelModel {
     const invariant = impure === undefined ? "application" : "determinism";
     if ((impure ?? broken) === undefined || this.#finding?.invariant === invariant) return this.#finding;
     const counterexample = this.log.counterexample();
-    this.#finding = { invariant, detail: impure ?? `${broken}${this.log.describeBlock()}`, ...(counterexample && { counterexample }) };
+    this.#finding = { invariant, detail: (impure ?? broken) as string, ...(counterexample && { counterexample }) };
     return this.#finding;
+  }
+
+  /** The application's part of the last block, or of genesis. */
+  get followed(): FollowedBlock | undefined {
+    return this.#audit.followed;
   }
 
   /** VD4: undefined unless an application has run, or for any other invariant than those of `finding`. */
@@ -167,6 +177,7 @@ export class KernelModel {
     if (plan === undefined) return;
     this.#apply(plan);
     for (const module of this.#active) module.closeBlock();
+    this.#audit.follow(this.#active);
   }
 
   /** UP6: before anything else in a block. */
@@ -182,7 +193,7 @@ export class KernelModel {
     for (const module of this.#active) this.#hook(module, hook, () => module.handlers[hook]?.(this.#block));
     this.transfers.closeHooks(hook, this.#block.height);
     if (hook === "endBlock") for (const module of this.#active) module.closeBlock();
-    if (hook === "endBlock") this.#audit.check(this.#active, this.#block.height);
+    if (hook === "endBlock") this.#audit.check(this.#active);
   }
 
   /** The operations of a transaction. MK3: before the first plan every slot is one, unless the transaction is a plan that is accepted. */
@@ -217,7 +228,7 @@ export class KernelModel {
       return result as number;
     });
     this.transfers.closeOperation(run[0] as Operation);
-    this.log.add({ api: module.api, layout, sender: context.sender, input, isOk: code === OP.ok });
+    this.log.add({ api: module.api, layout, sender: context.sender, input, result: nameOfCode(code, module.codes) });
     return this.#count(name, code, module.codes);
   }
 
@@ -235,8 +246,7 @@ export class KernelModel {
   }
 
   #count(name: string, code: number, local: Readonly<Record<string, number>> = {}): number {
-    const codeName = Object.entries({ ...MODULE_CODES, ...local }).find(([, each]) => each === code)?.[0] ?? describeCode(code);
-    this.#options.ledger.run?.tally?.addResult(name, codeName);
+    this.#options.ledger.run?.tally?.addResult(name, nameOfCode(code, local));
     return code;
   }
 
@@ -368,6 +378,9 @@ export class KernelModel {
 
 const INVALID = "(invalid operation)";
 const PLAN = "(plan submitted)";
+
+const nameOfCode = (code: number, local: Readonly<Record<string, number>>): string =>
+  Object.entries({ ...MODULE_CODES, ...local }).find(([, each]) => each === code)?.[0] ?? describeCode(code);
 
 /** MK72: the parameters without the zero bytes at their end. */
 const significantOf = ({ parameters }: PlannedModule): string => parameters.slice(0, parameters.findLastIndex(Boolean) + 1).join();

@@ -40,6 +40,14 @@ export interface Activation {
   readonly previous: ModelModule | undefined;
 }
 
+interface ModelEvent {
+  readonly transaction: Uint8Array;
+  /** Its hash. */
+  readonly event: Uint8Array;
+  readonly layout: Layout;
+  readonly encoded: Uint8Array;
+}
+
 const ZERO = new Uint8Array(32);
 const eventsType = new ListCompositeType(new ContainerType({ transaction: leaf, event: leaf }), 2 ** 32);
 const historyType = new ListCompositeType(leaf, 2 ** 40);
@@ -57,7 +65,8 @@ export class ModelModule {
   readonly #activation: Activation;
   readonly #history: Uint8Array[];
   /** Of the current block. */
-  readonly #events: { readonly transaction: Uint8Array; readonly event: Uint8Array }[] = [];
+  readonly #events: ModelEvent[] = [];
+  #closedEvents: readonly ModelEvent[] = [];
 
   constructor(host: ModuleHost, activation: Activation) {
     const { state, planned, previous } = activation;
@@ -83,6 +92,11 @@ export class ModelModule {
 
   get height(): number {
     return this.#activation.height;
+  }
+
+  /** Those of the last block that was closed. */
+  get events(): readonly { readonly name: string; readonly fields: Values }[] {
+    return this.#closedEvents.map(({ layout, encoded }) => ({ name: layout.name, fields: layout.decode(encoded, 0) as Values }));
   }
 
   /** RW4: returns the deposits of the tables that the next version drops, renumbers or frees of deposits. */
@@ -194,9 +208,10 @@ export class ModelModule {
 
   /** MK13: appends the block's events to the history. */
   closeBlock(): void {
-    if (this.#events.length === 0) return;
+    this.#closedEvents = this.#events.splice(0);
+    if (this.#closedEvents.length === 0) return;
     const height = layOut([[0, 8, this.#host.block.height]]).subarray(0, 32);
-    this.#history.push(sha256(concatBytes([height, eventsType.hashTreeRoot(this.#events.splice(0))])));
+    this.#history.push(sha256(concatBytes([height, eventsType.hashTreeRoot([...this.#closedEvents])])));
   }
 
   root(): Uint8Array {
@@ -213,7 +228,7 @@ export class ModelModule {
     calls.spend(1 + Math.floor(layout.bytes / 128));
     const transaction = calls.current?.transaction;
     const event = sha256(concatBytes([Uint8Array.of(layout.number), encoded.subarray(0, layout.bytes)]));
-    this.#events.push({ transaction: transaction === undefined ? ZERO : fromHex(transaction), event });
+    this.#events.push({ transaction: transaction === undefined ? ZERO : fromHex(transaction), event, layout, encoded });
     ledger.onUndo(() => this.#events.pop());
   }
 }

@@ -143,7 +143,7 @@ export class ModelTable {
 }
 
 /** MK10, on decoded keys. Hex digits sort like the bytes that they stand for. */
-function compareKeys({ key }: TableApi, left: Values, right: Values): number {
+export function compareKeys({ key }: TableApi, left: Values, right: Values): number {
   for (const [name, { kind }] of Object.entries(key.fields)) {
     const [first, second] = [left[name], right[name]].map((value) => {
       if (kind.type === "enum") return kind.values.indexOf(value as string);

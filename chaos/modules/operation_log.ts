@@ -1,15 +1,18 @@
 /** DB1 Remembers the operations of an application that the kernel's model has executed, so that a violation can name them. */
 
+import type { BlockChange } from "../../ledger/modules/chaos_definition.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { ModelContext } from "../workload/module_model.ts";
-import { type Counterexample, describeOperation, COUNTEREXAMPLE_LIMITS as LIMITS } from "./counterexample.ts";
+import { type Counterexample, COUNTEREXAMPLE_LIMITS as LIMITS } from "./counterexample.ts";
 
 export interface ExecutedOperation {
   readonly api: ModuleApi;
   readonly layout: Layout;
   readonly sender: string;
   readonly input: Values;
-  readonly isOk: boolean;
+  /** "ok", or the name of the error. */
+  readonly result: string;
 }
 
 /** `isUndone`: it succeeded, and its linked chain or bundle was rolled back later. */
@@ -19,8 +22,6 @@ interface Block {
   readonly timeMs: number;
   readonly entries: Entry[];
 }
-
-const SHOWN_MAX = 8;
 
 export class OperationLog {
   readonly #ledger: ModelContext;
@@ -52,20 +53,17 @@ export class OperationLog {
     const entry = { ...operation, isUndone: false };
     this.#current?.entries.push(entry);
     this.#ledger.onUndo(() => {
-      entry.isUndone = entry.isOk;
+      entry.isUndone = entry.result === "ok";
     });
     this.#inputBytes += operation.layout.bytes;
     if (++this.#count > LIMITS.operations || this.#inputBytes > LIMITS.inputBytes) this.#blocks = undefined;
   }
 
-  /** The operations of the current block that took effect, each on a new line. */
-  describeBlock(): string {
-    const lines = (this.#current?.entries ?? [])
-      .filter(({ isOk, isUndone }) => isOk && !isUndone)
-      .map(({ api, layout, sender, input }) => describeOperation({ sender, name: `${api.name}.${layout.name}`, input }));
-    if (lines.length === 0) return "\n  No operation of the application succeeded in that block.";
-    const more = lines.length > SHOWN_MAX ? [`and ${lines.length - SHOWN_MAX} more`] : [];
-    return ["\n  The operations that succeeded in that block:", ...lines.slice(0, SHOWN_MAX), ...more].join("\n    ");
+  /** Those of the current block, unless they were undone. */
+  get operations(): BlockChange["operations"] {
+    return (this.#current?.entries ?? [])
+      .filter(({ isUndone }) => !isUndone)
+      .map(({ layout, sender, input, result }) => ({ sender: sender as AccountId, operation: layout.name, input, result }));
   }
 
   /** The chain so far. Undefined without an application, and for a chain that is too long. */

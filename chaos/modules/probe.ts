@@ -1,17 +1,20 @@
-/** Before a run with an application, its handlers get many more operations than the cluster will order, on the ledger model alone. So a handler that
- *  is not deterministic, or breaks an invariant, is exposed by the first seed, whatever its faults and load are (DM4, DM5, MK51).
- *  DB3 Their calls are then replayed in a fresh process. */
+/** Before a run with an application, its handlers get many more operations than the cluster will order, on the ledger model alone: drawn
+ *  ones, and then those of the search (DM10). So a handler that is not deterministic, throws or breaks an invariant is exposed whatever
+ *  the seed's faults and load are (DM4 to DM6, MK51). DB3 The calls of one seed are replayed in a fresh process. */
 
 import type { Violation } from "../checks/checker.ts";
 import { replayInFreshProcess } from "../replay/fresh_replay.ts";
+import { DEFAULT_SEED } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
+import { searchApplication } from "./application/search.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
 import type { ModuleFinding } from "./model_kernel.ts";
-import { type ProbedApplication, runDrawnChain, runListedChain } from "./probe_chain.ts";
+import { runDrawnChain, runListedChain } from "./probe_chain.ts";
+import type { Tally, TallySummary } from "./tally.ts";
 
 export interface ProbeResult {
   /** Undefined if every application of the scenario acts deterministically and keeps its invariants. */
@@ -28,19 +31,33 @@ export interface Examination {
   readonly blocks: number | undefined;
   /** Why the fresh process could not replay the calls. */
   readonly incomplete?: string | undefined;
+  /** What the search has reached. */
+  readonly tally?: TallySummary | undefined;
+}
+
+interface Examined extends Examination {
+  /** Those whose calls were recorded. */
+  readonly chains: readonly LedgerModel[];
 }
 
 /** Each chain starts empty, so that operations also meet tables in which little is taken. */
 const CHAINS = 4;
 
-/** By an application's handlers, its replay of drawn chains that found nothing. One is enough for a command. */
-const replayed = new WeakMap<object, Pick<Examination, "incomplete">>();
+/** The chains that the search has kept are run again with their calls recorded, the last ones first, until so many are. */
+const KEPT_CALLS = 800;
 
-export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[]): ProbeResult {
+/** By an application's handlers. The fresh process is slow, so it replays only the default seed, whichever seeds have run before. */
+const ofDefaultSeed = new WeakMap<object, Examination>();
+/** The same for the last other seed, which a shrinker runs again and again. */
+const ofLastSeed = new WeakMap<object, { readonly seed: number; readonly examination: Examination }>();
+
+/** Throws WorkloadError. */
+export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], tally?: Tally): ProbeResult {
   const examinations: Examination[] = [];
   for (const examination of examine(scenario, modules)) {
     examinations.push(examination);
     if (examination.finding !== undefined) break;
+    if (examination.tally !== undefined) tally?.add(examination.tally);
   }
   const finding = examinations.at(-1)?.finding;
   const violation: Violation | undefined = finding && { ...finding, kind: "safety", atUs: 0, validators: [] };
@@ -48,39 +65,61 @@ export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[]):
 }
 
 /** Runs a counterexample, and replays its calls in a fresh process. */
-export function examineCounterexample(probed: ProbedApplication, counterexample: Counterexample): Examination {
-  return withFreshReplay(probed.application, [runListedChain(probed, counterexample)]);
+export function examineCounterexample(application: DeclaredModule, counterexample: Counterexample): Examination {
+  return withFreshReplay(application, examinedOf(application, [runListedChain(application, counterexample)]));
 }
 
-function* examine({ modules: plan, protocol, seed }: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
+function* examine({ modules: plan, seed }: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
   const counterexample = plan?.counterexample;
   // It comes first, so that it meets the application's variables as they are at a start.
-  if (counterexample !== undefined)
-    yield examineCounterexample({ application: findChosen(modules, counterexample) as DeclaredModule, protocol }, counterexample);
+  if (counterexample !== undefined) yield examineCounterexample(findChosen(modules, counterexample) as DeclaredModule, counterexample);
   for (const choice of choicesOf(plan)) {
     const application = findChosen(modules, choice);
-    if (application?.handlers === undefined) continue;
-    const chains: LedgerModel[] = [];
-    while (chains.length < CHAINS && chains.at(-1)?.kernel.finding === undefined)
-      chains.push(runDrawnChain({ application, protocol }, createStream(seed, `probe/${chains.length}`)));
-    const known = replayed.get(application.handlers);
-    const examination = known === undefined ? withFreshReplay(application, chains) : { ...examinationOf(application, chains), ...known };
-    if (examination.finding === undefined) replayed.set(application.handlers, { incomplete: examination.incomplete });
-    yield examination;
+    if (application?.handlers !== undefined) yield examineSeed(application, application.handlers, seed);
   }
 }
 
-function examinationOf(application: DeclaredModule, chains: readonly LedgerModel[]): Examination {
+function examineSeed(application: DeclaredModule, key: object, seed: number): Examination {
+  if (seed === DEFAULT_SEED) {
+    if (!ofDefaultSeed.has(key)) ofDefaultSeed.set(key, withFreshReplay(application, runChains(application, seed)));
+    return ofDefaultSeed.get(key) as Examination;
+  }
+  const last = ofLastSeed.get(key);
+  if (last?.seed === seed) return last.examination;
+  const { chains, ...own } = runChains(application, seed);
+  const { finding, incomplete } =
+    own.finding === undefined ? examineSeed(application, key, DEFAULT_SEED) : withFreshReplay(application, { ...own, chains });
+  const examination = { ...own, finding, incomplete };
+  ofLastSeed.set(key, { seed, examination });
+  return examination;
+}
+
+function runChains(application: DeclaredModule, seed: number): Examined {
+  const chains: LedgerModel[] = [];
+  const isClean = (): boolean => chains.at(-1)?.kernel.finding === undefined;
+  while (chains.length < CHAINS && isClean()) chains.push(runDrawnChain(application, createStream(seed, `probe/${chains.length}`)));
+  if (!isClean()) return examinedOf(application, chains);
+  const { finding, kept, blocks, tally } = searchApplication(application, seed);
+  const callsMax = callsOf(chains) + KEPT_CALLS;
+  for (const each of finding?.counterexample === undefined ? kept.toReversed() : [finding.counterexample])
+    if (isClean() && callsOf(chains) < callsMax) chains.push(runListedChain(application, each));
+  const examined = examinedOf(application, chains);
+  return { ...examined, finding: examined.finding ?? finding, blocks: examined.blocks && examined.blocks + blocks, tally };
+}
+
+const callsOf = (chains: readonly LedgerModel[]): number => chains.reduce((sum, { kernel }) => sum + kernel.determinism.calls.length, 0);
+
+function examinedOf(application: DeclaredModule, chains: readonly LedgerModel[]): Examined {
   return {
+    chains,
     finding: chains.at(-1)?.kernel.finding,
-    calls: chains.reduce((sum, { kernel }) => sum + kernel.determinism.calls.length, 0),
+    calls: callsOf(chains),
     blocks: declaresChecks(application) ? chains.reduce((sum, { height }) => sum + height, 0) : undefined,
   };
 }
 
 /** A handler that is not deterministic outweighs a broken invariant, which it may have caused. */
-function withFreshReplay(application: DeclaredModule, chains: readonly LedgerModel[]): Examination {
-  const examination = examinationOf(application, chains);
+function withFreshReplay(application: DeclaredModule, { chains, ...examination }: Examined): Examination {
   if (examination.finding?.invariant === "determinism") return examination;
   const calls = chains.flatMap(({ kernel }) => kernel.determinism.calls);
   const replay = replayInFreshProcess({ file: application.file as string, version: application.state.api.version, calls });

@@ -1,93 +1,104 @@
-/** One chain of the probe: an application alone on the ledger model, with drawn operations or those of a counterexample (DM5, DB1). */
+/** One chain of the probe: an application alone on the ledger model, with drawn operations, those of the search, or those of a
+ *  counterexample (DM5, DM10, DB1). */
 
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
+import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import type { Layout, Values } from "../../types/modules/declaration.ts";
-import { encodePayload } from "../../types/modules/layout.ts";
-import { encodeLongOperation } from "../../types/modules/long_operation.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
-import type { Scenario } from "../scenario/manifest.ts";
+import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { DEFAULT_PROTOCOL } from "../scenario/defaults.ts";
 import type { Stream } from "../trace/streams.ts";
 import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
 import { LedgerModel } from "../workload/ledger_model.ts";
 import { type Counterexample, fundedIn, ISSUER } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
-import { createOperationDrawer } from "./random_operations.ts";
+import { createValueSampler } from "./random_values.ts";
+import { slotsOf } from "./slots.ts";
 
-export interface ProbedApplication {
-  readonly application: DeclaredModule;
-  readonly protocol: Scenario["protocol"];
-}
-
-interface Block {
+/** Each operation has a transaction of its own. */
+export interface ProbeBlock {
   readonly timeMs: number;
-  readonly transactions: readonly { readonly sender: string; readonly operations: readonly Operation[] }[];
+  readonly operations: readonly WorkloadOperation[];
 }
+
+export const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32) as AccountId);
 
 const CHAIN_ID = "c".repeat(64) as ChainId;
-const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32));
 const START_MS = 1_700_000_000_000;
 const BLOCKS = 50;
 const OPERATIONS_PER_BLOCK = 8;
 /** Mostly short, and sometimes long enough for any deadline that was drawn. */
 const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
 
-/** Returns the model after the last block, or after the first with a finding. */
-export function runDrawnChain(probed: ProbedApplication, stream: Stream): LedgerModel {
-  const model = createModel(probed, SENDERS);
-  const { api } = probed.application.state;
-  const drawer = createOperationDrawer({ stream, accounts: SENDERS, now: () => model });
-  const length = Object.keys(api.operations).length === 0 ? 0 : OPERATIONS_PER_BLOCK;
-  const drawTransaction = () => {
-    const sender = stream.pick(SENDERS);
-    return { sender, operations: drawer.operation(api, sender) };
+export class ProbeChain {
+  readonly model: LedgerModel;
+  readonly #api: ModuleApi;
+  readonly #nonces = new Map<string, number>();
+
+  constructor(application: DeclaredModule, accounts: readonly string[]) {
+    this.#api = application.state.api;
+    this.model = createModel(application, accounts);
+  }
+
+  execute({ timeMs, operations }: ProbeBlock): void {
+    const height = Height.of(this.model.height + 1);
+    const payloads = operations.map(({ sender, operation, input }) => {
+      const nonce = this.#nonces.get(sender) ?? 0;
+      this.#nonces.set(sender, nonce + 1);
+      return { chainId: CHAIN_ID, sender, nonce, expiryHeight: height, feeMax: FUNDS, operations: slotsOf(this.#api, operation, input) };
+    });
+    this.model.execute({ height, timeMs, payloads });
+  }
+
+  /** Returns the model after the last block, or after the first with a finding. */
+  run(heights: number, blockAt: (height: number) => ProbeBlock): LedgerModel {
+    const { kernel } = this.model;
+    kernel.determinism.withLateReplays(() => {
+      for (let height = 1; height <= heights && kernel.finding === undefined; height++) this.execute(blockAt(height));
+    });
+    return this.model;
+  }
+}
+
+/** The application without the recording of its calls (DM5), which takes most of a chain's time. */
+export const unwatched = (application: DeclaredModule): DeclaredModule => ({ ...application, model: application.state });
+
+/** DM1: its inputs come from the field types alone. */
+export function runDrawnChain(application: DeclaredModule, stream: Stream): LedgerModel {
+  const chain = new ProbeChain(application, SENDERS);
+  const layouts = Object.values(application.state.api.operations);
+  const sampleValues = createValueSampler({ stream, accounts: SENDERS, now: () => chain.model });
+  const draw = (): WorkloadOperation => {
+    const [sender, layout] = [stream.pick(SENDERS), stream.pick(layouts)];
+    return { sender, operation: layout.name, input: sampleValues(layout, sender) };
   };
-  return execute(model, BLOCKS, () => ({
-    timeMs: model.timeMs + stream.pick(BLOCK_GAPS_MS),
-    transactions: Array.from({ length }, drawTransaction),
+  return chain.run(BLOCKS, () => ({
+    timeMs: chain.model.timeMs + stream.pick(BLOCK_GAPS_MS),
+    operations: Array.from({ length: layouts.length === 0 ? 0 : OPERATIONS_PER_BLOCK }, draw),
   }));
 }
 
-/** As `runDrawnChain`. The counterexample must have passed `findCounterexampleError`. */
-export function runListedChain(probed: ProbedApplication, counterexample: Counterexample): LedgerModel {
-  const { api } = probed.application.state;
+/** The counterexample must have passed `findCounterexampleError`. */
+export function runListedChain(application: DeclaredModule, counterexample: Counterexample): LedgerModel {
+  const { api } = application.state;
   const blocks = counterexample.blocks.map(({ timeMs, operations }) => ({
     timeMs,
-    transactions: operations.map(({ sender, operation, input }) => {
-      const layout = api.operations[operation] as Layout;
-      const payload = encodePayload(layout, layout.schema.read(input) as Values);
-      return { sender, operations: encodeLongOperation({ module: api.id, operation: layout.number, payload }) };
+    operations: operations.map(({ sender, operation, input }) => {
+      return { sender: sender as AccountId, operation, input: (api.operations[operation] as Layout).schema.read(input) as Values };
     }),
   }));
-  return execute(createModel(probed, fundedIn(counterexample)), blocks.length, (height) => blocks[height - 1] as Block);
+  return new ProbeChain(application, fundedIn(counterexample)).run(blocks.length, (height) => blocks[height - 1] as ProbeBlock);
 }
 
-function execute(model: LedgerModel, heights: number, blockAt: (height: number) => Block): LedgerModel {
-  const nonces = new Map<string, number>();
-  const payloadOf = ({ sender, operations }: Block["transactions"][number]) => {
-    const nonce = nonces.get(sender) ?? 0;
-    nonces.set(sender, nonce + 1);
-    return { chainId: CHAIN_ID, sender: sender as AccountId, nonce, expiryHeight: Height.of(heights), feeMax: FUNDS, operations };
-  };
-  model.kernel.determinism.withLateReplays(() => {
-    for (let height = 1; height <= heights && model.kernel.finding === undefined; height++) {
-      const { timeMs, transactions } = blockAt(height);
-      model.execute({ height, timeMs, payloads: transactions.map(payloadOf) });
-    }
-  });
-  return model;
-}
-
-function createModel({ application, protocol }: ProbedApplication, accounts: readonly string[]): LedgerModel {
+function createModel(application: DeclaredModule, accounts: readonly string[]): LedgerModel {
   const assets = [FEE_ASSET, SECOND_ASSET];
   const genesis = {
     name: "probe",
     application: "ledger",
     timeMs: START_MS,
     epoch: 0,
-    parameters: chainParametersOf({ protocol }),
+    parameters: chainParametersOf({ protocol: DEFAULT_PROTOCOL }),
     validators: [],
     assets: assets.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
     balances: assets.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),

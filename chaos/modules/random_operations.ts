@@ -11,8 +11,9 @@ import { createValueSampler, type ValueSource } from "./random_values.ts";
 export interface OperationDrawer {
   /** The slots of one well-formed operation. The module must declare an operation. */
   operation(api: ModuleApi, sender?: string): Operation[];
-  /** The slots of a transaction. `other` gives an operation of the kernel, such as a transfer, to mix in. */
-  transaction(api: ModuleApi, sender: string, other: () => Operation): Operation[];
+  /** The slots of a transaction. `other` gives an operation of the kernel, such as a transfer, to mix in. `first` is the
+   *  first operation, which is otherwise drawn too. */
+  transaction(api: ModuleApi, sender: string, other: () => Operation, first?: LongOperation): Operation[];
 }
 
 const SEVERAL_CHANCE = 0.3;
@@ -32,8 +33,7 @@ export function createOperationDrawer(source: ValueSource): OperationDrawer {
     return { module: api.id, operation: layout.number, payload };
   }
 
-  function sampleRun(api: ModuleApi, sender: string): Operation[] {
-    const long = sampleLong(api, sender);
+  function sampleRun(api: ModuleApi, sender: string, long = sampleLong(api, sender)): Operation[] {
     if (!stream.chance(BROKEN_CHANCE)) return encodeLongOperation(long);
     if (stream.chance(0.6)) return stream.pick(BROKEN_RUNS)(encodeLongOperation(long), stream);
     const { payload } = long;
@@ -49,8 +49,8 @@ export function createOperationDrawer(source: ValueSource): OperationDrawer {
 
   return {
     operation: (api, sender) => encodeLongOperation(sampleLong(api, sender)),
-    transaction(api, sender, other) {
-      const slots = sampleRun(api, sender);
+    transaction(api, sender, other, first) {
+      const slots = sampleRun(api, sender, first);
       const isLinked = stream.chance(LINKED_CHANCE);
       for (let more = stream.chance(SEVERAL_CHANCE) ? stream.between(1, 3) : 0; more > 0; more--) {
         const next = stream.chance(OTHER_CHANCE) ? [other()] : sampleRun(api, sender);

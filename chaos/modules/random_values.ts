@@ -37,23 +37,23 @@ export function createValueSampler(source: ValueSource): ValueSampler {
   const { stream } = source;
   const recent: { readonly sender: string | undefined; readonly values: ReadonlyMap<string, unknown> }[] = [];
 
-  function sampleField(kind: FieldKind): unknown {
-    const roll = stream.real();
-    const draw = roll < BOUNDARY_CHANCE ? boundaryValue : roll < BOUNDARY_CHANCE + RANDOM_CHANCE ? randomValue : pooledValue;
-    return draw(kind, source);
-  }
-
   return ({ fields }, sender) => {
     const named = Object.entries(fields).map(([name, { kind }]) => ({ name, kind, key: `${name} ${JSON.stringify(kind)}` }));
     const isOwnOnly = stream.chance(OWN_CHANCE);
     const related = recent.filter((each) => (!isOwnOnly || each.sender === sender) && named.some(({ key }) => each.values.has(key)));
     const earlier = related.length > 0 && stream.chance(FOLLOW_UP_CHANCE) ? stream.pick(related).values : undefined;
     const values = new Map(
-      named.map(({ key, kind }) => [key, earlier?.has(key) && stream.chance(REPEAT_CHANCE) ? earlier.get(key) : sampleField(kind)]),
+      named.map(({ key, kind }) => [key, earlier?.has(key) && stream.chance(REPEAT_CHANCE) ? earlier.get(key) : sampleField(kind, source)]),
     );
     if (earlier === undefined && recent.push({ sender, values }) > RECENT_MAX) recent.shift();
     return Object.fromEntries(named.map(({ name, key }) => [name, values.get(key)]));
   };
+}
+
+export function sampleField(kind: FieldKind, source: ValueSource): unknown {
+  const roll = source.stream.real();
+  const draw = roll < BOUNDARY_CHANCE ? boundaryValue : roll < BOUNDARY_CHANCE + RANDOM_CHANCE ? randomValue : pooledValue;
+  return draw(kind, source);
 }
 
 function pooledValue(kind: FieldKind, source: ValueSource): unknown {

@@ -3,10 +3,12 @@
 
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { BlockChange, DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 
 export interface TallySummary {
-  /** By operation, then by result. */
+  /** By operation, then by result. A name that begins with `SEARCH` has the results in the search (DM10). One that begins with
+   *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12). */
   readonly results: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** One entry for each handler and place in the code, with the first message from there. */
   readonly thrown: readonly { readonly handler: string; readonly count: number; readonly stack: string }[];
@@ -24,6 +26,9 @@ export interface Tally {
   add(other: TallySummary): void;
   summary(): TallySummary;
 }
+
+export const SEARCH = "(search) ";
+export const SOMETIMES = "(sometimes) ";
 
 const THROWN_MAX = 32;
 const MESSAGE_LENGTH_MAX = 500;
@@ -46,13 +51,9 @@ export function createTally(): Tally {
       counts.set(result, (counts.get(result) ?? 0) + 1);
     },
     addThrow(handler, error) {
-      const frames = handlerFramesOf(error);
+      const frames = handlerFramesOf(stackOf(error));
       const key = `${handler} ${frames[0]}`;
-      const message = (error instanceof Error ? `${error.name}: ${error.message}` : "a value that is no Error").slice(
-        0,
-        MESSAGE_LENGTH_MAX,
-      );
-      const entry = thrown.get(key) ?? { handler, count: 0, stack: [message, ...frames].join("\n") };
+      const entry = thrown.get(key) ?? { handler, count: 0, stack: [headOf(error), ...frames].join("\n") };
       entry.count++;
       if (thrown.size < THROWN_MAX) thrown.set(key, entry);
     },
@@ -77,15 +78,49 @@ export function createTally(): Tally {
   };
 }
 
+interface Counted {
+  readonly api: Pick<ModuleApi, "name">;
+  readonly chaos: DefinedChaos | undefined;
+}
+
+/** For each block of an application. It also lists the `sometimes` that the block has not reached. */
+export function addSometimes(tally: Tally | undefined, { api, chaos }: Counted, reached: readonly string[], where = "cluster"): void {
+  for (const name of Object.keys(chaos?.sometimes ?? {})) {
+    const row = `${SOMETIMES}${api.name}.${name}`;
+    if (reached.includes(name)) tally?.addResult(row, where);
+    else tally?.expectOperation(row);
+  }
+}
+
+/** For each block of the search. */
+export function addSearched(
+  tally: Tally,
+  application: Counted,
+  { operations, reached }: Pick<BlockChange, "operations"> & { readonly reached: readonly string[] },
+): void {
+  for (const { operation, result } of operations) tally.addResult(`${SEARCH}${application.api.name}.${operation}`, result);
+  addSometimes(tally, application, reached, "search");
+}
+
+/** The message with the place in the user's code, and then that code's further frames. */
+export const describeThrow = (error: unknown): string => withFrames(headOf(error), stackOf(error));
+
+/** The same for a stack as text, as a ledger reports it. */
+export const describeStack = (stack: string): string =>
+  withFrames((stack.split(/\n\s+at /)[0] as string).slice(0, MESSAGE_LENGTH_MAX), stack);
+
 /** Lines for people; none if no declared module ran. */
 export function describeTally({ results, thrown }: TallySummary): readonly string[] {
   const names = Object.keys(results);
   if (names.length === 0) return [];
   const width = Math.max(...names.map((name) => name.length));
-  const rows = Object.entries(results).map(([name, counts]) => {
+  const rankOf = (name: string): number => [SEARCH, SOMETIMES].findIndex((prefix) => name.startsWith(prefix));
+  const sorted = Object.entries(results).toSorted(([left], [right]) => rankOf(left) - rankOf(right));
+  const rows = sorted.map(([name, counts]) => {
     const listed = Object.entries(counts).map(([result, count]) => `${result} ${count}`);
-    const isUntested = !name.startsWith("(") && listed.length > 0 && counts.ok === undefined;
-    return `  ${name.padEnd(width)}  ${listed.join(", ") || "never ran"}${isUntested ? " (never ok)" : ""}`;
+    const isUntested = (!name.startsWith("(") || name.startsWith(SEARCH)) && listed.length > 0 && counts.ok === undefined;
+    const none = name.startsWith(SOMETIMES) ? "never reached" : "never ran";
+    return `  ${name.padEnd(width)}  ${listed.join(", ") || none}${isUntested ? " (never ok)" : ""}`;
   });
   const failures = thrown.map(
     ({ handler, count, stack }) =>
@@ -97,9 +132,19 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
 const ROOT = dirname(dirname(import.meta.dirname));
 const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types"].map((folder) => `${pathToFileURL(join(ROOT, folder)).href}/`);
 
+const stackOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? "") : "");
+
+const headOf = (error: unknown): string =>
+  (error instanceof Error ? `${error.name}: ${error.message}` : "a value that is no Error").slice(0, MESSAGE_LENGTH_MAX);
+
+function withFrames(head: string, stack: string): string {
+  const [first, ...further] = handlerFramesOf(stack);
+  return [first === undefined ? head : `${head}, ${first.trim()}`, ...further].join("\n");
+}
+
 /** The frames of the module's own code, without those of the kernel's model above and below them. */
-function handlerFramesOf(error: unknown): readonly string[] {
-  const frames = (error instanceof Error ? (error.stack ?? "") : "").split("\n").filter((line) => /^\s+at /.test(line));
+function handlerFramesOf(stack: string): readonly string[] {
+  const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
   const isKernel = (frame: string): boolean => KERNEL_FOLDERS.some((folder) => frame.includes(folder)) && !frame.includes("/lockers/");
   const own = frames.slice(
     Math.max(

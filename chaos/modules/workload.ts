@@ -1,5 +1,7 @@
-/** The clients of declared modules, in the simulator and on real processes: four accounts that send drawn operations, open or sealed (DM2). */
+/** The clients of declared modules, in the simulator and on real processes: four accounts that send drawn operations, open or sealed (DM2),
+ *  and those of an application's workload (DM11). */
 
+import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -8,10 +10,12 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import type { Actor, Ed25519Keys, ModuleGenesis } from "../workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../workload/module_workload.ts";
 import { transferTo } from "../workload/sending.ts";
+import { ApplicationClients } from "./application/clients.ts";
 import { actorsFrom, Clients } from "./clients.ts";
-import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
+import { applicationsAmong, choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
 import { startPlanWorkload } from "./plan_workload.ts";
 import { createOperationDrawer } from "./random_operations.ts";
+import { longOperationOf, slotsOf } from "./slots.ts";
 
 type Keys = { readonly scenario: Scenario; readonly ed25519: Ed25519Keys };
 
@@ -43,7 +47,10 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   const { stream } = clients;
   let timeMs = 0;
   const now = () => ({ height: simulatedClient.finalHeight, timeMs });
-  const drawer = createOperationDrawer({ stream, accounts: senders.map(({ account }) => account), now });
+  const accounts = senders.map(({ account }) => account);
+  const drawer = createOperationDrawer({ stream, accounts, now });
+  const applications = applicationsAmong(modules);
+  const ofApplication = new ApplicationClients(context, { accounts, stream, timeMs: () => timeMs });
   const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
   const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
   const named = apisOf(choicesOf(plan), modules);
@@ -53,11 +60,19 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   function send(atUs: number): void {
     const active = apisOf(plans.active(), modules);
     const api = stream.pick(active.length === 0 || stream.chance(ANY_VERSION_CHANCE) ? named : active);
-    const actor = stream.pick(senders);
-    const slots = drawer.transaction(api, actor.account, () => transferTo(workload, stream.pick(senders)));
-    if (gasStream.chance(GAS_SLOT_CHANCE)) slots.push(sampleGasSlot(gasStream));
+    const application = applications.find((each) => each.api === api);
+    const next = application && ofApplication.next(application);
+    const actor = senders.find(({ account }) => account === next?.sender) ?? stream.pick(senders);
+    // A workload's operation is sent as it is: neither linked nor malformed.
+    const slots = next?.isDrawn === false ? slotsOf(api, next.operation, next.input) : drawSlots(api, actor, next);
     if (!clients.canSeal || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE)) clients.send(actor, slots, atUs);
     else clients.seal(actor, slots, atUs);
+  }
+
+  function drawSlots(api: ModuleApi, { account }: Actor, first: WorkloadOperation | undefined): readonly Operation[] {
+    const transfer = () => transferTo(workload, stream.pick(senders));
+    const slots = drawer.transaction(api, account, transfer, first && longOperationOf(api, first.operation, first.input));
+    return gasStream.chance(GAS_SLOT_CHANCE) ? [...slots, sampleGasSlot(gasStream)] : slots;
   }
 
   function act(atUs: number): void {
@@ -71,6 +86,7 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
       if (event.type === "saved") timeMs = Math.max(timeMs, event.durable.blocks.at(-1)?.block.header.timeMs ?? 0);
       plans.observe(event);
     },
+    readNodes: (nodes) => Promise.resolve(ofApplication.readNodes(nodes)),
     outstanding: plans.outstanding,
   };
 }

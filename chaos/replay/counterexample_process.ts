@@ -5,20 +5,18 @@ import { assert } from "../../types/assert.ts";
 import type { Counterexample } from "../modules/counterexample.ts";
 import { wrapHostFunctions } from "../modules/host_reads.ts";
 import { examineCounterexample } from "../modules/probe.ts";
-import type { Scenario } from "../scenario/manifest.ts";
 import { respondAsFreshProcess } from "./fresh_process.ts";
 
 export interface CounterexampleRequest {
   readonly file: string;
-  readonly protocol: Scenario["protocol"];
   readonly counterexample: Counterexample;
 }
 
-await respondAsFreshProcess(async ({ file, protocol, counterexample }: CounterexampleRequest) => {
+await respondAsFreshProcess(async ({ file, counterexample }: CounterexampleRequest) => {
   wrapHostFunctions();
   const loaded = [await loadApplication(file), await loadApplication(file, { copy: 1 })];
   const [original, copy] = loaded.map(({ versions }) => versions.find(({ api }) => api.version === counterexample.version));
   assert(original?.application !== undefined && copy?.application !== undefined, "the command has loaded this version");
   const handlers = { original: original.application.handlers, copy: copy.application.handlers };
-  return examineCounterexample({ application: { ...(await original.state()), file, handlers }, protocol }, counterexample).finding;
+  return examineCounterexample({ ...(await original.state()), file, handlers }, counterexample).finding;
 });

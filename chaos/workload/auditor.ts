@@ -37,7 +37,7 @@ import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
 import { firstDefined } from "./module_model.ts";
-import type { AuditedBlock, Predictor } from "./prediction.ts";
+import { type AuditedBlock, findingOf, type Predictor } from "./prediction.ts";
 import { createPredictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
@@ -279,7 +279,7 @@ class Audit {
     const audited: AuditedBlock = { header, blockHash, transactions, ...(origin.type === "self" ? {} : origin) };
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
-    const found = this.#predictor.model?.kernel.finding;
+    const found = findingOf(this.#predictor, expected);
     if (found !== undefined) this.#report(found.invariant, { ...found, kind: "safety", atUs: by.atUs, validators: [] });
     if (expected.error !== undefined)
       this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });

@@ -75,6 +75,8 @@ export interface RealNodes {
   readonly signal: AbortSignal;
   /** Fails the run: a client has accepted something that is not so. */
   readonly report: (violation: string) => void;
+  /** Ends the run with this error, and without a verdict. */
+  readonly fail: (error: Error) => void;
   /** Call before a client submits a transaction by itself. The auditor then expects nothing of it, but allows it in a block. */
   readonly noteSubmitted: (bytes: Uint8Array) => void;
 }

@@ -4,6 +4,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { ModuleFinding } from "../modules/model_kernel.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 
@@ -45,6 +46,8 @@ export interface Prediction {
   readonly paid: bigint;
   /** Describes a module's invariant that is violated after this block. */
   readonly error: string | undefined;
+  /** DM6, DM12: the first violation of an application, where no model has it as its finding. */
+  readonly applicationError?: string | undefined;
 }
 
 export interface Predictor {
@@ -63,3 +66,7 @@ export interface Predictor {
   /** Undefined for the null application, and where a ledger replays the blocks (DM8). */
   readonly model: LedgerModel | undefined;
 }
+
+/** What is wrong with an application's own code, after the block of this prediction. */
+export const findingOf = ({ model }: Predictor, { applicationError: detail }: Prediction): ModuleFinding | undefined =>
+  detail === undefined ? model?.kernel.finding : { invariant: "application", detail };

@@ -22,7 +22,8 @@ import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { operationsOf } from "../combined/operations.ts";
-import { isCombined, statesOf } from "../modules/declared.ts";
+import { LedgerMonitor } from "../modules/application/ledger_monitor.ts";
+import { applicationsAmong, isCombined, statesOf } from "../modules/declared.ts";
 import { switchesOf } from "./genesis.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 import { type AuditedRun, firstDefined, type ModelHooks, type TestOracle, type TestOracleContext } from "./module_model.ts";
@@ -35,6 +36,7 @@ export class ReplayPredictor implements Predictor {
   readonly #run: AuditedRun;
   readonly #modules: readonly ModelHooks[];
   readonly #ledger: Ledger;
+  readonly #applications: LedgerMonitor;
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
   readonly #testOracles: readonly TestOracle[];
@@ -73,6 +75,7 @@ export class ReplayPredictor implements Predictor {
       return isValid;
     };
     this.#ledger = createLedger({ ...options, backends: { ...options.backends, verifyEd25519 }, audit });
+    this.#applications = new LedgerMonitor(this.#ledger, applicationsAmong(modules), genesis);
     const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
     this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
@@ -105,11 +108,13 @@ export class ReplayPredictor implements Predictor {
       return group?.isIncluded === true ? group.receipts : undefined;
     });
     this.#count(executable, result);
+    this.#applications.follow({ block: executable, result }, this.#run.tally);
     const error = firstDefined(this.#testOracles, (testOracle) => testOracle.follow(executable, result)) ?? this.#violation;
     return {
       receipts: block.transactions.map(({ hash }) => receipts.get(hash) ?? KEYGEN_RECEIPT),
       groups,
       paid: result.paid ?? block.built?.value ?? 0n,
+      applicationError: this.#applications.finding,
       error: error && `At height ${block.header.height}, ${error}.`,
     };
   }

@@ -10,6 +10,7 @@ import { readEnvelope } from "../../chaos/workload/envelope_bytes.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { changeOf } from "../../chaos/workload/key_change.ts";
 import type { AuditedBlock, AuditedGroup, AuditedTransaction, Prediction } from "../../chaos/workload/prediction.ts";
+import { findingOf } from "../../chaos/workload/prediction.ts";
 import { ReplayPredictor } from "../../chaos/workload/replay_predictor.ts";
 import { createSealedTruths } from "../../chaos/workload/sealed_truths.ts";
 import { createSearchers, type Searchers } from "../../chaos/workload/searchers.ts";
@@ -117,6 +118,8 @@ export class DirectRun {
       const violation = { invariant: "conservation", kind: "safety", atUs: this.#nowUs, validators: [], detail: prediction.error } as const;
       this.#options.report(violation, undefined);
     }
+    const found = findingOf(this.#predictor, prediction);
+    if (found !== undefined) this.#options.report({ ...found, kind: "safety", atUs: this.#nowUs, validators: [] }, undefined);
     for (const event of events({ stateRoot: this.#predictor.ledger.root, ...receiptsOf(block, prediction) })) this.#emit(event);
   }
 

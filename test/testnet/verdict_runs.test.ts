@@ -28,7 +28,7 @@ const BUGS = [
   ["creates money", "credit(2n + BigInt(amount))", "application", 129, /purse holds \d+ of asset \d, and its liabilities are/],
   // Only the drawn calls have such an early time.
   ["creates money only in drawn calls", "credit((timeMs < 1.71e12 ? 2n : 1n) + BigInt(amount))", "application", 129, /purse holds/],
-  ["always throws", 'throw new Error("broken")', "operationsSucceed", 128, /purse.deposit threw and never succeeded/],
+  ["always throws", 'throw new Error("broken")', "application,operationsSucceed", 129, /purse.deposit threw Error: broken/],
   ["reads the environment", "credit(1n + BigInt(amount)); if (process.env.PURSE) credit(1n)", "determinism", 129, /fresh process/],
 ] as const;
 
@@ -37,7 +37,7 @@ for (const [what, body, name, exitCode, message] of BUGS) {
     const file = createFolder(t).write("purse.mts", sourceOf(body));
     const outcome = await runTestnet(["--validators", "1", "--duration", "1", "--application", file]);
     const violated = outcome.summary.verdict.checks.filter((check) => check.outcome === "violated").map((check) => check.name);
-    t.same([outcome.exitCode, violated], [exitCode, [name]], outcome.stderr);
+    t.same([outcome.exitCode, violated.toSorted()], [exitCode, name.split(",")], outcome.stderr);
     t.match(outcome.summary, { ok: false, failure: { message } });
   });
 }

@@ -7,7 +7,7 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import { Height } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
-import { loadApplicationLoad } from "../modules/application_load.ts";
+import { type LoadedNodes, loadApplicationLoad } from "../modules/application_load.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
 import { createTrustOf } from "../network/chain_trust.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
@@ -23,7 +23,7 @@ export interface SealedWorkload {
   stop(): void;
 }
 
-export interface SealedWorkloadContext {
+export interface SealedWorkloadContext extends Pick<LoadedNodes, "fail"> {
   readonly options: TestnetOptions;
   readonly files: NetworkFiles;
   readonly client: RpcClient;
@@ -97,7 +97,7 @@ export async function createSealedWorkload(context: SealedWorkloadContext, key: 
     key,
     suite: await loadGeneratorSealer(),
     senders: accounts,
-    application: await loadApplicationLoad(options, accounts),
+    application: await loadApplicationLoad(options, accounts, context),
     lanes: options.validators,
     operationsPerTransaction: options.operationsPerTransaction,
     aheadMax: AHEAD_SECONDS * options.sealed,

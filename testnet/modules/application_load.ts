@@ -1,13 +1,19 @@
-/** The load of `testnet --application FILE` and `--module NAME`: operations drawn from the application's field types, as in the simulator (DM1). Many of them fail with
- *  an error of the application, and are final all the same. */
+/** The load of `testnet --application FILE` and `--module NAME`, as in the simulator: for an application its workload and operations drawn
+ *  from its state (DM9, DM11), and for a module operations drawn from its field types (DM1). Many fail with an error of the module, and
+ *  are final all the same. */
 
 import { randomInt } from "node:crypto";
+import process from "node:process";
+import type { MonitoredApplication } from "../../chaos/modules/application/monitor.ts";
+import { followRemoteState } from "../../chaos/modules/application/remote_state.ts";
+import { OperationSource, WorkloadError } from "../../chaos/modules/application/source.ts";
 import { createOperationDrawer } from "../../chaos/modules/random_operations.ts";
-import { createStream } from "../../chaos/trace/streams.ts";
+import { slotsOf } from "../../chaos/modules/slots.ts";
+import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { encodeTransaction } from "../../chaos/workload/transaction_bytes.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { type CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -17,6 +23,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
+import type { LoadTarget } from "../load/load.ts";
 import { offerOf } from "../load/offers.ts";
 import { createListSource, type FundedAccount, type TransactionSource } from "../load/transactions.ts";
 import { SENDER_UNFINISHED_MAX } from "../network/parameters.ts";
@@ -31,6 +38,12 @@ export interface ApplicationLoad {
   draw(sender: string): Operation[];
 }
 
+export interface LoadedNodes {
+  readonly targets: () => readonly LoadTarget[];
+  /** Called once, if the application's workload fails. The load goes on without it. Left out, the message is a warning. */
+  readonly fail?: ((failure: CommandFailure) => void) | undefined;
+}
+
 /** All of a transaction but its slots. */
 const ENVELOPE_BYTES = 161;
 /** Fields of type `account` name one of so many senders, so that they collide. */
@@ -41,8 +54,10 @@ const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 export async function loadApplicationLoad(
   options: Pick<TestnetOptions, "applicationFile" | "activated" | "operationsPerTransaction">,
   senders: readonly FundedAccount[],
+  nodes: LoadedNodes = { targets: () => [] },
 ): Promise<ApplicationLoad | undefined> {
-  const api = options.applicationFile === undefined ? options.activated?.at(-1)?.api : await loadApi(options.applicationFile);
+  const loaded = options.applicationFile === undefined ? undefined : await loadFile(options.applicationFile);
+  const api = loaded?.api ?? options.activated?.at(-1)?.api;
   if (api === undefined) return undefined;
   const sizes = Object.values(api.operations).map(({ bytes }) => slotCountOf(bytes));
   if (sizes.length === 0) return undefined;
@@ -50,12 +65,13 @@ export async function loadApplicationLoad(
   const [count, countMax] = [options.operationsPerTransaction, Math.floor(slotCountOf(OPERATION_BYTES_MAX) / longest)];
   if (count > countMax)
     throw usageFailure(`--operations-per-transaction must be at most ${countMax} for the operations of "${api.name}", not ${count}`);
-  const drawer = createOperationDrawer({
-    stream: createStream(randomInt(2 ** 32), "load"),
-    accounts: senders.slice(0, NAMED_ACCOUNTS).map(({ account }) => account),
-    now: () => ({ height: 0, timeMs: Date.now() }),
-  });
-  const draw = (sender: string): Operation[] => Array.from({ length: count }, () => drawer.operation(api, sender)).flat();
+  const [stream, accounts] = [createStream(randomInt(2 ** 32), "load"), senders.map(({ account }) => account)];
+  const now = () => ({ height: 0, timeMs: Date.now() });
+  const drawer = createOperationDrawer({ stream, accounts: accounts.slice(0, NAMED_ACCOUNTS), now });
+  const drawBlindly = (sender: string): Operation[] => drawer.operation(api, sender);
+  const drawOne =
+    loaded?.application === undefined ? drawBlindly : drawerOf(loaded.application, { ...nodes, stream, accounts, drawBlindly });
+  const draw = (sender: string): Operation[] => Array.from({ length: count }, () => drawOne(sender)).flat();
   const gasMax = count * Math.max(longest, ...Object.keys(api.operations).map((name) => costsIn(api).gas[name] ?? GAS_DEFAULT));
   return { slotsMax: count * longest, gasMax, operationsPerTransaction: count, draw };
 }
@@ -86,7 +102,37 @@ export function createApplicationSource(
   });
 }
 
-async function loadApi(file: string): Promise<ModuleApi> {
+interface DrawerParts extends LoadedNodes {
+  readonly stream: Stream;
+  readonly accounts: readonly string[];
+  readonly drawBlindly: ApplicationLoad["draw"];
+}
+
+/** Senders take turns, which keeps each within its nonce window. So an operation of the workload waits for its sender's turn. */
+function drawerOf(application: MonitoredApplication, parts: DrawerParts): (sender: string) => readonly Operation[] {
+  const { stream, accounts, targets, fail = ({ message }) => process.stderr.write(`warning: ${message}\n`) } = parts;
+  const { api, chaos } = application;
+  const source = new OperationSource(application, { accounts });
+  const stateOf = followRemoteState(api, { urls: () => targets().map(({ rpc }) => rpc), hasWorkload: chaos?.workload !== undefined });
+  let hasFailed = false;
+  return (sender) => {
+    if (hasFailed) return parts.drawBlindly(sender);
+    try {
+      const { operation, input } = source.next({ stream, state: stateOf(), sender });
+      return slotsOf(api, operation, input);
+    } catch (error) {
+      if (!(error instanceof WorkloadError)) throw error;
+      hasFailed = true;
+      fail(error);
+      return parts.drawBlindly(sender);
+    }
+  };
+}
+
+/** `application` is undefined for a file that exports `states`. */
+async function loadFile(file: string): Promise<{ readonly api: ModuleApi; readonly application: MonitoredApplication | undefined }> {
   const { loadApplication } = await import("../../node/modules/application_file.ts");
-  return (await loadApplication(file)).api;
+  const { loadMonitored } = await import("../../chaos/modules/application/chaos_file.ts");
+  const loaded = await loadApplication(file);
+  return { api: loaded.api, application: (await loadMonitored(loaded)).at(-1) };
 }

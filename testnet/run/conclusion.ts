@@ -55,12 +55,12 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   }
   const finalHeight = await compare();
   await checkExecutedOnce(parts, { cluster, monitor }, finalHeight);
-  await finishAudit(parts, finalHeight);
   const { applicationFile } = context.options;
   if (applicationFile !== undefined && parts.failure === undefined) {
     const { probeDeterminism } = await import("../verdict/application_probe.ts");
-    evidence.checks.push(...(await probeDeterminism(applicationFile, context.modules)));
+    evidence.checks.push(...(await probeDeterminism(applicationFile, context.modules, parts.audit?.tally)));
   }
+  await finishAudit(parts, finalHeight);
   evidence.isConcluded = true;
 }
 

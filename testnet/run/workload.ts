@@ -2,10 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { createLoad, type Load, type LoadTarget } from "../load/load.ts";
+import { createLoad, type Load } from "../load/load.ts";
 import { offerOf } from "../load/offers.ts";
 import { createPayloadSource, createTransferSource, type TransactionSource } from "../load/transactions.ts";
-import { createApplicationSource, loadApplicationLoad } from "../modules/application_load.ts";
+import { createApplicationSource, type LoadedNodes, loadApplicationLoad } from "../modules/application_load.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { accountRangesOf } from "../network/parameters.ts";
@@ -16,7 +16,7 @@ export interface RunWorkload {
   readonly load: Load;
 }
 
-export interface WorkloadContext {
+export interface WorkloadContext extends LoadedNodes {
   readonly options: Pick<
     TestnetOptions,
     | "application"
@@ -31,7 +31,6 @@ export interface WorkloadContext {
   >;
   readonly files: NetworkFiles;
   readonly client: RpcClient;
-  readonly targets: () => readonly LoadTarget[];
   readonly finalized: () => number;
   readonly rememberMs?: number | undefined;
 }
@@ -44,12 +43,12 @@ export async function createWorkload(context: WorkloadContext): Promise<RunWorkl
   return { source, load: createLoad({ source, client, rate: options.load, lanes: options.validators, targets, finalized, rememberMs }) };
 }
 
-async function createSource({ options, files: { genesis, accounts: all } }: WorkloadContext): Promise<TransactionSource> {
+async function createSource({ options, files: { genesis, accounts: all }, ...nodes }: WorkloadContext): Promise<TransactionSource> {
   const { validators: lanes, payloadBytes, operationsPerTransaction } = options;
   if (options.application === "null") return createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes });
   // The other accounts send sealed transactions, and a nonce belongs to one of the two kinds.
   const accounts = all.slice(0, accountRangesOf(options, all.length).open.count);
-  const application = await loadApplicationLoad(options, accounts);
+  const application = await loadApplicationLoad(options, accounts, nodes);
   if (application !== undefined) return createApplicationSource(application, { genesis, accounts, lanes });
   const offer = offerOf(genesis, { slots: operationsPerTransaction });
   return createTransferSource({ chainId: chainIdOf(genesis), accounts, lanes, operationsPerTransaction, offer });

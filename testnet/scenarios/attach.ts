@@ -37,6 +37,8 @@ export interface AttachOptions {
   readonly output: Output;
   /** How much later than planned the heal comes. */
   readonly lateMs: () => number;
+  /** Ends the run with this error. */
+  readonly fail: (error: Error) => void;
 }
 
 export async function attachClients(testnet: LiveTestnet, options: AttachOptions): Promise<Attached> {
@@ -78,6 +80,7 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
       leaders.observe(event);
     },
     lateMs: options.lateMs,
+    fail: options.fail,
     tell: audit.tell,
   });
   return { audit, clients, present, leaders };

@@ -78,6 +78,8 @@ export interface ClientsOptions {
   readonly onEvent?: (event: TraceEvent) => void;
   /** CF3: how much later than planned the heal comes. New transactions go on for that much longer. */
   readonly lateMs: () => number;
+  /** Ends the run with this error. */
+  readonly fail: (error: Error) => void;
   /** Records submissions and their responses. */
   readonly tell: (event: TraceEvent) => void;
 }
@@ -234,7 +236,7 @@ function createReaders(workload: Workload, options: ClientsOptions, isHealed: ()
   return {
     violations,
     start() {
-      void Promise.all(workload.readNodes(nodes)).catch(onError);
+      void Promise.all(workload.readNodes({ ...nodes, fail: options.fail })).catch(onError);
       recorded?.start();
     },
     recorded,

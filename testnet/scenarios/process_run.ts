@@ -88,7 +88,7 @@ const SHOWN_MS = 10_000;
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
   const { name, plan, runtime, output, signal, across } = options;
   const { scenario, validators, application, applicationFile } = plan;
-  const { violation: impure, checks: probed } = runProbe(scenario, options.modules);
+  const { violation: impure, checks: probed } = runProbe(scenario, options.modules, options.tally);
   // Other clusters would wait for this one.
   if (impure !== undefined && across !== undefined) throw new CommandFailure("safety", impure.detail);
   if (impure !== undefined) return { findings: [impure], checks: probed, finalHeight: 0, transactionsFinal: 0, faults: [] };
@@ -118,7 +118,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const { testnet } = kept;
   try {
     const status = await untilAborted(testnet.start(), ended);
-    attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0 });
+    attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0, fail: (error) => down.abort(error) });
     const { audit, clients } = attached;
     const shared = { output, signal: ended, healNow: options.healNow };
     const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));

@@ -1,12 +1,16 @@
 /** TV5 Validators never check an application's invariants or liabilities. So with `--application` or `--module` the testnet executes
- *  their blocks again, audits the state after each (MK51), and counts the results of the operations (VD3). */
+ *  their blocks again, audits the state after each (MK51, DM6, DM12), and counts the results of the operations (VD3). */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { operationsOf } from "../../chaos/combined/operations.ts";
+import { loadMonitored } from "../../chaos/modules/application/chaos_file.ts";
+import { LedgerMonitor } from "../../chaos/modules/application/ledger_monitor.ts";
+import { declaresChecks } from "../../chaos/modules/declared.ts";
 import { createTally, type Tally, type TallySummary } from "../../chaos/modules/tally.ts";
 import { checkOperations } from "../../chaos/verdict/operations.ts";
 import { type Check, checkOf, withViolations } from "../../chaos/verdict/verdict.ts";
 import { createRpc } from "../../client/rpc.ts";
+import type { DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import { auditWith } from "../../ledger/modules/ledger_audit.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { chainOf } from "../../node/machine/application.ts";
@@ -46,6 +50,8 @@ export interface AuditResult {
 }
 
 export interface ApplicationAudit {
+  /** The search adds the `sometimes` that it has reached. */
+  readonly tally: Tally;
   /** Executes the blocks up to this height, and ends. Without a height it ends at once, and the checks are incomplete. */
   finish(height?: number): Promise<AuditResult>;
 }
@@ -70,11 +76,15 @@ export async function startApplicationAudit(options: AuditOptions): Promise<Appl
   });
   const replayer = await openReplayer({ ...chain, proofVerifiers }, audit);
   const application = applicationFile === undefined ? undefined : await loadApplication(applicationFile);
-  const follower = new Follower(options, { replayer, application, violations });
+  const monitored = application === undefined ? [] : await loadMonitored(application);
+  const monitor = new LedgerMonitor(replayer.ledger, monitored, files.genesis);
+  const tally = options.tally ?? createTally();
+  const follower = new Follower(options, { replayer, application, chaos: monitored.at(-1)?.chaos, monitor, tally, violations });
   const following = follower.follow();
   // Its failure is thrown by `finish`.
   void Promise.allSettled([following]);
   return {
+    tally,
     async finish(height) {
       follower.end(height);
       await following.finally(() => proofVerifiers.stop());
@@ -89,6 +99,9 @@ export const entriesOf = (modules: readonly TestnetModule[]): readonly NodeModul
 interface FollowerParts {
   readonly replayer: Replayer;
   readonly application: LoadedApplication | undefined;
+  readonly chaos: DefinedChaos | undefined;
+  readonly monitor: LedgerMonitor;
+  readonly tally: Tally;
   /** The ledger's audit appends to it. */
   readonly violations: NamedViolation[];
 }
@@ -107,7 +120,7 @@ class Follower {
   constructor(options: AuditOptions, parts: FollowerParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#tally = options.tally ?? createTally();
+    this.#tally = parts.tally;
     this.#loaded = parts.application?.api ?? options.modules.findLast(({ name }) => name === options.moduleName)?.api;
     if (this.#loaded !== undefined) this.#tally.expect(this.#loaded);
   }
@@ -134,13 +147,13 @@ class Follower {
   }
 
   result(): AuditResult {
-    const { replayer, application, violations } = this.#parts;
+    const { replayer, application, chaos, violations } = this.#parts;
     const [{ height }, goal] = [replayer.ledger, this.#goal?.height];
     const why = goal === undefined || violations.length > 0 ? "the run ended early" : this.#lastError;
     const incomplete = height >= (goal ?? Infinity) ? undefined : `only the blocks up to height ${height} were audited: ${why}`;
     const audited = { count: height, unit: "audited blocks", incomplete, isRequired: true };
     const handlers = application?.application?.handlers;
-    const declares = handlers !== undefined && (handlers.liabilities !== undefined || Object.keys(handlers.invariants ?? {}).length > 0);
+    const declares = handlers !== undefined && declaresChecks({ handlers: { original: handlers }, chaos });
     const silent = { count: 0, incomplete: `${application?.api.name} declares no invariants and no liabilities`, isRequired: false };
     const operations = this.#tally.summary();
     const checks = [
@@ -155,8 +168,9 @@ class Follower {
     const own = this.#parts.application?.api.name;
     const applications = own === undefined ? [] : [own];
     const checks = checkOperations(operations, this.#options.hasLoad ? applications : [], applications);
-    if (checks.length > 0 || Object.keys(this.#loaded?.operations ?? {}).length === 0) return checks;
+    if (checks.some(({ name }) => name === "operationsSucceed") || Object.keys(this.#loaded?.operations ?? {}).length === 0) return checks;
     return [
+      ...checks,
       checkOf({ name: "operationsSucceed", count: 0, unit: `operations of ${this.#loaded?.name}`, isRequired: this.#options.hasLoad }),
     ];
   }
@@ -185,7 +199,7 @@ class Follower {
   }
 
   async #execute(stored: ReplayBlock): Promise<void> {
-    const { replayer, violations } = this.#parts;
+    const { replayer, monitor, violations } = this.#parts;
     const { height } = stored.block.header;
     const executed = await replayer.execute(stored);
     this.#executedAtMs = runningMs();
@@ -193,7 +207,11 @@ class Follower {
       const detail = `block ${height} gives another state root in the testnet's process than on the validators`;
       violations.push({ invariant: "determinism", kind: "safety", detail });
     }
-    if (executed === undefined || height <= this.#options.heightBefore) return;
+    if (executed === undefined) return;
+    const isOfThisRun = height > this.#options.heightBefore;
+    monitor.follow(executed, isOfThisRun ? this.#tally : undefined);
+    if (monitor.finding !== undefined) violations.unshift({ invariant: "application", kind: "safety", detail: monitor.finding });
+    if (!isOfThisRun) return;
     for (const { module, handler, message } of executed.result.moduleFailures ?? [])
       this.#tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
     for (const { name, result } of operationsOf({ ledger: replayer.ledger, ...executed }, []))

@@ -78,7 +78,11 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "Every receipt matches an independent model of the ledger.",
     broken: "A receipt differs from the model of the ledger",
   },
-  application: { holds: "An application's own invariants hold after every block.", broken: "A declared invariant does not hold" },
+  application: {
+    holds: "An application throws nothing, and its invariants and properties hold after every block.",
+    broken: "The application threw, or broke one of its invariants or properties",
+  },
+  sometimes: { holds: "Each state that the application names under `sometimes` was reached.", broken: "A named state was not reached" },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {
     holds: "Nobody can decrypt a sealed transaction before its position in the chain is fixed.",

@@ -2,10 +2,10 @@
 
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import { Height } from "../../../types/ids.ts";
-import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
+import type { Layout, ModuleApi, QueryApi, TableApi } from "../../../types/modules/declaration.ts";
 import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
-import { messageOf } from "../../command/failure.ts";
 import { keyOfEvents } from "../../history/module_events.ts";
+import { findOutputError } from "../../modules/query_output.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
@@ -107,25 +107,6 @@ function queryRoutes({ api, ledger, active, queryTime, onQueryFailure }: Served,
       return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
     }),
   );
-}
-
-/** Writing a response trusts its value, and a handler may return anything. Each field explains itself, since its schema may be of another copy of
- *  the package. */
-function findOutputError(query: QueryApi, output: Values | undefined): string | undefined {
-  if (output === undefined) return undefined;
-  for (const [name, schema] of Object.entries(query.output)) {
-    try {
-      const value = output[name];
-      const json = value === undefined ? undefined : schema.write(value);
-      const error = schema.explain(json);
-      if (error !== undefined) return `${name}: ${error}`;
-      // `t.json` accepts values that JSON cannot carry.
-      JSON.stringify(json);
-    } catch (error) {
-      return `${name}: ${messageOf(error)}`;
-    }
-  }
-  return undefined;
 }
 
 function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {

@@ -18,19 +18,24 @@ function run(script: "simulate" | "chaos", args: readonly string[], cwd = PROJEC
 
 const summaryOf = (stdout: string) => JSON.parse(stdout.trim().split("\n").at(-1) ?? "");
 
-t.test("DM6: simulate --application tells how often each operation gave which result, and what a handler threw", async (t) => {
-  const file = writeApplication(t, { claim: "if (size === 2) note = name.missing.length;" });
+t.test("DM6: simulate --application tells how often each operation gave which result, and fails on a throw", async (t) => {
+  const file = writeApplication(t, {});
   const scenario = join(dirname(file), "restart.yaml");
   const crash = "{ when: { on: time, atMs: 1500 }, action: { type: crash, validator: 1 }, forMs: 300 }";
   writeFileSync(scenario, `version: 1\nprotocol: { snapshotBlocks: 8 }\nfaults: [${crash}]\nphases: { faultsMs: 2500 }\n`);
   const { exitCode, stdout, stderr } = await run("simulate", ["--application", file, "--scenario", scenario, "--json"]);
   t.equal(exitCode, 0, stderr);
-  t.match(summaryOf(stdout).operations, {
-    results: { "notes.claim": { ok: Number, taken: Number, handlerFailed: Number }, "notes.release": { ok: Number, notOwner: Number } },
-    thrown: [{ handler: "notes.claim", count: Number }],
+  t.match(summaryOf(stdout).operations.results, {
+    "notes.claim": { ok: Number, taken: Number },
+    "notes.release": { ok: Number, notOwner: Number },
+    "(search) notes.claim": { ok: Number },
   });
   t.match(stderr, /^ {2}notes\.claim +.*ok \d+/m);
-  t.match(stderr, /notes\.claim threw \d+ times and was rolled back:\n {2}TypeError: .*\n +at .*notes\.mjs:\d+/);
+  const throwing = writeApplication(t, { claim: "if (size === 2) note = name.missing.length;" });
+  t.match(await run("simulate", ["--application", throwing, "--scenario", scenario]), {
+    exitCode: 129,
+    stdout: /notes\.claim threw TypeError: .*, at .*notes\.mjs:\d+/,
+  });
 });
 
 t.test("DM4: simulate --application fails in the first seed on a clock, and its replay and shrunk scenario name the file", async (t) => {

@@ -84,7 +84,6 @@ const CORRECT: Source = {
   claim: `calls++;
     if (!hashes.has(name)) hashes.set(name, createHash('sha256').update(name).digest('hex').slice(0, 8));
     note = [hashes.get(name), new Date(timeMs).toISOString(), Date.UTC(2030), entries.count, work.left].join();
-    if (size === 2) throw new Error('two');
     if (size === 3) try { entries.put({ name }, { owner: 'nobody' }); } catch { note = 'caught'; }`,
   release: "const old = entries.get({ name }); if (old) old.note += '!';",
   endBlock: "for (const { key } of entries.list({ limit: 2 }).entries.slice(1)) entries.delete(key);",

@@ -58,16 +58,20 @@ t.test("DB3: an application that uses its surroundings only for logging holds, a
     setInterval(() => undefined, 1_000).unref();`;
   const claim = `if (process.env.NOTES_DEBUG) console.log(process.pid, new Date(timeMs).toLocaleString());
     note = [new Date(timeMs).getUTCHours(), work.left, entries.count].join();
-    if (size === 3) try { entries.put({ name }, {}); } catch (error) { note = String(error instanceof TypeError) + error.message.length; }
-    if (size === 4) return new Map();`;
+    if (size === 3) try { entries.put({ name }, {}); } catch (error) { note = String(error instanceof TypeError) + error.message.length; }`;
   const { applicationFile, probe } = await load(t, { top, claim, more: "invariants: { holds: () => true }" });
   const loads = join(dirname(applicationFile), "loads");
   appendFileSync(loads, "|");
   const checks = [
-    { name: "determinism", outcome: "held", count: 1_600, unit: "handler calls" },
-    { name: "application", outcome: "held", count: 200, unit: "blocks" },
+    { name: "determinism", outcome: "held", unit: "handler calls" },
+    { name: "application", outcome: "held", unit: "blocks" },
   ];
-  for (const seed of [1, 2]) t.same(probe(seed), { violation: undefined, checks });
+  for (const seed of [2, 1, 3]) {
+    const probed = probe(seed);
+    t.equal(probed.violation, undefined);
+    t.match(probed.checks, checks);
+    t.ok(probed.checks[0]?.count > 1_600 && probed.checks[1]?.count > 2_000, "the drawn chains and the search are counted");
+  }
   t.match(readFileSync(loads, "utf8"), /\|x$/);
 });
 

@@ -115,5 +115,5 @@ async function auditLoaded(testnet: LiveTestnet, height: number, { loaded, tally
   const audit = await startApplicationAudit({ ...chain, modules, applicationFile, moduleName, tally });
   const { checks } = await audit.finish(height);
   // The verdict of chaos checks the operations in its tally, if any ran.
-  return checks.filter(({ name, count }) => name !== "operationsSucceed" || count === 0);
+  return checks.filter(({ name, count }) => name !== "sometimes" && (name !== "operationsSucceed" || count === 0));
 }

@@ -1,0 +1,144 @@
+/** DM10 Searches for deep states of an application on the ledger model, as a coverage-guided fuzzer does: a sequence that reaches something
+ *  new is kept, and later ones vary and extend it. A sequence is a list of seeds, one for each step, and not of operations. So a varied
+ *  sequence still names the rows that exist in it, and a workload remembers the same secrets when its beginning runs again. */
+
+import type { Layout } from "../../../types/modules/declaration.ts";
+import { createStream, type Stream } from "../../trace/streams.ts";
+import type { Counterexample } from "../counterexample.ts";
+import type { DeclaredModule } from "../declared.ts";
+import { withHostReads } from "../host_reads.ts";
+import type { ModuleFinding } from "../model_kernel.ts";
+import { ProbeChain, SENDERS, unwatched } from "../probe_chain.ts";
+import { addSearched, createTally, type TallySummary } from "../tally.ts";
+import { Coverage } from "./coverage.ts";
+import { deadlinesOf, numbersOf } from "./draws.ts";
+import type { FollowedBlock } from "./monitor.ts";
+import { OperationSource } from "./source.ts";
+import type { CopiedState } from "./state.ts";
+
+export interface SearchResult {
+  readonly finding: ModuleFinding | undefined;
+  /** The chains that reached something new, in the order in which they ran. */
+  readonly kept: readonly Counterexample[];
+  readonly blocks: number;
+  readonly tally: TallySummary;
+}
+
+/** The first seed chooses the accounts, the mix of operations and the pace of time. */
+type Sequence = readonly number[];
+
+/** Counted in blocks and not in time, so that a seed repeats. */
+const BLOCKS_MAX = 6_000;
+/** The search ends earlier after so many blocks without anything new. */
+const QUIET_BLOCKS_MAX = 2_000;
+const FRESH_CHANCE = 0.25;
+const FRESH_STEPS = 24;
+const FURTHER_STEPS = 12;
+const STEPS_MAX = 96;
+const OPERATIONS_PER_BLOCK = [0, 1, 1, 1, 1, 1, 1, 1, 2, 3];
+/** By chain, the chance that time jumps before a block. With few jumps, many operations fall into one phase of the application. */
+const JUMP_CHANCES = [0.06, 0.15, 0.35];
+const DEADLINE_CHANCE = 0.75;
+const HEIGHT_CHANCE = 0.03;
+const HEIGHTS_AHEAD_MAX = 32;
+const GAPS_MS = [10, 10, 100, 100, 1_000, 1_000, 60_000, 3_600_000, 86_400_000, 31 * 86_400_000];
+
+/** The application must have started on the model without a finding. Throws WorkloadError. */
+export function searchApplication(application: DeclaredModule, seed: number): SearchResult {
+  const stream = createStream(seed, "search");
+  const [coverage, tally] = [new Coverage(), createTally()];
+  const corpus: Sequence[] = [];
+  const kept: Counterexample[] = [];
+  let [blocks, newAt] = [0, 0];
+  let finding: ModuleFinding | undefined;
+  while (finding === undefined && blocks < BLOCKS_MAX && blocks - newAt < QUIET_BLOCKS_MAX) {
+    const sequence = corpus.length === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary(corpus, stream);
+    const chain = new ProbeChain(unwatched(application), SENDERS);
+    const isNew = coverage.startChain();
+    let newSteps = 0;
+    for (const [step, block] of runSteps(application, chain, sequence)) {
+      blocks++;
+      addSearched(tally, { api: application.state.api, chaos: application.chaos }, block);
+      if (isNew(block)) [newSteps, newAt] = [step + 1, blocks];
+    }
+    finding = chain.model.kernel.finding;
+    if (chain.model.height === 0) break;
+    if (newSteps === 0) continue;
+    corpus.push(sequence.slice(0, 1 + newSteps));
+    const counterexample = chain.model.kernel.log.counterexample();
+    if (counterexample !== undefined) kept.push(counterexample);
+  }
+  return { finding, kept, blocks, tally: tally.summary() };
+}
+
+const seedsOf = (stream: Stream, length: number): Sequence => Array.from({ length }, () => stream.uint32());
+
+/** Prefers the sequences that were kept last, which reach deepest. */
+function vary(corpus: readonly Sequence[], stream: Stream): Sequence {
+  const chosen = corpus[Math.max(stream.below(corpus.length), stream.below(corpus.length))] as Sequence;
+  const at = stream.between(1, chosen.length - 1);
+  const variants = [
+    () => chosen,
+    () => chosen,
+    () => chosen,
+    () => [...chosen, ...chosen.slice(at)],
+    () => chosen.toSpliced(at, 1),
+    () => chosen.toSpliced(at, 0, stream.uint32()),
+    () => [...chosen.slice(0, at), ...stream.pick(corpus).slice(1)],
+  ];
+  return [
+    ...stream
+      .pick(variants)()
+      .slice(0, STEPS_MAX - FURTHER_STEPS),
+    ...seedsOf(stream, FURTHER_STEPS),
+  ];
+}
+
+/** Yields each block with the number of its step, until there is a finding. */
+function* runSteps(application: DeclaredModule, chain: ProbeChain, [first = 0, ...steps]: Sequence): Generator<[number, FollowedBlock]> {
+  const { api } = application.state;
+  const { kernel } = chain.model;
+  const ofChain = createStream(first, "");
+  const jumpChance = ofChain.pick(JUMP_CHANCES);
+  const source = sourceOf(application, ofChain);
+  const onRead: Parameters<typeof withHostReads>[0] = ({ call, site }) => {
+    throw new Error(`it calls ${call} ${site}, so a run would not repeat. Use random and timeMs of its context`);
+  };
+  for (const [step, seed] of steps.entries()) {
+    const stream = createStream(seed, "");
+    for (let empty = emptyBlocksOf(kernel.followed?.after, stream); empty >= 0; empty--) {
+      const state = kernel.followed?.after;
+      if (state === undefined || kernel.finding !== undefined) return;
+      const length = empty > 0 ? 0 : stream.pick(OPERATIONS_PER_BLOCK);
+      const timeMs = empty === 0 && stream.chance(jumpChance) ? laterTimeOf(state, stream) : state.timeMs + 1;
+      const operations = withHostReads(onRead, () => Array.from({ length }, () => source?.next({ stream, state }) ?? []).flat());
+      chain.execute({ timeMs, operations });
+      const block = kernel.followed as FollowedBlock;
+      for (const { name, fields } of block.events) source?.draws.note(api.events[name] as Layout, fields);
+      yield [step, block];
+    }
+  }
+}
+
+/** Swarm testing (Groce and others, 2012): each chain has few accounts and leaves some operations out, so that the rest go deeper. */
+function sourceOf({ state: { api }, chaos }: DeclaredModule, stream: Stream): OperationSource | undefined {
+  const all = Object.values(api.operations);
+  if (all.length === 0) return undefined;
+  const layouts = all.flatMap((layout) => Array.from({ length: stream.pick([0, 1, 1, 1, 3]) }, () => layout));
+  const options = { accounts: SENDERS.slice(0, stream.between(2, SENDERS.length)), workloadChance: stream.pick([0.3, 0.6, 0.9]) };
+  return new OperationSource({ api, chaos }, { ...options, layouts: layouts.length > 0 ? layouts : all });
+}
+
+/** Just before, at or just after a deadline in the state, or else some time later. */
+function laterTimeOf(state: CopiedState, stream: Stream): number {
+  const deadlines = stream.chance(DEADLINE_CHANCE) ? deadlinesOf(state) : [];
+  if (deadlines.length === 0) return state.timeMs + stream.pick(GAPS_MS);
+  return Math.max(state.timeMs + 1, Math.min(stream.pick(deadlines), stream.pick(deadlines)) + stream.between(-1, 1));
+}
+
+/** Sometimes enough to reach a number of the state that may be a height. */
+function emptyBlocksOf(state: CopiedState | undefined, stream: Stream): number {
+  if (state === undefined || !stream.chance(HEIGHT_CHANCE)) return 0;
+  const ahead = numbersOf(state.rows).filter((value) => value > state.height && value <= state.height + HEIGHTS_AHEAD_MAX);
+  return ahead.length === 0 ? 0 : Math.max(0, stream.pick(ahead) - state.height - stream.between(0, 2));
+}

@@ -1,0 +1,122 @@
+/** DM11 The next operation of an application on one chain: one of its own workload, or a drawn one (DM9). The search, the clients of a
+ *  scenario and a testnet's load all use it. */
+
+import type { Random, WorkloadOperation } from "../../../ledger/modules/chaos_definition.ts";
+import { CommandFailure } from "../../../node/command/failure.ts";
+import { toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { Layout, ModuleApi } from "../../../types/modules/declaration.ts";
+import { isRecord } from "../../../types/modules/declaration_check.ts";
+import { decodePayload, encodePayload } from "../../../types/modules/layout.ts";
+import { t } from "../../../types/schema/index.ts";
+import type { Stream } from "../../trace/streams.ts";
+import { describeThrow } from "../tally.ts";
+import { type DrawRequest, Draws } from "./draws.ts";
+import type { MonitoredApplication } from "./monitor.ts";
+
+/** The user's workload is at fault, and not the application. */
+export class WorkloadError extends CommandFailure {
+  constructor({ name }: ModuleApi, what: string) {
+    super("usage", `the workload of "${name}" ${what}`);
+  }
+}
+
+export interface SourceOptions {
+  /** Those that can send. There is at least one. */
+  readonly accounts: readonly string[];
+  /** An operation is drawn as often as it is listed. Left out: each once. */
+  readonly layouts?: readonly Layout[];
+  /** That the workload is asked rather than an operation drawn. */
+  readonly workloadChance?: number;
+}
+
+export type NextOperation = WorkloadOperation & { readonly isDrawn: boolean };
+
+const WORKLOAD_CHANCE = 0.6;
+const RESULT_LENGTH_MAX = 64;
+/** The workload is not asked while so many of its operations wait for their senders' turns. */
+const WAITING_MAX = 256;
+/** In one call. It ends a loop that draws until it finds what does not exist. */
+const RANDOM_CALLS_MAX = 100_000;
+
+export class OperationSource {
+  readonly draws: Draws;
+  readonly #application: MonitoredApplication;
+  readonly #options: Required<SourceOptions>;
+  readonly #waiting: WorkloadOperation[] = [];
+  #memory: { readonly value: unknown } | undefined;
+
+  /** The application must declare an operation. */
+  constructor(application: MonitoredApplication, options: SourceOptions) {
+    this.#application = application;
+    this.#options = { layouts: Object.values(application.api.operations), workloadChance: WORKLOAD_CHANCE, ...options };
+    this.draws = new Draws(application.api, options.accounts);
+  }
+
+  /** Throws WorkloadError. */
+  next(request: DrawRequest): NextOperation {
+    const { stream, sender } = request;
+    const { api, chaos } = this.#application;
+    const findDue = (): number => this.#waiting.findIndex((each) => each.sender === (sender ?? each.sender));
+    const mayAsk = chaos?.workload !== undefined && findDue() < 0 && this.#waiting.length < WAITING_MAX;
+    if (mayAsk && stream.chance(this.#options.workloadChance)) this.#waiting.push(...this.#ask(request));
+    const [own] = findDue() < 0 ? [] : this.#waiting.splice(findDue(), 1);
+    const next = own ?? this.draws.draw(stream.pick(this.#options.layouts), request);
+    this.draws.note(api.operations[next.operation] as Layout, next.input, next.sender);
+    return { ...next, isDrawn: own === undefined };
+  }
+
+  /** The state may name an owner that the run cannot sign for, so such an operation is left out. */
+  #ask({ stream, state: { height, timeMs, tables } }: DrawRequest): readonly WorkloadOperation[] {
+    const { api, chaos } = this.#application;
+    const accounts = [...this.#options.accounts] as [AccountId, ...AccountId[]];
+    let result: unknown;
+    try {
+      this.#memory ??= { value: chaos?.memory?.() };
+      result = chaos?.workload?.({ random: randomOf(stream), accounts, height, timeMs, tables, memory: this.#memory.value });
+    } catch (error) {
+      throw new WorkloadError(api, `threw at height ${height}: ${describeThrow(error)}`);
+    }
+    if (!Array.isArray(result))
+      throw new WorkloadError(api, "must return an array of { sender, operation, input }, which may be empty. It is called again for more");
+    if (result.length > RESULT_LENGTH_MAX)
+      throw new WorkloadError(
+        api,
+        `returned ${result.length} operations, and may return ${RESULT_LENGTH_MAX}. It is called again for more`,
+      );
+    return Array.from(result, (given) => readOperation(api, given)).filter(({ sender }) => this.#options.accounts.includes(sender));
+  }
+}
+
+/** Returns a copy with the declared fields alone. */
+function readOperation(api: ModuleApi, given: unknown): WorkloadOperation {
+  if (!isRecord(given)) throw new WorkloadError(api, `returned ${typeof given} in place of { sender, operation, input }`);
+  const { sender, operation, input } = given;
+  const layout = Object.values(api.operations).find(({ name }) => name === operation);
+  if (layout === undefined) throw new WorkloadError(api, `returned an operation that is none of ${Object.keys(api.operations).join(", ")}`);
+  if (t.account.check(sender) !== undefined)
+    throw new WorkloadError(api, `returned ${layout.name} with a sender that is no account; take one of accounts`);
+  const error = layout.check(input);
+  if (error !== undefined) throw new WorkloadError(api, `returned ${layout.name} with a wrong input: ${error}`);
+  const copy = decodePayload(layout, encodePayload(layout, input as WorkloadOperation["input"])) as WorkloadOperation["input"];
+  return { sender: sender as AccountId, operation: layout.name, input: copy };
+}
+
+function randomOf(stream: Stream): Random {
+  let calls = 0;
+  const counted = (): Stream => {
+    if (++calls > RANDOM_CALLS_MAX)
+      throw new RangeError(`it has drawn ${RANDOM_CALLS_MAX} random values in one call, so a loop does not end`);
+    return stream;
+  };
+  return {
+    between(min, max) {
+      if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || min > max)
+        throw new RangeError(`random.between takes two whole numbers, the lower one first, not ${min} and ${max}`);
+      return counted().between(min, max);
+    },
+    chance: (probability) => counted().chance(probability),
+    pick: <Item>(items: readonly Item[]) => counted().pick(items),
+    hash: () => toHex(counted().bytes(32)),
+  };
+}
