@@ -7,7 +7,7 @@ import { WHILE_STOPPED } from "./texts.ts";
 
 export const bitFlip = defineFault({
   name: "bitFlip",
-  about: "Flips one bit in the store's journal.",
+  about: "Flip one bit in the store's journal.",
   fields: oneValidator,
   command: { example: "2", details: `The validator must refuse to start. ${WHILE_STOPPED}` },
   layer: "store",

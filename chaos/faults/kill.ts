@@ -23,7 +23,7 @@ const UNSYNCED = {
 export const kill = defineFault({
   name: "kill",
   formerly: "crash",
-  about: "Kills the process, which stays down until the fault ends.",
+  about: "Kill the process, which stays down until the fault ends.",
   fields: {
     ...oneValidator,
     unsynced: withDefault(

@@ -6,7 +6,7 @@ import { delays, messageName } from "./fields.ts";
 
 export const message = defineFault({
   name: "message",
-  about: "Sets the delay of each copy of one message, as the shrinker does.",
+  about: "Set the delay of each copy of one message, as the shrinker does.",
   fields: { message: messageName, delaysMs: delays },
   layer: "messages",
   duration: "lasting",

@@ -7,7 +7,7 @@ import { WITH_SIGNERS } from "./texts.ts";
 
 export const pause = defineFault({
   name: "pause",
-  about: "Suspends the process.",
+  about: "Suspend the process.",
   fields: oneValidator,
   command: { example: "1", details: `It lasts until "resume 1", and its connections stay open. ${WITH_SIGNERS}` },
   layer: "process",

@@ -7,7 +7,7 @@ import type { CrashAction } from "./kill.ts";
 
 export const powerCut = defineFault({
   name: "powerCut",
-  about: "Kills the validator, and loses its unsynced writes.",
+  about: "Kill the validator, and lose its unsynced writes.",
   fields: oneValidator,
   layer: "process",
   duration: "lasting",

@@ -12,7 +12,7 @@ export interface UpgradeAction {
 export const restart = defineFault({
   name: "restart",
   formerly: "upgrade",
-  about: "Starts the validator again, after a clean shutdown if it is running.",
+  about: "Start the validator again, after a clean shutdown if it is running.",
   fields: oneValidator,
   command: { example: "2", details: "Add --resume-signing after wipe or rollback." },
   layer: "process",

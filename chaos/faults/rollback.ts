@@ -15,7 +15,7 @@ export interface RollbackAction {
 
 export const rollback = defineFault({
   name: "rollback",
-  about: "Replaces the store with an older state.",
+  about: "Replace the store with an older state.",
   fields: {
     ...oneValidator,
     saves: optional(integer(1, 1_000_000), "The number of writes that the store loses. Default: 1, or on a testnet all since backup."),

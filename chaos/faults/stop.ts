@@ -9,7 +9,7 @@ const { formerly: _, ...shutdown } = restart;
 export const stop = defineFault({
   ...shutdown,
   name: "stop",
-  about: "Shuts the validator down cleanly, until the fault ends.",
+  about: "Shut the validator down cleanly, until the fault ends.",
   command: { example: "2", details: UNTIL_RESTART },
   duration: "lasting",
 });

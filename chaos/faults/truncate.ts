@@ -7,7 +7,7 @@ import { WHILE_STOPPED } from "./texts.ts";
 
 export const truncate = defineFault({
   name: "truncate",
-  about: "Cuts the end off the store's journal.",
+  about: "Cut the end off the store's journal.",
   fields: oneValidator,
   command: { example: "2", details: `The validator must refuse to start. ${WHILE_STOPPED}` },
   layer: "store",

@@ -7,7 +7,7 @@ import { WHILE_STOPPED } from "./texts.ts";
 
 export const wipe = defineFault({
   name: "wipe",
-  about: "Deletes the store.",
+  about: "Delete the store.",
   fields: oneValidator,
   command: { example: "2", details: `The validator then follows the chain and signs nothing. ${WHILE_STOPPED}` },
   layer: "store",

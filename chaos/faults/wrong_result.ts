@@ -6,7 +6,7 @@ import { integer, oneValidator } from "./fields.ts";
 
 export const wrongResult = defineFault({
   name: "wrongResult",
-  about: "Executes one block of the null application wrongly, and restarts corrected when the fault ends.",
+  about: "The validator executes one block of the null application wrongly, and restarts corrected when the fault ends.",
   fields: { ...oneValidator, height: integer(1, 1_000_000) },
   layer: "process",
   duration: "lasting",
