@@ -4,6 +4,7 @@
 import { fullDiskOf } from "../storage/files/full_disk.ts";
 import { EXIT_CODES, exitCodeOf, messageOf } from "./command/failure.ts";
 import type { Signer } from "./driver/signer.ts";
+import { withReadFailure } from "./driver/store_errors.ts";
 import { STOP_DEADLINE_MS } from "./limits.ts";
 import type { Logger } from "./operator/logger.ts";
 
@@ -45,10 +46,11 @@ export function createShutdown(parts: {
   let isShuttingDown = false;
 
   return {
-    end(error) {
+    end(given) {
       if (isShuttingDown) return;
       isShuttingDown = true;
       signer?.stop();
+      const error = withReadFailure(given);
       const reason = messageOf(error);
       const full = fullDiskOf(error);
       const waitsForSpaceOf = full?.isWorthWaiting === true ? (full.path ?? dataDirectory) : undefined;

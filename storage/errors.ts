@@ -7,7 +7,7 @@ import { describeDisk, fullDiskOf } from "./files/full_disk.ts";
 /** locked: another process has the store open. foreign: it belongs to another chain or key. lost: a validator signed
  *  with this key, and its journal is gone. rolledBack: the journal is older than what was acknowledged. counterMissing:
  *  nothing proves that the journal is the newest. corrupt: damaged beyond a torn tail. unknownVersion: written by another
- *  release. writeFailed: the disk refused. stopped: refused because an earlier write failed. closed: after `close`.
+ *  release. writeFailed, readFailed: the disk refused. stopped: refused because an earlier write failed. closed: after `close`.
  *  diverged: executing a block again gave another result. invalidCall: the caller broke the contract of `Store`. */
 export type StoreErrorCode =
   | "locked"
@@ -18,6 +18,7 @@ export type StoreErrorCode =
   | "corrupt"
   | "unknownVersion"
   | "writeFailed"
+  | "readFailed"
   | "stopped"
   | "closed"
   | "diverged"
@@ -43,20 +44,32 @@ export function storeFormatError(format: { readonly found: number; readonly read
   return new StoreError({ code: "unknownVersion", message });
 }
 
+const DISK_ERRORS_PAGE = '"Disk errors" in the manual has the steps';
+
 /** The error for a failed write. `what` is a sentence that describes the write. */
 export function writeError(what: string, cause: unknown): StoreError {
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
   const full = fullDiskOf(cause);
+  const file = cause instanceof Error && "path" in cause ? ` for ${String(cause.path)}` : "";
   const advice =
     full === undefined
-      ? "check the disk and its mount"
+      ? `check the disk and its mount (${DISK_ERRORS_PAGE})`
       : `free space on ${full.path === undefined ? "the disk of the data directory" : describeDisk(full.path)}`;
   const reason = cause instanceof Error ? cause.message : String(cause);
   return new StoreError({
     code: "writeFailed",
-    message: `${what} The system said: ${reason} (${code}). It is the operator's move: ${advice}, then restart the node; it goes on from the last acknowledged save.`,
+    message: `${what} The system said: ${reason} (${code})${file}. It is the operator's move: ${advice}, then restart the node; it goes on from the last acknowledged save.`,
     cause,
   });
+}
+
+/** The error when the device cannot read `what`, a file or a database. It says nothing about the content, so nothing is repaired (V14). */
+export function readError(what: string, cause: unknown): StoreError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  const message =
+    `The disk could not read ${what}. The system said: ${reason}. Nothing was changed. ` +
+    `It is the operator's move: check the disk and its mount (${DISK_ERRORS_PAGE}).`;
+  return new StoreError({ code: "readFailed", message, cause });
 }
 
 /** The hint for an unusable store. Following it needs neither a backup nor new keys. */

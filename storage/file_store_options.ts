@@ -1,6 +1,7 @@
 /** The options for opening a file store. */
 
 import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./files/files.ts";
+import { withReadErrors } from "./files/io_errors.ts";
 import { createRealFiles } from "./files/real_files.ts";
 import type { StoreIdentity } from "./interface.ts";
 import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
@@ -33,7 +34,7 @@ export function recoveryOf(options: FileStoreOptions): {
   readonly openParts: () => StoreParts;
   readonly closeAll: () => void;
 } {
-  const base = options.files ?? createRealFiles();
+  const base = withReadErrors(options.files ?? createRealFiles());
   const { files, closeAll } = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));
   const { directory, identity, counterFile } = options;
   const recovery = {

@@ -1,8 +1,9 @@
 /** Maps store errors to exit codes. The store's messages are kept, since they already include advice. */
 
-import { StoreError, type StoreErrorCode } from "../../storage/errors.ts";
+import { readError, StoreError, type StoreErrorCode } from "../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
-import { CommandFailure, type FailureCode, messageOf } from "../command/failure.ts";
+import { isSqliteIoError } from "../../storage/indexes/sqlite.ts";
+import { CommandFailure, type FailureCode, messageOf, systemCodeOf } from "../command/failure.ts";
 import { openFilesHint } from "../operator/open_files.ts";
 
 /** safety: this key may have signed what the store does not know, or the state contradicts itself. */
@@ -16,6 +17,7 @@ const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
   diverged: "safety",
   unknownVersion: "environment",
   writeFailed: "environment",
+  readFailed: "environment",
   stopped: "environment",
   closed: undefined,
   invalidCall: undefined,
@@ -42,4 +44,13 @@ export function saveFailure(cause: unknown): unknown {
   if (code === undefined) return cause;
   const advice = "nothing more is signed; when the cause is mended, start this validator again on the same data directory";
   return new CommandFailure(code, `the store could not write: ${openFilesHint(cause) ?? messageOf(cause)}; ${advice}`, { cause });
+}
+
+/** The error to end with when nothing has handled `error`. A read that the device has failed is no bug of ours, so it does not count as a
+ *  crash (V14). The test is by name and code, because the error may have come from another thread. */
+export function withReadFailure(error: unknown): unknown {
+  const failed = isSqliteIoError(error) ? readError("a SQLite file of the data directory", error) : error;
+  if (!(failed instanceof Error) || failed.name !== "StoreError" || systemCodeOf(failed) !== "readFailed") return error;
+  const advice = "This node needs that read, and stops; start it again on the same data directory.";
+  return new CommandFailure("environment", `${failed.message} ${advice}`, { cause: error });
 }

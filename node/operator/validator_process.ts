@@ -8,6 +8,7 @@ import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../command/fai
 import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readPassphrase } from "../config/passphrase.ts";
+import { withReadFailure } from "../driver/store_errors.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
@@ -34,7 +35,7 @@ export async function runValidator(options: ValidatorProcessOptions): Promise<nu
   try {
     return await run(options);
   } catch (error) {
-    return reportFailure(error);
+    return reportFailure(withReadFailure(error));
   }
 }
 
@@ -150,8 +151,9 @@ function nextSignal(): Promise<NodeJS.Signals> {
 /** An unhandled error is a bug. The state of the process is then unknown, so it does no further work. */
 function watchForCrash(log: Logger): Promise<NodeExit> {
   return new Promise((resolve) => {
-    const onCrash = (error: unknown): void => {
-      log.fatal({ err: error }, "crashed");
+    const onCrash = (thrown: unknown): void => {
+      const error = withReadFailure(thrown);
+      log.fatal({ err: error }, error === thrown ? "crashed" : "halted");
       resolve({ exitCode: exitCodeOf(error), reason: messageOf(error), waitsForSpaceOf: undefined, startsAgain: false });
     };
     process.once("uncaughtException", onCrash);

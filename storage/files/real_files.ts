@@ -5,16 +5,17 @@ import fs from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { promisify } from "node:util";
 import { type FileLock, type FileRange, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
+import { isIoError } from "./io_errors.ts";
 
 /** `isReadOnly`: files are opened for reading, so that they need not be writable. */
 export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: boolean } = {}): Files {
   return {
     makeDirectory: (path) => void fs.mkdirSync(path, { recursive: true }),
-    list: (path) => (fs.existsSync(path) ? fs.readdirSync(path).sort() : []),
-    exists: (path) => fs.existsSync(path),
+    list: (path) => (exists(path) ? fs.readdirSync(path).sort() : []),
+    exists,
     open: (path) => new RealFile(path, fs.openSync(path, isReadOnly ? "r" : "r+")),
     create: (path) => new RealFile(path, fs.openSync(path, "wx+", 0o600)),
-    readAll: (path) => (fs.existsSync(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
+    readAll: (path) => (exists(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
     readRange,
     readRangeLater,
     rename: renameKeepingOwner,
@@ -25,6 +26,16 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     lock,
     databasePath: (path) => path,
   };
+}
+
+/** `existsSync` is also false if the device fails. A store whose files seem to be gone would then count as lost (V14). */
+function exists(path: string): boolean {
+  try {
+    return fs.statSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    if (isIoError(error)) throw error;
+    return false;
+  }
 }
 
 class RealFile implements OpenFile {

@@ -5,7 +5,7 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { isSqliteUnavailable, syncDatabase } from "./sqlite.ts";
+import { isSqliteUnavailable, rewriteLog, syncDatabase } from "./sqlite.ts";
 
 const USED_BYTES_SQL =
   "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
@@ -36,6 +36,8 @@ export abstract class ChainDatabase {
   #first: Height;
   #height: Height;
   #syncedHeight = Height.ZERO;
+  /** False after a failed sync, which may also have been that of an earlier process. */
+  #trustsLog = false;
   #gaps: readonly HeightGap[];
   #hasGapsTable: boolean;
   readonly #wasSparse: boolean;
@@ -75,7 +77,11 @@ export abstract class ChainDatabase {
   /** HK3: a power cut can no longer take the appended blocks. */
   sync(): void {
     if (this.#syncedHeight === this.#height) return;
+    // A failed sync leaves pages of the log in the page cache alone, and another sync would skip them (V10).
+    const isIntact = this.#trustsLog || rewriteLog(this.#database);
+    this.#trustsLog = false;
     syncDatabase(this.#database);
+    this.#trustsLog = isIntact;
     this.#syncedHeight = this.#height;
   }
 

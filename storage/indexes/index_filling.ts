@@ -5,6 +5,7 @@ import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
 import type { Files } from "../files/files.ts";
 import { fullDiskOf, withDiskCause } from "../files/full_disk.ts";
+import { isIoError } from "../files/io_errors.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { FrameLocation, LogPosition } from "../logs/segmented_log.ts";
 import type { StoreParts } from "../recovery.ts";
@@ -52,7 +53,7 @@ function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex
       }
     } catch (error) {
       // SQLite found damage in the index. Damage in our own logs recurs in the last attempt, and is thrown there.
-      if (!(error instanceof Error) || fullDiskOf(error) !== undefined || isSqliteUnavailable(error)) throw error;
+      if (!(error instanceof Error) || fullDiskOf(error) !== undefined || isSqliteUnavailable(error) || isIoError(error)) throw error;
     }
     found.pop();
     newest.database.close();

@@ -20,9 +20,18 @@ export function syncDatabase(database: DatabaseSync): void {
   }
 }
 
+/** Copies the write-ahead log into the database file, syncs that, and empties the log. False if a reader holds that up. */
+export function rewriteLog(database: DatabaseSync): boolean {
+  return database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.busy === 0;
+}
+
 /** SQLite reports ENOSPC with this code. For a full quota see `withDiskCause`. */
 export function isSqliteFull(error: unknown): boolean {
   return hasResult(error, RESULTS.full);
+}
+
+export function isSqliteIoError(error: unknown): boolean {
+  return hasResult(error, RESULTS.io);
 }
 
 /** True when the disk, a limit or another process is at fault, so that the error, or its cause, says nothing about the database's content. */

@@ -3,6 +3,7 @@
  *  too, but the data may be readable after a restart, so its location is remembered. */
 
 import type { FileRange, Files } from "../files/files.ts";
+import { isIoError } from "../files/io_errors.ts";
 import type { NamedPart } from "../interface.ts";
 import {
   encodePack,
@@ -253,7 +254,7 @@ const copyNameOf = ({ pack, entry }: PackLocation): string => `${pack.file} ${en
 
 /** Other errors, such as too many open files or a denied permission, say nothing about the pack. */
 function unlessUnreadable(error: unknown): undefined {
-  if (!(error instanceof Error && "code" in error && error.code === "EIO")) throw error;
+  if (!isIoError(error)) throw error;
 }
 
 function ifReadable<Read>(read: () => Read): Read | undefined {

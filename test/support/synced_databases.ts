@@ -15,10 +15,10 @@ export function keepSyncedDatabases(t: Test, directory: string): readonly string
   mkdirSync(directory, { recursive: true });
   DatabaseSync.prototype.exec = function (this: DatabaseSync, sql) {
     const file = this.location();
-    const logBytes = () => statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
+    const logBytes = () => statSync(`${file}-wal`, { throwIfNoEntry: false })?.size;
     const [before, isFull] = [logBytes(), this.prepare("PRAGMA synchronous").get()?.synchronous === FULL];
     exec.call(this, sql);
-    if (!isFull || before === 0 || logBytes() === before) return;
+    if (!isFull || before === undefined || logBytes() === before) return;
     synced.push(basename(file));
     for (const end of ["", "-wal"]) copyFileSync(`${file}${end}`, join(directory, `${basename(file)}${end}`));
   };
