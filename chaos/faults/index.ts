@@ -10,6 +10,7 @@ import { cut } from "./cut.ts";
 import { deadName } from "./dead_name.ts";
 import type { CommandHelp, FaultDeclaration, Flat, InputOf, Layer, ValuesOf } from "./define.ts";
 import { delay } from "./delay.ts";
+import { diskError } from "./disk_error.ts";
 import { diskFull } from "./disk_full.ts";
 import { drop } from "./drop.ts";
 import { duplicate } from "./duplicate.ts";
@@ -59,6 +60,7 @@ const DECLARED = [
   truncate,
   rollback,
   diskFull,
+  diskError,
   slowDisk,
   clockSkew,
   clockDrift,

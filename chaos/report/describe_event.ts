@@ -166,6 +166,7 @@ const STOPS: Readonly<Record<TraceEventOf<"stopped">["why"], string>> = {
   crash: "crashes",
   upgrade: "shuts down cleanly",
   diskFull: "stops, because its disk is full",
+  diskError: "stops, because its disk has failed",
   wipe: "stops, and its store is wiped",
   end: "stops with the run",
 };

@@ -49,7 +49,7 @@ export type TraceEvent =
       readonly type: "stopped";
       readonly atUs: number;
       readonly validator: number;
-      readonly why: "crash" | "upgrade" | "diskFull" | "wipe" | "end";
+      readonly why: "crash" | "upgrade" | "diskFull" | "diskError" | "wipe" | "end";
       readonly lostWrites?: number;
     }
   | { readonly type: "refusedStart"; readonly atUs: number; readonly validator: number; readonly reason: string }

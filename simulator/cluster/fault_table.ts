@@ -152,6 +152,20 @@ export const SIMULATED_FAULTS: { readonly [Name in FaultName]: Simulation<FaultA
     },
     meter: meterNode((node) => createMeter(() => node.diskConditions.writes.refused, "lifted", unlessDown(node, NO_EFFECT.unwritten))),
   },
+  diskError: {
+    begin: (action, context) => nodeOf(action, context).diskConditions.errors.begin(context.id, action),
+    end(action, context) {
+      const node = nodeOf(action, context);
+      node.diskConditions.errors.end(context.id);
+      if (node.state === "up") stopCleanly(action, context);
+      startAgain(action, context);
+    },
+    meter(action, context) {
+      const node = nodeOf(action, context);
+      const reason = unlessDown(node, `no ${action.operation} of its validator failed`);
+      return createMeter(() => node.diskConditions.errors.countOf(context.id), "lifted", reason);
+    },
+  },
   slowDisk: {
     begin: (action, context) => nodeOf(action, context).setDisk({ syncMs: action.syncMs }),
     end: (action, context) => nodeOf(action, context).setDisk({ syncMs: context.scenario.protocol.syncMs }),

@@ -1,7 +1,7 @@
 /** The interface through which the cluster and its faults control one simulated validator. */
 
 import type { ByzantineMachine } from "../../chaos/byzantine/byzantine_validator.ts";
-import type { WireMessage } from "../../chaos/trace/events.ts";
+import type { TraceEventOf, WireMessage } from "../../chaos/trace/events.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -46,7 +46,7 @@ export interface SimulatedValidator {
   /** EF2: the blocks that the fault `wrongResult` has made it execute wrongly. */
   wrongBlocks: number;
   start(): void;
-  stop(options: { readonly why: "crash" | "upgrade" | "diskFull" | "wipe" | "end"; readonly unsynced: "kept" | "lost" | "torn" }): void;
+  stop(options: { readonly why: TraceEventOf<"stopped">["why"]; readonly unsynced: "kept" | "lost" | "torn" }): void;
   pause(): void;
   resume(): void;
   /** Replaces the store by an empty one; the next start is an observer's. */
@@ -56,8 +56,8 @@ export interface SimulatedValidator {
   receive(message: WireMessage, from: number): void;
   /** Queues an input for the replica. */
   input(input: ReplicaInput): void;
-  /** Serves a sync request; undefined while the validator is down. */
-  readonly answer: ((request: SyncRequest) => SyncResponse) | undefined;
+  /** Serves a sync request; undefined while the validator is down. A failed read gives no response. */
+  readonly answer: ((request: SyncRequest) => SyncResponse | undefined) | undefined;
   /** One transaction, or a request of several that fit a batch. */
   submit(bytes: Uint8Array | readonly Uint8Array[], client: number): void;
   /** Sends a newly linked peer the messages that it missed. */

@@ -21,6 +21,7 @@ import { acceptMessage } from "./accept_message.ts";
 import { assemble, emptyDisk } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { createDiskConditions, type DiskChange, type DiskConditions } from "./disk_conditions.ts";
+import { FailedRead, unlessReadFails } from "./disk_errors.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
@@ -29,6 +30,7 @@ import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { verifyLaterOf } from "./proof_verifiers.ts";
 import { createRequests, createResponses, type Requests } from "./requests.ts";
+import { reportSaved } from "./saved_events.ts";
 import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./simulated_validator.ts";
 import { storeSnapshot } from "./snapshots.ts";
 import { createTimerTickets } from "./timer_tickets.ts";
@@ -119,7 +121,7 @@ class Validator implements SimulatedValidator {
     const { replica, restoredHeight, rewritten } = assembly;
     this.keygen = assembly.keygen;
     this.application = assembly.application;
-    if (rewritten !== undefined) this.#reportSaved(rewritten);
+    if (rewritten !== undefined) reportSaved(this.#host, this.index, rewritten);
     this.#connect(replica);
     this.state = "up";
     this.life++;
@@ -135,7 +137,7 @@ class Validator implements SimulatedValidator {
     this.state = "down";
     const remains = this.#guard(() => this.disk.crash(unsynced));
     if (remains === undefined) return;
-    if (remains.kept !== undefined) this.#reportSaved(remains.kept);
+    if (remains.kept !== undefined) reportSaved(this.#host, this.index, remains.kept);
     this.#forget();
     this.#host.emit({ type: "stopped", atUs: this.#host.scheduler.nowUs, validator: this.index, why, lostWrites: remains.lostWrites });
   }
@@ -197,9 +199,9 @@ class Validator implements SimulatedValidator {
 
   /** Wires a replica to its disk, network and clients. */
   #connect(replica: Replica): void {
-    const { store } = this.disk;
+    const store = this.diskConditions.errors.around(this.disk.store);
     this.replica = replica;
-    this.answer = createResponses(this.#host, { store, replica, currentStatus: () => this.status });
+    this.answer = unlessReadFails(createResponses(this.#host, { store, replica, currentStatus: () => this.status }));
     this.#effects = createEffects({
       index: this.index,
       host: this.#host,
@@ -325,6 +327,8 @@ class Validator implements SimulatedValidator {
   #saved(written: Durable | undefined, durable: Durable, effects: readonly ReplicaEffect[]): void {
     const { life } = this;
     if (this.diskConditions.refusesWrite()) return this.stop({ why: "diskFull", unsynced: "lost" });
+    const unsynced = this.diskConditions.errors.failSync();
+    if (unsynced !== undefined) return this.stop({ why: "diskError", unsynced });
     returnLentBytes(durable, this.#running());
     if (written !== undefined) {
       const isSaved = this.#guard(() => {
@@ -332,7 +336,7 @@ class Validator implements SimulatedValidator {
         return true;
       });
       if (isSaved !== true) return;
-      this.#reportSaved(written);
+      reportSaved(this.#host, this.index, written);
     }
     this.#isSaving = false;
     this.#host.onSave(this.index, durable, "after");
@@ -378,17 +382,12 @@ class Validator implements SimulatedValidator {
     });
   }
 
-  #reportSaved(durable: Durable): void {
-    const { nowUs: atUs } = this.#host.scheduler;
-    this.#host.emit({ type: "saved", atUs, validator: this.index, durable });
-    for (const evidence of durable.evidence) this.#host.emit({ type: "evidence", atUs, validator: this.index, evidence });
-  }
-
   /** Runs product code. An exception is a bug or a store error, and halts the process. */
   #guard<Result>(act: () => Result): Result | undefined {
     try {
       return act();
     } catch (error) {
+      if (error instanceof FailedRead) return void this.stop({ why: "diskError", unsynced: "kept" });
       this.state = "halted";
       this.#forget();
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);

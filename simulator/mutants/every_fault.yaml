@@ -30,6 +30,7 @@ faults:
   - { type: pause, validator: 6, at: 600ms, for: 50ms }
   - { type: restart, validator: 4, at: 800ms, for: 50ms }
   - { type: diskFull, validator: 6, at: 800ms, for: 500ms }
+  - { type: diskError, validator: 4, at: 1100ms, for: 300ms }
   - { type: halfOpen, from: 7, to: 0, at: 1s }
   - { type: bitFlip, validator: 5, at: 1500ms }
   - { type: truncate, validator: 6, at: 1500ms }

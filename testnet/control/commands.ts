@@ -54,6 +54,8 @@ export type LiveCommand =
       readonly validator: number;
       readonly resumesSigning?: boolean;
       readonly mustRefuse?: boolean;
+      /** For a restart: a validator that has exited must have named an I/O error. One that another fault holds is left alone. */
+      readonly afterDiskError?: boolean;
       /** For a kill: half of a last write is left on disk. */
       readonly isTorn?: boolean;
     }
@@ -104,6 +106,7 @@ const commandSchema = z.discriminatedUnion("type", [
     validator: z.int().min(0),
     resumesSigning: z.boolean().exactOptional(),
     mustRefuse: z.boolean().exactOptional(),
+    afterDiskError: z.boolean().exactOptional(),
     isTorn: z.boolean().exactOptional(),
   }),
   z.strictObject({ type: z.literal("damage"), validator: z.int().min(0), damage: damageSchema }),

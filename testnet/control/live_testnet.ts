@@ -29,7 +29,7 @@ import {
   type ServingBuilder,
   type ServingValidator,
 } from "../processes/cluster.ts";
-import { describeExit, type ProcessExit } from "../processes/processes.ts";
+import type { ProcessExit } from "../processes/processes.ts";
 import { runningMs } from "../processes/running_time.ts";
 import type { StateSyncDistances } from "../processes/state_sync_distances.ts";
 import { createConnections } from "../proxy/connections.ts";
@@ -43,7 +43,7 @@ import { concludeTestnet, type Finding } from "./conclusion.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
-import { performProcessAct } from "./process_acts.ts";
+import { describeEnded, performProcessAct } from "./process_acts.ts";
 import type { LiveStatus } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
@@ -247,7 +247,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
           ...status,
           ...(options.regions && { regions: options.regions }),
           guests: await guests.look(),
-          ended: [...ends].filter(([index]) => states[index] === "ended").map(([, exit]) => describeExit(exit)),
+          ended: describeEnded(ends, { states, excusing: chaos === undefined ? [] : faults.active }),
         };
       }
       case "fault":
@@ -276,7 +276,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         return { done: `the second process with the key of validator ${command.validator} ${what}`, exitCode: end?.exitCode ?? null };
       }
       case "process":
-        return { done: await performProcessAct(command, { cluster, monitor, load, directory: directory.path, count, states }) };
+        return { done: await performProcessAct(command, { cluster, monitor, load, directory: directory.path, count, states, ends }) };
       case "damage": {
         const { validator, damage } = command;
         requireState("damage", { name: `validator ${validator}`, state: states[validator] as ValidatorState });

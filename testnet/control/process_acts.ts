@@ -1,12 +1,15 @@
 /** Stops, kills, pauses and restarts the processes of a live testnet, and backs up or replaces their stores. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { damageStore } from "../disk/damage.ts";
+import { isCausedByDiskError, isDiskErrorExit } from "../disk/error_exit.ts";
+import type { FaultInForce } from "../faults/in_force.ts";
 import type { Load } from "../load/load.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { Cluster } from "../processes/cluster.ts";
-import { ProcessEnded } from "../processes/processes.ts";
+import { describeExit, ProcessEnded, type ProcessExit } from "../processes/processes.ts";
 import type { ResolvedCommand } from "../signers/commands.ts";
 import { requireState } from "./allowed_acts.ts";
 import { storeFaultsOf, storeOf } from "./store_faults.ts";
@@ -22,10 +25,15 @@ export interface ProcessContext {
   readonly count: number;
   /** The states of the validators, followed by those of the builders. They are updated in place. */
   readonly states: ValidatorState[];
+  /** By node, its last exit that nobody asked for. */
+  readonly ends: ReadonlyMap<number, ProcessExit>;
 }
+
+const START_POLL_MS = 100;
 
 /** Resolves with a message for the user. Throws CommandFailure. */
 export async function performProcessAct(command: ProcessCommand, context: ProcessContext): Promise<string> {
+  if (command.afterDiskError === true) return restartAfterDiskError(command, context);
   const { act: what, validator } = command;
   const { cluster, states, count, directory, load } = context;
   const state = states[validator] as ValidatorState;
@@ -77,6 +85,28 @@ export async function performProcessAct(command: ProcessCommand, context: Proces
     default:
       return what satisfies never;
   }
+}
+
+/** Why the nodes that are down have ended by themselves. A scenario counts each as a crash, so its faults may excuse one (CF23). */
+export function describeEnded(
+  ends: ProcessContext["ends"],
+  { states, excusing }: Pick<ProcessContext, "states"> & { readonly excusing: readonly FaultInForce[] },
+): readonly string[] {
+  return [...ends.values()].filter((exit) => states[exit.index] === "ended" && !isCausedByDiskError(exit, excusing)).map(describeExit);
+}
+
+async function restartAfterDiskError(command: ProcessCommand, context: ProcessContext): Promise<string> {
+  const { validator } = command;
+  const { states, ends } = context;
+  const name = `validator ${validator}`;
+  // A start that another fault has begun may still fail on the disk. It has a deadline.
+  while (states[validator] === "starting") await pause(START_POLL_MS);
+  const state = states[validator];
+  if (state !== "up" && state !== "ended") return `${name} stays ${state}`;
+  const exit = state === "ended" ? ends.get(validator) : undefined;
+  if (exit !== undefined && !isDiskErrorExit(exit))
+    throw new CommandFailure("crash", `after EIO, a validator must exit with code 2 and name the error, but ${describeExit(exit)}`);
+  return restart(command, context, name);
 }
 
 async function restart(

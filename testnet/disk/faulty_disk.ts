@@ -1,4 +1,4 @@
-/** Makes a validator's disk slow or full, by wrapping the writes of its store.
+/** Makes a validator's disk slow, full or failing, by wrapping the files of its store.
  *
  *  A validator with a small disk of its own has that disk filled. Otherwise each write fails with ENOSPC. The node then waits until it
  *  can write beside the failed file, so the error names a directory that exists only while the disk is not full. */
@@ -10,8 +10,11 @@ import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import type { OpenStore } from "../../node/machine/recovery_start.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { CountingFeed, InsideFault } from "../faults/in_force.ts";
+import { readEffectCount } from "../faults/effect_counts.ts";
+import type { CountingFeed, FaultInForce, InsideFault } from "../faults/in_force.ts";
+import { createFailingFiles, type FailureChoice } from "./failing_files.ts";
 import { emptyDisk, fillDisk, isSmallDisk } from "./small_disk.ts";
 
 type FaultOf<Type extends InsideFault["type"]> = Extract<InsideFault, { readonly type: Type }>;
@@ -37,9 +40,11 @@ export function createFaultyDisk(
   let isWrapped = false;
   let isSmall = false;
   let slow: { readonly id: number; readonly syncMs: readonly [number, number]; readonly stream: Stream } | undefined;
+  const errors = createDiskErrors(feed, directory);
 
   feed.follow((faults) => {
     const own = faults.filter(({ action }) => "validator" in action && action.validator === self);
+    errors.set(own);
     const idsOf = (only: FaultOf<"diskFull">["only"]): readonly number[] =>
       own.filter(({ action }) => action.type === "diskFull" && action.only === only).map(({ id }) => id);
     [filling, fillingIndex] = [idsOf(undefined), idsOf("index")];
@@ -73,8 +78,30 @@ export function createFaultyDisk(
   }
 
   return async (options) => {
-    const opening = openFileStore({ ...options, onDurableWrite });
+    const files = createFailingFiles(options.files ?? createRealFiles(), { directory: options.directory, fails: errors.fails });
+    const opening = openFileStore({ ...options, files, onDurableWrite });
     return isSmall ? withFailures(await opening.catch(countRefusal), countRefusal) : opening;
+  };
+}
+
+function createDiskErrors(
+  feed: CountingFeed,
+  directory: string,
+): { set(own: readonly FaultInForce[]): void; readonly fails: FailureChoice } {
+  let errors: readonly (FaultOf<"diskError"> & { readonly id: number })[] = [];
+  return {
+    set(own) {
+      const all = own.flatMap(({ id, action }) => (action.type === "diskError" ? { ...action, id } : []));
+      // An earlier process may have had the one error.
+      errors = all.filter(({ id, once }) => !once || readEffectCount(directory, id) === 0);
+    },
+    fails(operation) {
+      const failing = errors.filter((error) => error.operation === operation);
+      if (failing.length === 0) return undefined;
+      for (const { id } of failing) feed.countEffect(id);
+      errors = errors.filter((error) => !(error.once && failing.includes(error)));
+      return { reboot: failing.some(({ reboot }) => reboot) };
+    },
   };
 }
 

@@ -2,7 +2,7 @@
  *  and `startTestnet` all come through here. */
 
 import type * as z from "zod";
-import type { Direction, FieldType } from "../../chaos/faults/fields.ts";
+import { type Direction, type FieldType, ownOptionsOf } from "../../chaos/faults/fields.ts";
 import { type FaultInput, faultNamed, type ReadFault } from "../../chaos/faults/index.ts";
 import { directionsOf, rolesOf } from "../../chaos/scenario/fault_actions.ts";
 import { byzantineSchema, faultSchema, isByzantine } from "../../chaos/scenario/fault_schema.ts";
@@ -66,6 +66,8 @@ function labelOf(fault: ReadFault): string {
     if (word !== "links" || !("bothWays" in fault)) return wordOf(fields[word]?.type.kind, values[word]);
     return fault.from === "all" && fault.to === "all" ? "all" : [fault.from, fault.to].join(fault.bothWays ? "-" : ":");
   });
+  const changed = ownOptionsOf(fields).filter(([name, field]) => field.presence === "defaulted" && values[name] !== field.default);
+  words.push(...changed.map(([name, { type }]) => `${name}=${wordOf(type.kind, values[name])}`));
   return [fault.type, ...words, ...("kinds" in fault && fault.kinds.length > 0 ? [`(${fault.kinds.join(", ")})`] : [])].join(" ");
 }
 

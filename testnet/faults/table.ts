@@ -5,7 +5,7 @@ import { type Unsupported, unsupported } from "../../chaos/faults/define.ts";
 import { type FaultAction, type FaultName, type FaultNameIn, faultOf } from "../../chaos/faults/index.ts";
 import { planDeadName, planDestroyedSockets, planPacketLoss, planPowerCut } from "../kernel/kinds.ts";
 import { brokenKind, freezeKind } from "./kinds/connections.ts";
-import { insideKind } from "./kinds/inside.ts";
+import { diskErrorKind, insideKind } from "./kinds/inside.ts";
 import type { FaultKind, FaultPlan } from "./kinds/kind.ts";
 import { linkKind } from "./kinds/links.ts";
 import { killKind, pauseKind, planLateStart, shutdownKind } from "./kinds/processes.ts";
@@ -47,6 +47,7 @@ const PROCESS_FAULTS: { readonly [Name in FaultName]: Row<Name> } = {
   truncate: damageKind,
   rollback: rollbackKind,
   diskFull: insideKind({ slot: "disk", noEffect: "no write of its validator was refused" }),
+  diskError: diskErrorKind,
   slowDisk: insideKind({ slot: "disk", noEffect: "no write of its validator was slowed" }),
   clockSkew: insideKind({ slot: "clock", noEffect: "no reading of its validator's clock was changed" }),
   clockDrift: SIMULATED,

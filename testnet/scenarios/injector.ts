@@ -12,8 +12,10 @@ import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts
 import type { LiveCommand } from "../control/commands.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { storeOf } from "../control/store_faults.ts";
+import { isCausedByDiskError } from "../disk/error_exit.ts";
 import type { KernelCommand } from "../kernel/hosts.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
+import { ProcessEnded } from "../processes/processes.ts";
 import { type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
 import type { Miss } from "./fault_schedule.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
@@ -44,12 +46,15 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
     if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
     const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
     const digest = (): string => (changesStore ? digestOfJournal(storeOf(testnet.files.directory, command.validator)) : "");
+    const faultsBefore = testnet.inForce;
     try {
       const before = digest();
       await testnet.perform(command);
       if (digest() !== before) own.storeChanges++;
       if (command.type === "fault") own.ids.push(...idsIn(command.slot));
     } catch (error) {
+      // A validator cannot start on a disk that fails, and the end of that fault starts it (CF23).
+      if (error instanceof ProcessEnded && isCausedByDiskError(error.exit, faultsBefore)) return;
       own.failure ??= messageOf(error);
       failures.push(messageOf(error));
     }

@@ -96,7 +96,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       "CONTRIBUTING.md",
       "docs/ARCHITECTURE.md",
-      ...inFolder("contributing", "modules rules conventions"),
+      ...inFolder("contributing", "modules faults rules conventions"),
       "SECURITY.md",
       "CHANGELOG.md",
     ],

@@ -134,6 +134,7 @@ const ACTIONS: {
   lateStart: [{ type: "lateStart", validator: 2 }, "V2 starts late", "late start", [2]],
   wipe: [{ type: "wipe", validator: 2 }, "V2 loses its store, and returns without signing", "store wiped", [2]],
   diskFull: [{ type: "diskFull", validator: 2 }, "the disk of V2 is full", "disk full", [2]],
+  diskError: [{ type: "diskError", validator: 2, operation: "sync", once: true }, "one sync of V2 fails with EIO", "sync error", [2]],
   slowDisk: [{ type: "slowDisk", validator: 2, syncMs: [3, 9] }, "a write of V2 takes 3 to 9 ms", "slow disk", [2]],
   bitFlip: [{ type: "bitFlip", validator: 2 }, "a bit in the store of V2 flips", "bit flip", [2]],
   truncate: [{ type: "truncate", validator: 2 }, "a file in the store of V2 is truncated", "store truncated", [2]],

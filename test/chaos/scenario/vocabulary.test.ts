@@ -61,6 +61,11 @@ const FAULTS: readonly (readonly [string, FaultInput, string])[] = [
   ["restart 2", { type: "restart", validator: 2 }, "type: upgrade, validator: 2"],
   ["clockSkew 2 by=-5s", { type: "clockSkew", validator: 2, by: -5_000 }, "type: clockSkew, validator: 2, offsetMs: -5000"],
   ["slowDisk 2 200ms", { type: "slowDisk", validator: 2, by: 200 }, "type: slowDisk, validator: 2, syncMs: [200, 200]"],
+  [
+    "diskError 2 operation=read once=true",
+    { type: "diskError", validator: 2, operation: "read", once: true },
+    "type: diskError, validator: 2, operation: read, once: true",
+  ],
   ["rollback 2 saves=20", { type: "rollback", validator: 2, saves: 20 }, "type: rollback, validator: 2, saves: 20"],
   ...(["pause", "diskFull", "wipe", "bitFlip", "truncate"] as const).map(
     (type) => [`${type} 2`, { type, validator: 2 }, `type: ${type}, validator: 2`] as const,

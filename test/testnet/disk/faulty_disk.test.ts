@@ -1,4 +1,4 @@
-/** A store on a disk that is slow or full by order. */
+/** A store on a disk that is slow, full or failing by order. */
 
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -8,7 +8,7 @@ import t, { type Test } from "tap";
 import { fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { createFaultyDisk } from "../../../testnet/disk/faulty_disk.ts";
 import type { CountingFeed, FaultInForce, InsideFault } from "../../../testnet/faults/in_force.ts";
-import { IDENTITY, scriptedSaves } from "../../storage/fixtures.ts";
+import { EMPTY, IDENTITY, scriptedSaves, votedRecord } from "../../storage/fixtures.ts";
 
 async function openFaulty(t: Test) {
   const directory = await mkdtemp(join(tmpdir(), "ss-disk-"));
@@ -46,6 +46,23 @@ t.test("createFaultyDisk: full, a save fails as on a full disk, and there is roo
   t.notOk(existsSync(room), "nobody can write there");
   setFault();
   t.ok(existsSync(room));
+});
+
+t.test("createFaultyDisk: an I/O error fails one read or each, and after a failed sync the store takes nothing more (V14)", async (t) => {
+  const { store, setFault, counted, saves } = await openFaulty(t);
+  const error = { type: "diskError", validator: 1, operation: "read", once: true, reboot: false };
+  for (const save of saves.slice(0, 2)) await store.save(save);
+  const read = () => store.blockByHash(saves[0].blocks[0].blockHash);
+  setFault({ ...error, validator: 2 }, error);
+  t.throws(read, { code: "readFailed" });
+  setFault({ ...error, once: false });
+  for (const _ of [1, 2]) t.throws(read, { code: "readFailed" });
+  setFault({ ...error, operation: "sync" });
+  t.ok(read());
+  const signed = { ...EMPTY, records: [votedRecord(50)] };
+  await t.rejects(store.save(signed), { code: "writeFailed", message: /not acknowledged.*EIO.*journal-0+1\.log.*"Disk errors"/ });
+  await t.rejects(store.save(signed), { code: "stopped" });
+  t.same(counted, [1, 0, 0, 0]);
 });
 
 t.test("createFaultyDisk: slow, each save takes its time", async (t) => {

@@ -13,3 +13,16 @@ export const insideKind = (own: { readonly slot: string; readonly noEffect: stri
     count: ({ inValidators }) => ({ count: inValidators, reason: own.noEffect }),
   }),
 });
+
+/** In a scenario, the validator is started again when the fault ends, as its operator would do (CF23). */
+export const diskErrorKind: FaultKind<"diskError"> = {
+  live: (fault, context) => lastingCommandOf(fault, { ...context, slot: `disk ${fault.validator}` }),
+  plan: (action, { slot, label }) => ({
+    begin: [{ type: "fault", slot, label, actions: [action] }],
+    end: [
+      { type: "fault", slot, label, actions: [] },
+      { type: "process", act: "restart", validator: action.validator, afterDiskError: true },
+    ],
+    count: ({ inValidators }) => ({ count: inValidators, reason: `no ${action.operation} of its validator failed` }),
+  }),
+};
