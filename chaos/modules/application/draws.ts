@@ -77,6 +77,15 @@ export class Draws {
     return { sender: (request.sender ?? this.#drawSender(context)) as AccountId, operation: layout.name, input };
   }
 
+  /** The same operation with one field drawn anew, or from another sender. */
+  vary(given: WorkloadOperation, { stream, state, sender }: DrawRequest): WorkloadOperation {
+    const fields = Object.entries((this.#api.operations[given.operation] as Layout).fields);
+    const [name, field] = fields[stream.below(fields.length + 1)] ?? [];
+    if (name === undefined || field === undefined) return { ...given, sender: (sender ?? stream.pick(this.#accounts)) as AccountId };
+    const value = sampleField(field.kind, { stream, accounts: this.#accounts, now: () => state });
+    return { ...given, input: { ...given.input, [name]: value } };
+  }
+
   #rowsOf({ stream, state }: DrawRequest): Seen[] {
     return Object.values(this.#api.tables).flatMap(({ name, key, value }) => {
       const rows = state.rows[name] ?? [];

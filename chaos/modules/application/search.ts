@@ -1,6 +1,7 @@
-/** DM10 Searches for deep states of an application on the ledger model, as a coverage-guided fuzzer does: a sequence that reaches something
- *  new is kept, and later ones vary and extend it. A sequence is a list of seeds, one for each step, and not of operations. So a varied
- *  sequence still names the rows that exist in it, and a workload remembers the same secrets when its beginning runs again. */
+/** DM10 Searches for deep states of an application on the ledger model, as a coverage-guided fuzzer does: it keeps the shortest sequence
+ *  to each point that was reached, and varies and extends those to the rarest points. A sequence is a list of seeds, one for each step,
+ *  and not of operations. So a varied sequence still names the rows that exist in it, and a workload remembers the same secrets when
+ *  its beginning runs again. */
 
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { createStream, type Stream } from "../../trace/streams.ts";
@@ -10,7 +11,7 @@ import { withHostReads } from "../host_reads.ts";
 import type { ModuleFinding } from "../model_kernel.ts";
 import { ProbeChain, SENDERS, unwatched } from "../probe_chain.ts";
 import { addSearched, createTally, type TallySummary } from "../tally.ts";
-import { Coverage } from "./coverage.ts";
+import { followPoints } from "./coverage.ts";
 import { deadlinesOf, numbersOf } from "./draws.ts";
 import type { FollowedBlock } from "./monitor.ts";
 import { OperationSource } from "./source.ts";
@@ -27,10 +28,17 @@ export interface SearchResult {
 /** The first seed chooses the accounts, the mix of operations and the pace of time. */
 type Sequence = readonly number[];
 
+interface Point {
+  readonly sequence: Sequence;
+  /** How many chains have reached it. */
+  readonly chains: number;
+}
+
 /** Counted in blocks and not in time, so that a seed repeats. */
 const BLOCKS_MAX = 6_000;
 /** The search ends earlier after so many blocks without anything new. */
 const QUIET_BLOCKS_MAX = 2_000;
+const COMPARED_POINTS = 6;
 const FRESH_CHANCE = 0.25;
 const FRESH_STEPS = 24;
 const FURTHER_STEPS = 12;
@@ -46,36 +54,43 @@ const GAPS_MS = [10, 10, 100, 100, 1_000, 1_000, 60_000, 3_600_000, 86_400_000, 
 /** The application must have started on the model without a finding. Throws WorkloadError. */
 export function searchApplication(application: DeclaredModule, seed: number): SearchResult {
   const stream = createStream(seed, "search");
-  const [coverage, tally] = [new Coverage(), createTally()];
-  const corpus: Sequence[] = [];
+  const tally = createTally();
+  const corpus = new Map<string, Point>();
   const kept: Counterexample[] = [];
   let [blocks, newAt] = [0, 0];
   let finding: ModuleFinding | undefined;
   while (finding === undefined && blocks < BLOCKS_MAX && blocks - newAt < QUIET_BLOCKS_MAX) {
-    const sequence = corpus.length === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary(corpus, stream);
+    const sequence = corpus.size === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary([...corpus.values()], stream);
     const chain = new ProbeChain(unwatched(application), SENDERS);
-    const isNew = coverage.startChain();
-    let newSteps = 0;
+    const pointsOf = followPoints();
+    const reached = new Map<string, number>();
     for (const [step, block] of runSteps(application, chain, sequence)) {
       blocks++;
       addSearched(tally, { api: application.state.api, chaos: application.chaos }, block);
-      if (isNew(block)) [newSteps, newAt] = [step + 1, blocks];
+      for (const point of pointsOf(block)) if (!reached.has(point)) reached.set(point, step);
     }
     finding = chain.model.kernel.finding;
     if (chain.model.height === 0) break;
-    if (newSteps === 0) continue;
-    corpus.push(sequence.slice(0, 1 + newSteps));
-    const counterexample = chain.model.kernel.log.counterexample();
+    const { size } = corpus;
+    for (const [point, step] of reached) corpus.set(point, merged(corpus.get(point), sequence.slice(0, step + 2)));
+    const counterexample = corpus.size > size ? chain.model.kernel.log.counterexample() : undefined;
     if (counterexample !== undefined) kept.push(counterexample);
+    if (corpus.size > size) newAt = blocks;
   }
   return { finding, kept, blocks, tally: tally.summary() };
 }
 
 const seedsOf = (stream: Stream, length: number): Sequence => Array.from({ length }, () => stream.uint32());
 
-/** Prefers the sequences that were kept last, which reach deepest. */
-function vary(corpus: readonly Sequence[], stream: Stream): Sequence {
-  const chosen = corpus[Math.max(stream.below(corpus.length), stream.below(corpus.length))] as Sequence;
+const merged = (known: Point | undefined, sequence: Sequence): Point => ({
+  sequence: known === undefined || sequence.length < known.sequence.length ? sequence : known.sequence,
+  chains: (known?.chains ?? 0) + 1,
+});
+
+/** Takes the rarest of some points. */
+function vary(corpus: readonly Point[], stream: Stream): Sequence {
+  const some = Array.from({ length: COMPARED_POINTS }, () => stream.pick(corpus));
+  const chosen = some.reduce((rarest, point) => (point.chains < rarest.chains ? point : rarest)).sequence;
   const at = stream.between(1, chosen.length - 1);
   const variants = [
     () => chosen,
@@ -83,8 +98,9 @@ function vary(corpus: readonly Sequence[], stream: Stream): Sequence {
     () => chosen,
     () => [...chosen, ...chosen.slice(at)],
     () => chosen.toSpliced(at, 1),
+    () => chosen.with(at, stream.uint32()),
     () => chosen.toSpliced(at, 0, stream.uint32()),
-    () => [...chosen.slice(0, at), ...stream.pick(corpus).slice(1)],
+    () => [...chosen.slice(0, at), ...stream.pick(corpus).sequence.slice(1)],
   ];
   return [
     ...stream

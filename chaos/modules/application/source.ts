@@ -33,6 +33,8 @@ export interface SourceOptions {
 export type NextOperation = WorkloadOperation & { readonly isDrawn: boolean };
 
 const WORKLOAD_CHANCE = 0.6;
+/** That a variant is sent before an operation of the workload. It is nearly valid, so it passes the checks that a drawn one fails. */
+const VARIANT_CHANCE = 0.15;
 const RESULT_LENGTH_MAX = 64;
 /** The workload is not asked while so many of its operations wait for their senders' turns. */
 const WAITING_MAX = 256;
@@ -60,8 +62,9 @@ export class OperationSource {
     const findDue = (): number => this.#waiting.findIndex((each) => each.sender === (sender ?? each.sender));
     const mayAsk = chaos?.workload !== undefined && findDue() < 0 && this.#waiting.length < WAITING_MAX;
     if (mayAsk && stream.chance(this.#options.workloadChance)) this.#waiting.push(...this.#ask(request));
-    const [own] = findDue() < 0 ? [] : this.#waiting.splice(findDue(), 1);
-    const next = own ?? this.draws.draw(stream.pick(this.#options.layouts), request);
+    const due = this.#waiting[findDue()];
+    const own = due !== undefined && !stream.chance(VARIANT_CHANCE) ? this.#waiting.splice(findDue(), 1)[0] : undefined;
+    const next = own ?? (due === undefined ? this.draws.draw(stream.pick(this.#options.layouts), request) : this.draws.vary(due, request));
     this.draws.note(api.operations[next.operation] as Layout, next.input, next.sender);
     return { ...next, isDrawn: own === undefined };
   }
