@@ -60,7 +60,8 @@ export function searchApplication(application: DeclaredModule, seed: number): Se
   let [blocks, newAt] = [0, 0];
   let finding: ModuleFinding | undefined;
   while (finding === undefined && blocks < BLOCKS_MAX && blocks - newAt < QUIET_BLOCKS_MAX) {
-    const sequence = corpus.size === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary([...corpus.values()], stream);
+    const sequence =
+      corpus.size === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary([...corpus.values()], stream);
     const chain = new ProbeChain(unwatched(application), SENDERS);
     const pointsOf = followPoints();
     const reached = new Map<string, number>();

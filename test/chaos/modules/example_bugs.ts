@@ -47,14 +47,26 @@ export const BUGS = [
     from: 'return job.state === "running" && job.worker === worker;',
     to: "return job.attempts > 0 && job.worker === worker;",
   },
-  { example: "auction", name: "the seller can collect twice", from: " || auction.isCollected) return", to: ") return" },
+  {
+    example: "auction",
+    name: "the seller can collect twice",
+    needsWorkload: true,
+    from: " || auction.isCollected) return",
+    to: ") return",
+  },
   {
     example: "auction",
     name: "a second bid replaces the first and its deposit",
     from: 'if (bids.has({ lot, bidder: sender })) return "alreadyBid";',
     to: "",
   },
-  { example: "auction", name: "a bid may exceed its deposit", from: 'if (amount > bid.deposit) return "depositTooLow";', to: "" },
+  {
+    example: "auction",
+    name: "a bid may exceed its deposit",
+    needsWorkload: true,
+    from: 'if (amount > bid.deposit) return "depositTooLow";',
+    to: "",
+  },
   {
     example: "auction",
     name: "a bidder can withdraw while bids are revealed",
