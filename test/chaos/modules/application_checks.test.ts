@@ -74,7 +74,10 @@ t.test("DM6, DM11, DM12: the cluster runs the workload with its state, on the mo
   const cases = [
     [{ chaos: `{ ${workload}, properties: { kept: ${released} } }` }, /the property notes\.kept does not hold[\s\S]*name: 'secret'/],
     [{ chaos: `{ ${workload}, properties: { kept: ${released} } }`, moduleName: "rekey" }, /the property notes\.kept does not hold/],
-    [{ claim: "if (isOfCluster(sender)) throw new Error('late');", moduleName: "rekey" }, /notes\.claim threw Error: late, at .*notes\.mjs/],
+    [
+      { claim: "if (isOfCluster(sender)) throw new Error('late');", moduleName: "rekey" },
+      /notes\.claim threw Error: late, at .*notes\.mjs/,
+    ],
   ];
   for (const [source, detail] of cases) {
     const { choice, calm } = await load(t, source);
