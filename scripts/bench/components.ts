@@ -62,6 +62,12 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./simulator_bench.ts")).benchSimulator(),
   },
   {
+    name: "seeds",
+    about: "a thousand seeds of one scenario, on one core and on all",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./seeds_bench.ts")).benchSeeds(),
+  },
+  {
     name: "ledger",
     about: `execution and state tree with ${LEDGER_ACCOUNTS} accounts, without signatures`,
     relativeTo: "hash64Us",
