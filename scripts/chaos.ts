@@ -15,9 +15,13 @@ async function main(args: readonly string[]): Promise<number> {
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
   if (parsed.type === "schema") process.stdout.write((await import("../chaos/scenario/json_schema.ts")).scenarioJsonSchema());
   if (parsed.type === "list") printList(parsed);
-  if (parsed.type !== "run") return EXIT_CODES.ok;
+  if (!("options" in parsed)) return EXIT_CODES.ok;
   const { options } = parsed;
   (await import("./chaos/scenario_files.ts")).requireScenarioFiles(options.scenarios);
+  if (parsed.type === "check") {
+    (await import("./chaos/check.ts")).checkScenarios(await load(options));
+    return EXIT_CODES.ok;
+  }
   // Without a prebuild, every thread of every validator would compile the sources at each start.
   if (options.driver === "process" && options.runtime !== "deno") await (await import("./package/prebuild.ts")).providePrebuild();
   return run(options, args);

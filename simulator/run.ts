@@ -7,7 +7,6 @@ import { decisiveOf } from "../chaos/checks/expectation.ts";
 import type { ParticipationOptions } from "../chaos/checks/participation.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
 import { WorkloadError } from "../chaos/modules/application/source.ts";
-import { findChoiceError } from "../chaos/modules/declared.ts";
 import { runProbe } from "../chaos/modules/probe.ts";
 import type { Tally } from "../chaos/modules/tally.ts";
 import { nodeCountOf } from "../chaos/scenario/check.ts";
@@ -36,7 +35,7 @@ import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createFixture } from "./cluster/fixture.ts";
 import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
 import { DirectRun } from "./combined/direct_run.ts";
-import { findUnsimulated } from "./unsimulated.ts";
+import { findRefusal } from "./unsimulated.ts";
 
 export { ScenarioError };
 
@@ -86,10 +85,10 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
 }
 
 function probeAndRun(scenario: Scenario, options: RunOptions): RunResult {
+  const refusal = findRefusal(scenario, options.modules);
+  if (refusal !== undefined) throw new ScenarioError(refusal);
   const probed: Check[] = [];
   for (const each of clustersOf(scenario)) {
-    const error = findChoiceError(each, options.modules) ?? findUnsimulated(each);
-    if (error !== undefined) throw new ScenarioError(each.cluster === undefined ? error : `clusters[${each.cluster - 1}].${error}`);
     const { violation, checks } = runProbe(each, options.modules, options.tally);
     if (violation !== undefined) return { ...failureWithoutRun(violation), checks };
     probed.push(...checks);

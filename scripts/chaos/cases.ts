@@ -15,7 +15,7 @@ import { soakScenario } from "../../chaos/scenario/soak/soak_scenario.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
-import { findUnsimulated } from "../../simulator/unsimulated.ts";
+import { findRefusal } from "../../simulator/unsimulated.ts";
 import { requireValidators } from "../../testnet/options/regions.ts";
 import { inRegions } from "../../testnet/scenarios/in_regions.ts";
 import { type PlanResult, planProcesses } from "../../testnet/scenarios/plan.ts";
@@ -108,7 +108,7 @@ export function scenarioCaseOf(given: Pick<ScenarioCase, "name" | "purpose" | "s
   const { name, purpose } = given;
   const read = withOptions(given.scenario, options);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
-  const unsimulated = options.driver === "simulated" ? findUnsimulated(scenario) : undefined;
+  const unsimulated = options.driver === "simulated" ? findRefusal(scenario, options.modules) : undefined;
   if (unsimulated !== undefined) throw new CommandFailure("usage", `${name} cannot be simulated:\n  ${unsimulated}`);
   const replayCommand = commandOf([`--scenario ${quoted(name)}`], options.seed, options);
   return {

@@ -55,7 +55,7 @@ export type ParsedChaosOptions =
   | { readonly type: "help" }
   | { readonly type: "list"; readonly json: boolean; readonly all: boolean }
   | { readonly type: "schema" }
-  | { readonly type: "run"; readonly options: ChaosOptions };
+  | { readonly type: "run" | "check"; readonly options: ChaosOptions };
 
 const SEED_MAX = 2 ** 32 - 1;
 const SOAK_LENGTH = { name: "--minutes", plainUnit: "m", minMs: 60_000, maxMs: 3_600_000 } as const;
@@ -73,6 +73,7 @@ export const CHAOS_OPTIONS = {
     value: "NAME|FILE",
     about: "a built-in scenario, or a YAML or JSON file; repeat it to run several",
   },
+  check: { type: "boolean", about: "run nothing, but check that each scenario is valid and that the driver can run it" },
   soak: {
     type: "boolean",
     about:
@@ -112,6 +113,7 @@ export const CHAOS_USAGE = helpOf(CHAOS_OPTIONS, {
     "sealstone chaos --list",
     "sealstone chaos --scenario halves --report run.html",
     "sealstone chaos --scenario halves --application names.ts",
+    "sealstone chaos --scenario my.yaml --check",
     "sealstone chaos --soak --minutes 10m --seed 7",
     "sealstone chaos --schema > scenario.schema.json",
   ],
@@ -159,7 +161,8 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     junitFile: values.junit,
     reportFile: values.report,
   };
-  return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...chosen, json } };
+  const type = values.check === true ? "check" : "run";
+  return { type, options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...chosen, json } };
 }
 
 /** `--schema` and `--list` run nothing, so they refuse the options of a run. `--kernel` has its own message. */
