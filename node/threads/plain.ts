@@ -5,6 +5,7 @@ import { concatBytes } from "../../types/bytes.ts";
 import { HashColumn } from "../../types/collections/hash_column.ts";
 import { LazySequence } from "../../types/collections/sequence.ts";
 import { type Outcome, ReceiptColumn } from "../../types/transactions/receipt_column.ts";
+import { SplitCheck } from "../../types/transactions/split_check.ts";
 
 export interface Plain {
   readonly root: { value: unknown };
@@ -58,7 +59,9 @@ export function toPlain(value: unknown): Plain {
     }
     const copy: Record<string, unknown> = {};
     copies.set(item, copy);
-    for (const [key, field] of Object.entries(item)) copy[key] = copyAt(copy, key, field);
+    // Its message is a getter of the class, which `entries` does not list.
+    const fields = item instanceof SplitCheck ? { publicKey: item.publicKey, signature: item.signature, message: item.message } : item;
+    for (const [key, field] of Object.entries(fields)) copy[key] = copyAt(copy, key, field);
     return copy;
   }
 

@@ -16,6 +16,7 @@ import { share, stubOf } from "../../../node/threads/stubs.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
 import { MissingModulesError } from "../../../types/modules/missing_modules.ts";
 import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
+import { SplitCheck } from "../../../types/transactions/split_check.ts";
 import { hashNamed } from "../../support/named_hash.ts";
 
 function connect(t, target, crossings) {
@@ -149,4 +150,10 @@ t.test("EL1: the quotes of one task cross together, and no other request overtak
   t.same(messages, ["quote,quote", "retry"]);
   await Promise.resolve();
   t.same(messages, ["quote,quote", "retry", "quote"]);
+});
+
+t.test("TH6: a signature check keeps its message, which a builder's thread needs for a bundle", async (t) => {
+  const keys = { publicKey: Uint8Array.of(1), signature: Uint8Array.of(2) };
+  const signature = new SplitCheck({ ...keys, prefix: Uint8Array.of(3), rest: Uint8Array.of(4, 5) });
+  t.strictSame(fromPlain(structuredClone(toPlain({ signature }))), { signature: { ...keys, message: Uint8Array.of(3, 4, 5) } });
 });
