@@ -154,6 +154,7 @@ function simulations(tool: MakeCheck): Check[] {
     rotating(tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"), SUBJECTS.allModules),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     rotating(tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios), SUBJECTS.processes),
+    tool("chaos, builders under partitions", "simulate", "scripts/chaos.ts", "--scenario", "builders_partition"),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
     tool("simulate 2 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..2"),
   ];

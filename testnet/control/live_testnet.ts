@@ -146,7 +146,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
-  const faults = createLiveFaults({ count, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
+  const faults = createLiveFaults({ count: count + builders, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
   let load: Load | undefined;
   let loadPerSecond = options.load;
   let networkFiles: NetworkFiles | undefined;

@@ -1,4 +1,4 @@
-/** A validator's network with a fault port: everything that its peers send passes the port between `p2p/` and the node. Faults are
+/** A node's network with a fault port: everything that its peers send passes the port between `p2p/` and the node. Faults are
  *  applied to a message once, by its receiver, and to a request and its response by the requester. The connections stay open: nothing
  *  arrives over a cut link, and no node is notified.
  *
@@ -20,8 +20,8 @@ import { createFaultPort, type FaultPort } from "./port.ts";
 
 export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
 
-/** Wraps `open` with fault injection. Links with full nodes and builders are unaffected, since no fault can name them. With a roster,
- *  faults name its nodes, whether or not they are validators now. */
+/** Wraps `open` with fault injection. Links with full nodes are unaffected, since no fault can name them. With a roster, faults name
+ *  its nodes: builders too (CF30), and nodes that are not validators now. */
 export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roster): OpenNetwork {
   return async (options) => {
     const isUnderKernel = isInNodeNamespace();
@@ -34,13 +34,15 @@ export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roste
     const { handlers } = options;
     const self = roster?.self ?? options.self;
     if (self === undefined) return open(options);
+    const { validators = options.validators.set.validators.length, builders = 0, keys } = roster ?? {};
     const notifyLink = (other: number, state: "up" | "down"): void => {
-      const link = roster === undefined ? ValidatorIndex.of(other) : options.numbers?.numberOf(roster.keys[other] ?? "");
+      if (other >= validators) return;
+      const link = keys === undefined ? ValidatorIndex.of(other) : options.numbers?.numberOf(keys[other] ?? "");
       if (link !== undefined && options.self !== undefined) handlers.onValidatorLink(link, state === "up");
     };
     const port = createFaultPort({
       self,
-      count: roster?.keys.length ?? options.validators.set.validators.length,
+      count: validators + builders,
       seed: self,
       nowMs: options.nowMs,
       after: (ms, act) => void setTimeout(act, ms),
@@ -49,7 +51,7 @@ export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roste
     });
     const indices = new Map<PeerKey, ValidatorIndex>();
     let network: Network | undefined;
-    /** Undefined for a peer that is no validator. A validator's peer key is the same for as long as it has its keys. */
+    /** Undefined for a peer that no fault can name. A validator's peer key is the same for as long as it has its keys. */
     const indexOf = (peer: PeerKey): number | undefined => {
       if (roster !== undefined) return roster.nodeOf(peer);
       const index = indices.get(peer) ?? network?.peers.find((other) => other.peer === peer)?.validator;
@@ -64,10 +66,10 @@ export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roste
     const isCutOff = (peer: PeerKey): boolean => !port.isOpen({ from: indexOf(peer) ?? self, to: self });
     /** E2: where the set changes, a link that a fault cuts does not count for readiness, as in the simulator. */
     const isWorking = (other: number): boolean =>
-      roster === undefined || (port.isOpen({ from: other, to: self }) && port.isOpen({ from: self, to: other }));
+      keys === undefined || (port.isOpen({ from: other, to: self }) && port.isOpen({ from: self, to: other }));
     feed.follow((faults) => {
       port.set(ofLinks(faults).filter(({ action }) => !(isUnderKernel && isPacketLoss(action))));
-      if (network !== undefined) for (const other of roster?.keys.keys() ?? []) if (!isWorking(other)) notifyLink(other, "down");
+      if (network !== undefined) for (const other of keys?.keys() ?? []) if (!isWorking(other)) notifyLink(other, "down");
     });
     network = await open({ ...options, isCutOff, handlers: faultyHandlers(handlers, from) });
     roster?.announce(network.self);

@@ -36,7 +36,7 @@ const DELAYED_MAX = 16_384;
 
 export function createFaultPort(options: {
   readonly self: number;
-  /** The nodes that faults can name: the validators of genesis, or those of a roster. */
+  /** The nodes that faults can name: the validators of genesis, or the validators and builders of a roster. */
   readonly count: number;
   readonly seed: number;
   readonly nowMs: () => number;

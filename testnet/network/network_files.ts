@@ -177,7 +177,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     writeFile(accountsPath, accountsJson(issuer, [...devAccounts, ...accounts]), { mode: 0o600 }),
     ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
   ]);
-  if (plan.chain?.members !== undefined) await writeMembersFiles(directory, plan.chain.members, [...validators, ...builders]);
+  if (plan.chain !== undefined) await writeScenarioFiles(directory, plan.chain, [...validators, ...builders]);
   const { takesBids, signatures, route, isForOlderNodes = false } = plan;
   const files = {
     directory,
@@ -272,16 +272,15 @@ async function findConfiguration(path: string): Promise<ConfigFile | undefined> 
 }
 
 /** Writes the roster, and the part of each configuration that activates members at a height. `writeConfigurations` preserves that part. */
-async function writeMembersFiles(
+async function writeScenarioFiles(
   directory: string,
-  { seeds, fromHeight, parameters }: GivenMembers,
+  { weights, builders, members }: GivenChain,
   nodes: readonly ValidatorFiles[],
 ): Promise<void> {
-  writeRoster(
-    directory,
-    seeds.map((seed) => toHex(ed25519PublicKeyOf(seed))),
-  );
-  if (fromHeight === undefined) return;
+  const keys = members?.seeds.map((seed) => toHex(ed25519PublicKeyOf(seed)));
+  if (keys !== undefined || builders.length > 0) writeRoster(directory, { validators: weights.length, builders: builders.length, keys });
+  if (members?.fromHeight === undefined) return;
+  const { fromHeight, parameters } = members;
   const text = JSON.stringify({ history: HISTORY_GB_DEFAULT, members: { fromHeight, ...parameters } });
   await Promise.all(nodes.map(({ configPath }) => writeFile(configPath, text)));
 }

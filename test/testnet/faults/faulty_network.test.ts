@@ -22,6 +22,7 @@ const senderOf = (validator: number): Sender => ({
 /** Only what the port touches; anything else would fail the test. */
 async function openFaulty(options: { readonly isLocalCluster: boolean } & Partial<NetworkOptions>, roster?: Roster) {
   const events: string[] = [];
+  const effects = new Map<number, number>();
   let setFaults: (faults: readonly ActiveFault[]) => void = () => undefined;
   let below: NetworkHandlers | undefined;
   let isCutOff: NetworkOptions["isCutOff"];
@@ -44,7 +45,7 @@ async function openFaulty(options: { readonly isLocalCluster: boolean } & Partia
       return network;
     },
     {
-      countEffect: () => undefined,
+      countEffect: (id, more = 1) => void effects.set(id, (effects.get(id) ?? 0) + more),
       follow(onFaults) {
         setFaults = onFaults;
         onFaults([]);
@@ -54,7 +55,7 @@ async function openFaulty(options: { readonly isLocalCluster: boolean } & Partia
   );
   const given = { self: 0, ...options, handlers, nowMs: () => performance.now(), validators: { set: { validators: PEERS } } };
   const faulty = await open(given as unknown as NetworkOptions);
-  return { faulty, events, setFaults, isCutOff, below: below as unknown as NetworkHandlers };
+  return { faulty, events, effects, setFaults, isCutOff, below: below as unknown as NetworkHandlers };
 }
 
 const CUT_OFF: ActiveFault = {
@@ -108,7 +109,7 @@ t.test("TN8: scripts/validator.ts does not know the option that opens the port",
 
 /** This is node 4 of five. Behind the links 1, 2 and 3 stand the nodes 3, 1 and 0. */
 function rosterIn(directory: string): Roster | undefined {
-  writeRoster(directory, ["a", "b", "c", "d", "e"]);
+  writeRoster(directory, { validators: 5, builders: 0, keys: ["a", "b", "c", "d", "e"] });
   for (const [link, node] of [
     [1, 3],
     [2, 1],
@@ -139,7 +140,7 @@ t.test("withFaults: with a roster, a partition holds for a node outside the set,
   for (const link of [2, 3]) below.onPeerStatus(PEERS[link] as PeerKey, {} as never);
   t.strictSame(events, ["signaturesRequest"]);
   t.strictSame(
-    [...PEERS.slice(1), "builder" as PeerKey].map((peer) => isCutOff?.(peer)),
+    [...PEERS.slice(1), "guest" as PeerKey].map((peer) => isCutOff?.(peer)),
     [false, true, true, false],
   );
 });
@@ -158,4 +159,40 @@ t.test("E2: withFaults: with a roster, a link that is cut does not count as work
   setFaults([]);
   t.strictSame(working(), [true, true, true]);
   t.strictSame(events, ["link 3 false", "link 2 false", "link 3 true", "link 2 true"]);
+});
+
+/** Four validators and two builders. The peers "one", "two" and "three" are validator 1 and the builders 4 and 5. */
+function openAmongBuilders(directory: string, name: "v0" | "b0") {
+  writeRoster(directory, { validators: 4, builders: 2 });
+  for (const [at, other] of ["v1", "b0", "b1"].entries()) openRoster(join(directory, other))?.announce(PEERS[at + 1] as PeerKey);
+  return openFaulty({ isLocalCluster: true, ...(name === "b0" && { self: undefined }) }, openRoster(join(directory, name)));
+}
+
+const partition = (...groups: readonly number[][]): ActiveFault => ({ id: 7, action: { type: "partition", groups } });
+
+t.test("CF30: a validator hears the builder of its group, and not one that is in no group", async (t) => {
+  const { below, faulty, events, effects, setFaults } = await openAmongBuilders(t.testdir(), "v0");
+  setFaults([partition([0, 1, 2, 3, 4])]);
+  const hears = (at: number) => below.onGossipedTransactions({ type: "relay", peer: PEERS[at] as PeerKey }, []);
+  t.strictSame([await hears(1), await hears(2), await hears(3)], [true, true, false]);
+  t.strictSame([...effects], [[7, 1]]);
+  t.ok(
+    faulty.peers.every(({ isLinked }) => isLinked),
+    "the connections stay up",
+  );
+  setFaults([]);
+  t.equal(await hears(3), true);
+  t.strictSame(events, [], "a builder has no validator's link that could come up");
+});
+
+t.test("CF30: a builder neither hears nor reaches a validator of another group, and counts what it has lost", async (t) => {
+  const { below, faulty, events, effects, setFaults } = await openAmongBuilders(t.testdir(), "b0");
+  setFaults([partition([0, 4], [1, 2, 3, 5])]);
+  below.onMessage(senderOf(1), { type: "signaturesRequest" });
+  const bounds = { deadlineMs: 20, signal: new AbortController().signal };
+  await t.rejects(faulty.request(PEERS[1] as PeerKey, { type: "transactions", hashes: [] }, bounds), { code: "deadline" });
+  t.strictSame([events, [...effects]], [[], [[7, 2]]]);
+  setFaults([]);
+  below.onMessage(senderOf(1), { type: "signaturesRequest" });
+  t.strictSame(events, ["signaturesRequest"]);
 });

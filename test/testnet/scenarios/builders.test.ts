@@ -24,12 +24,16 @@ t.test("planProcesses: a builder has the scenario's key and strategy, and can be
   t.match(result.plan.faults, [{ process: 4, begin: [{ act: "kill", validator: 4 }] }]);
 });
 
+t.test("CF30: planProcesses: partitions and faults of a builder's links, with and without the kernel", async (t) => {
+  const links = ["cut", "stall", "reset", "halfOpen", "freeze"].map((type) => at({ type, from: [4], to: [0] }));
+  const given = withBuilder({}, [at({ type: "partition", groups: [[0, 1, 2, 3]] }), ...links]);
+  for (const isKernel of [false, true]) t.match(planProcesses(given, modules, { isKernel }), { ok: true, plan: { faults: { length: 6 } } });
+});
+
 t.test("TN10: planProcesses: what builders cannot do, and faults that do not reach them", async (t) => {
-  const cut = { type: "cut", from: [4], to: [0] } as const;
   const refused: readonly (readonly [Scenario, RegExp])[] = [
     [withBuilder({ strategy: "twoFaced" }), /^builders\[0\]\.strategy: /],
     [withBuilder({ buildMs: [50, 60] }), /^builders\[0\]\.buildMs: /],
-    [withBuilder({}, [at(cut)]), /^faults\[0\]: on real processes cut /],
     [withBuilder({}, [at({ type: "diskFull", validator: 4 })]), /^faults\[0\]: on real processes diskFull /],
   ];
   for (const [given, message] of refused) {

@@ -22,18 +22,13 @@ export const buildersPart: ScenarioPart = {
   },
 };
 
-/** Faults cannot be injected into links with builders. */
+/** CF30: a builder takes the faults of links and of a whole process, and none of its disk, clock or name. */
 function faultObstacles({ weights, builders, faults }: Scenario): readonly string[] {
   if (builders === undefined) return [];
-  const isBuilder = (node: number): boolean => node >= weights.length;
-  return faults.flatMap(({ action }, index) => {
-    const isOfBuilder =
-      "validator" in action
-        ? isBuilder(action.validator) && !isProcessOutage(action)
-        : action.type === "partition" || ("from" in action && [...action.from, ...action.to].some(isBuilder));
-    return obstacleIf(
-      isOfBuilder,
+  return faults.flatMap(({ action }, index) =>
+    obstacleIf(
+      "validator" in action && action.validator >= weights.length && !isProcessOutage(action),
       `faults[${index}]: on real processes ${action.type} cannot affect builders; remove the fault or the builders`,
-    );
-  });
+    ),
+  );
 }
