@@ -30,7 +30,7 @@ export function addPay(program: Command, ending: Ending): void {
     .command("pay")
     .alias("tx")
     .summary("pay an account")
-    .description("pay an account, and wait until the payment is executed")
+    .description("pay an account, and wait until the payment is executed; in its JSON, `paid` is what a builder paid for the block")
     .argument("[amount]", "a decimal in whole units, such as 12.50")
     .argument("[asset]", "a symbol such as USD, or an asset's number; default: the chain's fee asset")
     .requiredOption("--to <account>", "the payee: 64 hex digits, or on a testnet the index of a funded account")

@@ -230,6 +230,8 @@ export interface LeaderStatus {
   readonly delayMs: number | undefined;
   /** LT3: it has used up its time budget lately, and loses turns. */
   readonly isSlow: boolean;
+  /** R12: this node has stored evidence against it, in this epoch and since its start. */
+  readonly hasEquivocated?: true;
 }
 
 /** The state of consensus for operators and the RPC, with what it waits for when there is no progress. */

@@ -89,6 +89,8 @@ export interface Machine {
   readonly wanted: Map<BlockHash, View>;
   /** Offenders already reported, with the view of the fault. */
   readonly accused: Map<ValidatorIndex, View>;
+  /** All that were reported in this epoch since the start. Only the status reads it. */
+  readonly equivocators: Set<ValidatorIndex>;
   /** Validators that once sent a wrong signature: theirs are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
   readonly lastVoteViews: Map<ValidatorIndex, View>;
@@ -292,6 +294,7 @@ export function reportEvidence(machine: Machine, evidence: Evidence): void {
       : [evidence.first.header.proposer, evidence.first.header.view];
   if (offender === machine.self || machine.accused.has(offender)) return;
   machine.accused.set(offender, view);
+  machine.equivocators.add(offender);
   emit(machine, { type: "persistEvidence", evidence });
 }
 

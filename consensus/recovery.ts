@@ -29,14 +29,13 @@ import { createVoteCollector } from "./vote_collector.ts";
 /** The state before the first input. */
 export function createMachine(options: ConsensusOptions): Machine {
   const { recovered, domain, validators, self, start = GENESIS_START } = options;
-  const { finalHead } = recovered;
+  const { finalHead, finalCertificate } = recovered;
   const weights = validators.set.validators.map(({ weight }) => weight);
   assert(weights.length <= VALIDATORS_MAX && validators.totalWeight > 0, "the validator set is within its bounds");
   assert(validators.set.epoch === domain.epoch, "R13: the validator set is of the signing epoch");
   assert(self === undefined || self < weights.length, "we are a member of the set, or an observer");
   const records = createRecords({ epoch: domain.epoch, finalView: finalHead.view, recovered: recovered.records });
   const certificates = recoverCertificates(records.all(), options);
-  const { finalCertificate } = recovered;
   const view = recoverView(records.all(), recovered);
   // RS10: these come after the view is chosen, since the chain may never have reached theirs.
   for (const record of recovered.inherited ?? [])
@@ -66,6 +65,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     ),
     wanted: new Map(),
     accused: new Map(),
+    equivocators: new Set(),
     suspects: new Set(),
     lastVoteViews: new Map(),
     pausesByParent: createBoundedMap(PAUSES_KEPT_MAX),

@@ -21,7 +21,7 @@ export function statusOf(machine: Machine): ConsensusStatus {
     highestCertifiedView: certificates.highestQuorum?.ballot.view ?? View.ZERO,
     deltaMs: pacemaker.deltaMs,
     proposalWaitMs: pacemaker.turn.proposalWaitMs,
-    leaders: pacemaker.leaders,
+    leaders: pacemaker.leaders.map((leader) => (machine.equivocators.has(leader.validator) ? { ...leader, hasEquivocated: true } : leader)),
     consecutiveTimeouts: pacemaker.consecutiveTimeouts,
     heardFrom: [...machine.lastVoteViews]
       .filter(([, view]) => view >= oldest)

@@ -127,7 +127,7 @@ export function createChangingSetCheckers(given: {
   const chain = createFinalChain(cluster);
   const activation = createFastActivation(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
-  const sealed = { blocks: createSealedBlocks(), isUndisturbed: hasNoFaults(scenario), scenario };
+  const sealed = { blocks: createSealedBlocks(cluster.window), isUndisturbed: hasNoFaults(scenario), scenario };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
     const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs, activation });
     epochs.push(consensus);
@@ -138,7 +138,7 @@ export function createChangingSetCheckers(given: {
     activation,
     createBoundariesChecker(withLocalKeys(cluster, scenario), scenario),
     createSetChangesChecker(cluster, scenario),
-    createByEpochChecker(createSets(cluster, scenario), ofEpoch),
+    createByEpochChecker(createSets(cluster, scenario), ofEpoch, cluster.window),
     createAgreementChecker(cluster, createFinalClaims(cluster, { read: () => [] })),
     createStateRootsChecker(cluster, chain),
     createOneVerdictChecker(cluster),
@@ -236,7 +236,7 @@ export function createSealingCheckers(
   cluster: CheckedCluster,
   given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks; readonly scenario?: Scenario },
 ): readonly Checker[] {
-  const { chain, isUndisturbed, blocks = createSealedBlocks() } = given;
+  const { chain, isUndisturbed, blocks = createSealedBlocks(cluster.window) } = given;
   const holders = holdersOf(cluster);
   const irrevocable = createIrrevocable(cluster, blocks);
   const leaks = createLeaks(cluster, blocks);

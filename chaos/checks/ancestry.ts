@@ -19,10 +19,10 @@ export function createAncestryChecker(
   sources: { readonly shown: ShownCertificates; readonly chain: FinalChain },
 ): Checker {
   const { shown, chain } = sources;
-  const timeouts = new RecentMap<number, true>(VIEWS_MAX);
+  const timeouts = new RecentMap<number, true>(VIEWS_MAX, cluster.window);
   /** The view and hash of each block with a QC or KC. */
-  const certified = new RecentMap<string, true>(VIEWS_MAX);
-  const checkedBlocks = new RecentMap<string, true>(VIEWS_MAX);
+  const certified = new RecentMap<string, true>(VIEWS_MAX, cluster.window);
+  const checkedBlocks = new RecentMap<string, true>(VIEWS_MAX, cluster.window);
 
   function missingTimeout(header: BlockHeader): number | undefined {
     for (let view = header.parentView + 1; view < header.view; view++) if (timeouts.get(view) === undefined) return view;

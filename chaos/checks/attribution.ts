@@ -47,13 +47,13 @@ interface Signatures {
 const reportViolation = reporterOf("attribution", "safety");
 
 export function createAttributionChecker(
-  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership" | "window">,
   sources: { readonly shown: ShownCertificates; readonly claims: FinalClaims },
 ): AttributionChecker {
   const { honest, weights, membership } = cluster;
   const { shown, claims } = sources;
   const quorum = createQuorum(weights, membership?.seats);
-  const views = new RecentMap<number, Signatures>(VIEWS_MAX);
+  const views = new RecentMap<number, Signatures>(VIEWS_MAX, cluster.window);
   const offenders = new Map<number, Offence>();
   /** Views with an FC, and a KC of another block. */
   const contested = new Map<number, Signatures>();

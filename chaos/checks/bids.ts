@@ -22,11 +22,11 @@ const SEALED_KIND = 2;
 const BLOCKS_MAX = 16_384;
 
 export function createBidsChecker(
-  cluster: Pick<CheckedCluster, "honest" | "domain" | "chainId" | "verifyEd25519" | "sealingSuite">,
+  cluster: Pick<CheckedCluster, "honest" | "domain" | "chainId" | "verifyEd25519" | "sealingSuite" | "window">,
   { takesBuilders }: { readonly takesBuilders: boolean },
 ): Checker {
   const { honest, domain, chainId, verifyEd25519, sealingSuite } = cluster;
-  const validated = new RecentMap<string, true>(BLOCKS_MAX);
+  const validated = new RecentMap<string, true>(BLOCKS_MAX, cluster.window);
   const publicKeys = new Map<string, Uint8Array>();
 
   function validate(block: Block): string | undefined {

@@ -10,17 +10,25 @@ import { reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("sealedLane", "safety");
 
-export function createBoundariesChecker({ honest, ed25519PublicKeys }: CheckedCluster, { members }: Pick<Scenario, "members">): Checker {
+export function createBoundariesChecker(
+  { honest, ed25519PublicKeys, window }: CheckedCluster,
+  { members }: Pick<Scenario, "members">,
+): Checker {
   const genesis = ed25519PublicKeys.slice(0, members?.seats).map((key) => ({ ed25519PublicKey: toHex(key) }));
   let found: Omit<Violation, "atUs"> | undefined;
-  const check = createEpochChecks((violation) => {
-    found ??= violation;
-  }, genesis);
+  const check = createEpochChecks(
+    (violation) => {
+      found ??= violation;
+    },
+    genesis,
+    window,
+  );
   const sealedHeights = new Set<number>();
 
   function onFinalized({ atUs, validator, blocks }: TraceEventOf<"finalized">): Violation | undefined {
     for (const { height, executedHeight, sealedCount, bundleCount, end } of blocks.map(({ header }) => header)) {
       if (sealedCount + bundleCount > 0) sealedHeights.add(height);
+      for (const sealed of sealedHeights) if (sealed <= executedHeight) sealedHeights.delete(sealed);
       const unopened = end && [...sealedHeights].find((sealed) => sealed > executedHeight && sealed <= height);
       if (unopened === undefined) continue;
       const detail = `The closing block of height ${height} names executed height ${executedHeight}, and height ${unopened} has sealed content.`;

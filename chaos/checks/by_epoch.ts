@@ -4,10 +4,12 @@
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { TraceEvent, TraceEventOf, WireMessage } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createDispatcher } from "./dispatcher.ts";
 import { createHeaderHasher } from "./final_chain.ts";
 import { type Sets, validatorIndexOf } from "./sets.ts";
+import type { CheckWindow } from "./window.ts";
 
 interface EpochCheckers {
   readonly cluster: CheckedCluster;
@@ -15,17 +17,22 @@ interface EpochCheckers {
   readonly dispatch: (event: TraceEvent) => void;
 }
 
-export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
+export function createByEpochChecker(
+  sets: Sets,
+  checkersOf: (cluster: CheckedCluster) => readonly Checker[],
+  window?: CheckWindow,
+): Checker {
   const byEpoch: EpochCheckers[] = [];
   /** Trace events to replay to the checkers of a new epoch. */
-  const past: TraceEvent[] = [];
+  let past: TraceEvent[] = [];
   const lives = new Map<number, TraceEventOf<"started">>();
   /** The current epoch of each node. */
   const currentEpochs = new Map<number, number>();
   /** By node: the records that it has saved, by epoch and view, until a later block is final there. */
   const records = new Map<number, Map<string, SafetyRecord>>();
-  const blockEpochs = new Map<string, number>();
+  const blockEpochs = new RecentMap<string, number>(ANY_COUNT, window);
   const hashOf = createHeaderHasher();
+  let thinned = { height: 0, atUs: 0 };
   let found: Violation | undefined;
 
   function note(epoch: number, violation: Violation | undefined): void {
@@ -104,6 +111,14 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
     }
   }
 
+  /** CF17: of the submissions, only those of the last one or two windows stay. */
+  function remember(event: TraceEvent): void {
+    past.push(event);
+    if (window === undefined || window.height < thinned.height + window.keptHeights) return;
+    past = past.filter(({ type, atUs }) => type !== "submitted" || atUs >= thinned.atUs);
+    thinned = { height: window.height, atUs: event.atUs };
+  }
+
   function route(event: TraceEvent): void {
     switch (event.type) {
       case "started":
@@ -114,7 +129,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "submitted":
       case "keyLive":
         if (event.type === "started") lives.set(event.validator, event);
-        past.push(event);
+        remember(event);
         for (const entry of byEpoch) notify(entry, event);
         return;
       case "epochBegan":
@@ -147,7 +162,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
   };
 }
 
-function partOf(durable: Durable, epoch: number, blockEpochs: ReadonlyMap<string, number>): Durable {
+function partOf(durable: Durable, epoch: number, blockEpochs: RecentMap<string, number>): Durable {
   const isOfEpoch = ({ blockHash }: { readonly blockHash: string }): boolean => blockEpochs.get(blockHash) === epoch;
   return {
     ...durable,
@@ -166,7 +181,7 @@ function epochOfEvidence(evidence: Durable["evidence"][number]): number {
 }
 
 /** Returns undefined if the message does not identify its epoch. */
-function epochOfMessage(message: WireMessage, blockEpochs: ReadonlyMap<string, number>): number | undefined {
+function epochOfMessage(message: WireMessage, blockEpochs: RecentMap<string, number>): number | undefined {
   switch (message.type) {
     case "proposal":
       return message.proposal.header.epoch;

@@ -21,7 +21,7 @@ export function createCertificateSignersChecker(
 ): Checker {
   const quorum = createQuorum(weights, membership?.seats);
   /** Who signed what, by view and then by vote payload. */
-  const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX);
+  const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX, shown.window);
 
   function note(validator: number, ballot: VotePayload): void {
     let ofView = views.get(ballot.view);
@@ -37,7 +37,7 @@ export function createCertificateSignersChecker(
   }
 
   function validate({ certificate, fault, name, validator }: ShownCertificate, atUs: number): Violation | undefined {
-    if (fault !== undefined) return undefined;
+    if (fault !== undefined || shown.window?.isOldView(certificate.ballot.view) === true) return undefined;
     const { ballot, signers } = certificate;
     const signed = views.get(ballot.view)?.get(nameOf(ballot));
     for (const signer of quorum.signersOf(signers) ?? []) {

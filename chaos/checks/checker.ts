@@ -9,6 +9,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Counterexample } from "../modules/counterexample.ts";
 import type { TraceEvent, TraceEventType, WireMessage } from "../trace/events.ts";
 import type { Observation } from "../verdict/verdict.ts";
+import type { CheckWindow } from "./window.ts";
 
 export const INVARIANTS = [
   "agreement",
@@ -86,6 +87,8 @@ export interface CheckedCluster {
   /** The membership of one epoch, on a chain whose set changes. Validators keep their node numbers, and inactive ones weigh 0. If absent,
    *  each validator's index is its node number. */
   readonly membership?: EpochMembership;
+  /** CF17: absent in the simulator. */
+  readonly window?: CheckWindow | undefined;
 }
 
 export interface EpochMembership {

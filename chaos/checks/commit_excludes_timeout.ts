@@ -11,7 +11,7 @@ import { reporterOf } from "./violations.ts";
 const reportViolation = reporterOf("commitExcludesTimeout", "safety");
 
 export function createCommitExcludesTimeoutChecker(shown: ShownCertificates): Checker {
-  const views = new RecentMap<number, readonly ShownCertificate[]>(VIEWS_MAX);
+  const views = new RecentMap<number, readonly ShownCertificate[]>(VIEWS_MAX, shown.window);
   return {
     invariant: "commitExcludesTimeout",
     interests: CERTIFICATE_EVENTS,

@@ -36,7 +36,7 @@ export function createEavesdropper(
   },
 ): Checker {
   const { honest, chainId } = cluster;
-  const envelopes = new RecentMap<string, ReadEnvelope>(TRANSACTIONS_MAX);
+  const envelopes = new RecentMap<string, ReadEnvelope>(TRANSACTIONS_MAX, blocks.window);
   /** By key id: the key, and the key shares that Byzantine validators know, which are their own and those that dealers had to reveal. */
   const keys = new Map<string, { readonly key: SealingKey; readonly known: Map<number, Uint8Array> }>();
 

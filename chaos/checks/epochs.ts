@@ -8,6 +8,7 @@ import { ANY_STORE } from "../../types/members/members.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { Violation } from "../checks/checker.ts";
 import type { TraceEvent } from "../trace/events.ts";
+import { ANY_COUNT, type Expiry, RecentMap } from "../trace/recent_map.ts";
 
 type Report = (violation: Pick<Violation, "invariant" | "kind" | "validators" | "detail">) => void;
 
@@ -17,16 +18,16 @@ const faults = (count: number): number => Math.floor((count - 1) / 3);
 type NamedValidator = Pick<Validator, "ed25519PublicKey" | "seat">;
 
 /** `genesis`: the first set. */
-export function createEpochChecks(report: Report, genesis: readonly NamedValidator[]): (event: TraceEvent) => void {
+export function createEpochChecks(report: Report, genesis: readonly NamedValidator[], expiry?: Expiry): (event: TraceEvent) => void {
   /** By height. */
-  const blocks = new Map<number, { readonly hash: string; readonly by: number }>();
+  const blocks = new RecentMap<number, { readonly hash: string; readonly by: number }>(ANY_COUNT, expiry);
   /** By epoch: the closing block and the set that comes next. */
   const ends = new Map<number, { readonly end: string; readonly by: number }>();
   const seats = new Map([[0, genesis.map(validatorName)]]);
   /** The epoch and hash of each closing block and of the tail blocks above it. */
   const closings = new Set<string>();
   /** By node, epoch, view and kind. */
-  const signed = new Map<string, string>();
+  const signed = new RecentMap<string, string>(ANY_COUNT, expiry);
   /** The epoch of each node's store. */
   const stored = new Map<number, number>();
   /** The epoch that each node's replica has reported. What it decided before the boundary proof arrived is signed after the write that

@@ -37,8 +37,8 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
   const { isEveryQuorumFast } = createQuorum(cluster.weights);
   const count = holdersOf(cluster).length;
   /** By block hash: the kinds of its valid certificates, and whether a fast vote names it. */
-  const certificates = new RecentMap<string, Set<VotePayload["kind"]>>(VIEWS_MAX);
-  const named = new RecentMap<string, true>(VIEWS_MAX);
+  const certificates = new RecentMap<string, Set<VotePayload["kind"]>>(VIEWS_MAX, cluster.window);
+  const named = new RecentMap<string, true>(VIEWS_MAX, cluster.window);
 
   function learn(event: TraceEvent): void {
     chain.read(event);
@@ -84,6 +84,7 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
       learn(event);
       if (event.type !== "signedVote" || !namesBlock(event.vote.ballot) || !cluster.honest.has(event.validator)) return undefined;
       const { ballot } = event.vote;
+      if (cluster.window?.isOldView(ballot.view) === true) return undefined;
       const error = ballot.kind === "commit" ? findCommitError(ballot) : findVoteError(ballot);
       if (error === undefined) return undefined;
       const detail = `Validator ${event.validator} signed a ${VOTE_NAMES[ballot.kind]} for block ${brief(ballot.blockHash)} of view ${ballot.view}, ${error}.`;

@@ -4,6 +4,7 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { TraceEvent, TraceEventType } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster } from "./checker.ts";
 
 export interface FinalBlockSeen {
@@ -35,11 +36,10 @@ const HEADERS_KEPT = 64;
 const HEADERS_AHEAD_MAX = 8_192;
 const NOTHING: readonly FinalBlockSeen[] = [];
 
-export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash" | "membership">): FinalChain {
+export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash" | "membership" | "window">): FinalChain {
   const headers = new Map<string, BlockHeader>();
   const byHeight = new Map<number, string[]>();
-  const hashes: string[] = [];
-  const claimedBy: number[] = [];
+  const claims = new RecentMap<number, { readonly hash: string; readonly validator: number }>(ANY_COUNT, cluster.window);
   const hashOf = createHeaderHasher();
   let head = cluster.membership?.root;
   let finalHeight: number = head?.height ?? 0;
@@ -59,18 +59,17 @@ export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genes
   }
 
   function claim(height: number, blockHash: string, validator: number): void {
-    if (hashes[height] !== undefined) return;
-    hashes[height] = blockHash;
-    claimedBy[height] = validator;
+    if (!claims.has(height)) claims.set(height, { hash: blockHash, validator });
   }
 
   function advance(): void {
-    for (let hash = hashes[finalHeight + 1]; hash !== undefined; hash = hashes[finalHeight + 1]) {
+    for (let next = claims.get(finalHeight + 1); next !== undefined; next = claims.get(finalHeight + 1)) {
+      const { hash, validator } = next;
       const header = headers.get(hash);
       if (header === undefined) return;
       finalHeight++;
       found ??= [];
-      found.push({ height: finalHeight, blockHash: hash, header, parent: head, validator: claimedBy[finalHeight] as number });
+      found.push({ height: finalHeight, blockHash: hash, header, parent: head, validator });
       head = header;
       const oldHeight = finalHeight - HEADERS_KEPT;
       for (const old of byHeight.get(oldHeight) ?? []) headers.delete(old);
@@ -106,7 +105,7 @@ export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genes
       return found ?? NOTHING;
     },
     header: (blockHash) => headers.get(blockHash),
-    hashAt: (height) => hashes[height],
+    hashAt: (height) => claims.get(height)?.hash,
     hashOf,
   };
 }

@@ -2,6 +2,7 @@
  *  height. R7. */
 
 import type { TraceEvent } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { CERTIFICATE_EVENTS, type ShownCertificates } from "./shown_certificates.ts";
 
@@ -28,14 +29,14 @@ export interface FinalClaims {
 /** Trace events that say what is final. */
 export const CLAIM_EVENTS: readonly Interest[] = [...CERTIFICATE_EVENTS, "finalized", "ordered"];
 
-export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, shown: ShownCertificates): FinalClaims {
-  const claims: (FinalClaim | undefined)[] = [];
+export function createFinalClaims({ honest, window }: Pick<CheckedCluster, "honest" | "window">, shown: ShownCertificates): FinalClaims {
+  const claims = new RecentMap<number, FinalClaim>(ANY_COUNT, window);
   let lastEvent: TraceEvent | undefined;
   let conflict: FinalConflict | undefined;
 
   function claim(height: number, next: FinalClaim): void {
-    const first = claims[height];
-    if (first === undefined || (first.isUnproven === true && first.blockHash === next.blockHash)) claims[height] = next;
+    const first = claims.get(height);
+    if (first === undefined || (first.isUnproven === true && first.blockHash === next.blockHash)) claims.set(height, next);
     else if (first.blockHash !== next.blockHash) conflict ??= { height, first, second: next };
   }
 

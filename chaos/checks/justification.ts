@@ -4,6 +4,7 @@
 
 import type { Block } from "../../types/blocks/block.ts";
 import type { TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import { isCertifying } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
@@ -14,12 +15,12 @@ const INLINE_MAX = 16;
 
 const reportViolation = reporterOf("ancestry", "safety");
 
-export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "membership">): Checker {
+export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "membership" | "window">): Checker {
   const { honest } = cluster;
   /** Validators mostly share block objects, so each is checked once. */
   const validated = new WeakSet<Block>();
   /** Ancestors of certified blocks are accepted without a justification, since a quorum has seen it. No validator may vote for them. */
-  const bare = new Set<string>();
+  const bare = new RecentMap<string, true>(ANY_COUNT, cluster.window);
 
   function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
@@ -28,7 +29,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
       const error = findError(block, rootViewOf(cluster));
       if (error === undefined) continue;
       if (block.parentCertificate === undefined && block.timeoutCertificates.length === 0) {
-        bare.add(`${validator} ${blockHash}`);
+        bare.set(`${validator} ${blockHash}`, true);
         continue;
       }
       const { height, view } = block.header;
@@ -45,7 +46,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
       if (event.type === "saved" && honest.has(event.validator)) return onSaved(event);
       if (event.type !== "signedVote" || !isCertifying(event.vote.ballot.kind) || !honest.has(event.validator)) return undefined;
       const { blockHash, view } = event.vote.ballot;
-      if (bare.size === 0 || !bare.has(`${event.validator} ${blockHash}`)) return undefined;
+      if (!bare.has(`${event.validator} ${blockHash}`)) return undefined;
       const detail = `Validator ${event.validator} voted in view ${view} for block ${brief(blockHash)}, which it holds without any justification.`;
       return reportViolation(event.atUs, [event.validator], detail);
     },

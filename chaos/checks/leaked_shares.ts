@@ -27,6 +27,7 @@ const TRANSACTIONS_MAX = 16_384;
 export function createLeaks({ honest }: Pick<CheckedCluster, "honest">, blocks: SealedBlocks): Leaks {
   const leaked = new RecentMap<string, { readonly id: string; readonly shares: Map<number, Uint8Array>; readonly blocks: Set<string> }>(
     TRANSACTIONS_MAX,
+    blocks.window,
   );
   let last: TraceEvent | undefined;
   let shown: readonly LeakedShares[] = [];
@@ -38,7 +39,7 @@ export function createLeaks({ honest }: Pick<CheckedCluster, "honest">, blocks: 
       shown = [];
       if (event.type !== "sent" || !honest.has(event.from)) return shown;
       const sent = sentSharesOf(event.message);
-      if (sent === undefined) return shown;
+      if (sent === undefined || blocks.isOld(sent.blockHash)) return shown;
       const opened = blocks.of(sent.blockHash)?.positions ?? [];
       shown = sent.shares.flatMap(({ position, share }) => {
         const id = opened[position];

@@ -27,7 +27,7 @@ export function createNoCensorshipChecker(
   { blocks, chain }: { readonly blocks: SealedBlocks; readonly chain: FinalChain },
 ): Checker {
   const { honest } = cluster;
-  const views = new RecentMap<number, Map<number, Named>>(VIEWS_MAX);
+  const views = new RecentMap<number, Map<number, Named>>(VIEWS_MAX, blocks.window);
   const seen = new WeakSet<InclusionList>();
 
   function note(from: number, list: InclusionList): void {

@@ -18,8 +18,8 @@ const reportViolation = reporterOf("signedOnce", "safety");
 export function createNoFcProofsChecker(cluster: CheckedCluster): Checker {
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   /** Block hashes by validator and view. */
-  const voted = new RecentMap<string, string>(VIEWS_MAX);
-  const beaten = new RecentMap<string, string>(VIEWS_MAX);
+  const voted = new RecentMap<string, string>(VIEWS_MAX, cluster.window);
+  const beaten = new RecentMap<string, string>(VIEWS_MAX, cluster.window);
 
   function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { view, isVoteFast, votedHash } of durable.records) if (isVoteFast === true) voted.set(`${validator} ${view}`, votedHash);
@@ -37,6 +37,7 @@ export function createNoFcProofsChecker(cluster: CheckedCluster): Checker {
 
   function onKeep({ atUs, validator, vote }: TraceEventOf<"signedVote">): Violation | undefined {
     const { view, blockHash } = vote.ballot;
+    if (cluster.window?.isOldView(view) === true) return undefined;
     const own = voted.get(`${validator} ${view}`);
     if (own === undefined || own === blockHash || beaten.get(`${validator} ${view}`) === own) return undefined;
     const detail = `Validator ${validator} signed a keep for ${brief(blockHash)} in view ${view} without a stored proof that ${brief(own)}, which has its fast vote, is beaten.`;

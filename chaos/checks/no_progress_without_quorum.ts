@@ -18,7 +18,7 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
   const reach = createReach(cluster);
   /** When each validator first signed a vote payload, by kind and view, for any block. An earlier time only makes the check more
    *  lenient. */
-  const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX);
+  const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX, cluster.window);
   let splits = 0;
 
   function noteVotePayload({ atUs, validator, vote }: TraceEventOf<"signedVote">): void {
@@ -30,6 +30,7 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
 
   function validate({ atUs, validator }: TraceEventOf<"saved">, certificate: Certificate): Violation | undefined {
     const { kind, view, height, blockHash } = certificate.ballot;
+    if (cluster.window?.isOldView(view) === true) return undefined;
     const times = signedAt.get(`${kind} ${view}`) ?? [];
     const unreached: number[] = [];
     let weight = 0;

@@ -20,7 +20,7 @@ const ACTS: Readonly<Record<Exclude<CertificateSource, "passedOn">, string>> = {
 };
 
 export function createOneCertificateChecker(shown: ShownCertificates): Checker {
-  const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX);
+  const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX, shown.window);
 
   function validate(seen: ShownCertificate, atUs: number): Violation | undefined {
     const { certificate, fault, place, validator, isHonest } = seen;

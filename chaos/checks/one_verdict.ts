@@ -21,13 +21,14 @@ interface Deferred {
   dueUs: number | undefined;
 }
 
-export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
-  const first = new RecentMap<string, Validated>(BLOCKS_REMEMBERED);
+export function createOneVerdictChecker({ honest, window }: Pick<CheckedCluster, "honest" | "window">): Checker {
+  const first = new RecentMap<string, Validated>(BLOCKS_REMEMBERED, window);
   const deferred = new Map<number, Map<string, Deferred>>([...honest].map((validator) => [validator, new Map()]));
   /** The highest executed height that a final header names. A block that names a lower one needs no more vote payloads. */
   let namedHeight = 0;
   /** By validator: the highest height that it has ordered since it started. */
   const orderedHeights = new Map<number, number>();
+  const taken = new Set<number>();
 
   function onValidated(event: Validated, own: Map<string, Deferred>): Violation | undefined {
     const { atUs, validator, blockHash, header, verdict } = event;
@@ -51,8 +52,11 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
 
   return {
     invariant: "oneVerdict",
-    interests: ["validated", "ordered", "finalized", "started", "stopped"],
+    interests: ["validated", "ordered", "finalized", "started", "stopped", "fault"],
     observe(event) {
+      // A real process records no stop, and may be killed or paused between two trace events of one step.
+      if (event.type === "fault" && event.fault.isPermanent === true && "validator" in event.fault.action)
+        taken.add(event.fault.action.validator);
       if (event.type === "finalized") namedHeight = Math.max(namedHeight, event.blocks.at(-1)?.header.executedHeight ?? 0);
       const own = "validator" in event && honest.has(event.validator) ? deferred.get(event.validator) : undefined;
       if (own === undefined) return undefined;
@@ -67,7 +71,10 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
       if (event.type === "started" || (event.type === "stopped" && event.why !== "end")) own.clear();
       return undefined;
     },
-    finish: (atUs) => [...honest].flatMap((validator) => onEnd(atUs, deferred.get(validator) ?? new Map()) ?? [])[0],
+    finish: (atUs) =>
+      [...honest]
+        .filter((validator) => !taken.has(validator))
+        .flatMap((validator) => onEnd(atUs, deferred.get(validator) ?? new Map()) ?? [])[0],
   };
 }
 

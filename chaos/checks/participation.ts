@@ -19,6 +19,8 @@ const VOTE_ROTATIONS_MAX = 10;
 const BUDGET_ROTATIONS = 16;
 /** Any leader can lose one view, to a slow machine or a Byzantine validator. */
 const MISSES_MAX = 1;
+/** A validator that lacks more final blocks than this is catching up, and can neither vote nor lead. */
+const BEHIND_MAX = 8;
 
 interface Position {
   readonly epoch: number;
@@ -32,6 +34,9 @@ interface Duty {
   hasLed: boolean;
   /** The view of the first block of the newest epoch that it finalized after the heal. Until then it is catching up. */
   levelAtView: number | undefined;
+  finalHeight: number;
+  /** The last final view at which it was catching up. */
+  behindAtView: number;
   /** The views that it was to lead with a fresh time budget, and in which a later block became final. */
   misses: number;
   /** The view that it was to lead last, until a block of that view or a later one is final. */
@@ -105,6 +110,8 @@ class Participation {
       hasProposed: false,
       hasLed: false,
       levelAtView: undefined,
+      finalHeight: 0,
+      behindAtView: 0,
       misses: 0,
       turn: undefined,
     }));
@@ -145,8 +152,8 @@ class Participation {
   /** A validator that has not caught up is left to `progress`. */
   findViolation(atUs: number): Violation | undefined {
     for (const { validator, duty } of this.#owing()) {
-      const { levelAtView, misses } = duty;
-      const views = this.#finalView - (levelAtView ?? this.#finalView);
+      const { levelAtView, behindAtView, misses } = duty;
+      const views = this.#finalView - Math.max(levelAtView ?? this.#finalView, behindAtView);
       if (!this.#hasVoted(validator) && views > this.#holders.length)
         return reportViolation(
           atUs,
@@ -229,6 +236,7 @@ class Participation {
 
   #onFinalized({ blocks }: TraceEventOf<"finalized">, own: Duty): void {
     for (const { header } of blocks) {
+      own.finalHeight = header.height;
       if (!this.#isAfterHeal(header)) continue;
       if (header.epoch === this.#sets.epochs.length - 1) own.levelAtView ??= header.view;
       const proposer = this.#dutyOf(header.epoch, header.proposer);
@@ -236,9 +244,11 @@ class Participation {
       if (header.view <= this.#finalView) continue;
       this.#finalView = header.view;
       for (const duty of this.#duties) {
+        const isBehind = duty.finalHeight + BEHIND_MAX < header.height;
+        if (isBehind) duty.behindAtView = header.view;
         if (duty.turn === undefined || duty.turn > header.view) continue;
         duty.turn = undefined;
-        if (!duty.hasLed) duty.misses++;
+        if (!duty.hasLed && !isBehind) duty.misses++;
       }
     }
   }

@@ -110,7 +110,7 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
   };
 }
 
-function separates(action: CuttingAction, from: number, to: number): boolean {
+export function separates(action: CuttingAction, from: number, to: number): boolean {
   switch (action.type) {
     case "partition":
       return !action.groups.some((group) => group.includes(from) && group.includes(to));

@@ -49,12 +49,13 @@ export function createRecordedFirstChecker({
   honest,
   weights,
   membership,
-}: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
+  window,
+}: Pick<CheckedCluster, "honest" | "weights" | "membership" | "window">): Checker {
   const { provesFinality } = createQuorum(weights, membership?.seats);
   const disks = weights.map(
     (): Disk => ({
-      records: new RecentMap(VIEWS_MAX),
-      provenViews: new RecentMap(VIEWS_MAX),
+      records: new RecentMap(VIEWS_MAX, window),
+      provenViews: new RecentMap(VIEWS_MAX, window),
       highestView: 0,
       startView: 0,
       isSigning: true,

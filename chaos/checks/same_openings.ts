@@ -11,8 +11,8 @@ import { brief, reporterOf } from "./violations.ts";
 const reportViolation = reporterOf("sameOpenings", "safety");
 const BLAMES: ReadonlySet<string> = new Set(["invalidOpening", "invalidList"]);
 
-export function createSameOpeningsChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
-  const first = new RecentMap<string, { readonly validator: number; readonly openings: readonly DecryptionResult[] }>(16_384);
+export function createSameOpeningsChecker({ honest, window }: Pick<CheckedCluster, "honest" | "window">): Checker {
+  const first = new RecentMap<string, { readonly validator: number; readonly openings: readonly DecryptionResult[] }>(16_384, window);
 
   function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, openings } of durable.operations) {

@@ -10,6 +10,7 @@ import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
 import type { Interest } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
+import type { CheckWindow } from "./window.ts";
 
 export interface SealedBlock {
   readonly blockHash: string;
@@ -31,15 +32,18 @@ export interface SealedBlocks {
   bundleOf(bidHash: string): Bid | undefined;
   /** The block and those below it, as far as they are known, newest first. */
   chainOf(blockHash: string, count: number): readonly SealedBlock[];
+  /** CF17: whether the block lies below the window, or may have been forgotten. */
+  isOld(blockHash: string): boolean;
+  readonly window?: CheckWindow | undefined;
 }
 
 export const SEALED_BLOCK_EVENTS: readonly Interest[] = ["signedProposal", "delivered proposal", "saved"];
 const BLOCKS_MAX = 16_384;
 
-export function createSealedBlocks(): SealedBlocks {
-  const blocks = new RecentMap<string, SealedBlock>(BLOCKS_MAX);
+export function createSealedBlocks(window?: CheckWindow): SealedBlocks {
+  const blocks = new RecentMap<string, SealedBlock>(BLOCKS_MAX, window);
   const hashOf = createHeaderHasher();
-  const bundles = new RecentMap<string, Bid>(BLOCKS_MAX);
+  const bundles = new RecentMap<string, Bid>(BLOCKS_MAX, window);
   let last: TraceEvent | undefined;
 
   function learn({ header, lists, bid }: Pick<Block, "header" | "lists" | "bid">, hashes: Sequence<string>): void {
@@ -65,6 +69,11 @@ export function createSealedBlocks(): SealedBlocks {
       } else if (event.type === "saved") {
         for (const { block } of event.durable.blocks) learn(block, bodyOf(block).hashes);
       }
+    },
+    window,
+    isOld(blockHash) {
+      const block = window?.hasMoved === true ? blocks.get(blockHash) : undefined;
+      return window?.hasMoved === true && (block === undefined || window.isOld(block.height));
     },
     of: (blockHash) => blocks.get(blockHash),
     bundleOf: (bidHash) => bundles.get(bidHash),

@@ -33,7 +33,7 @@ export function createSealedLaneChecker(
   const { honest, membership, sealingSuite } = cluster;
   const count = holdersOf(cluster).length;
   const quorum = count - faultyMax(count);
-  const validated = new RecentMap<string, true>(16_384);
+  const validated = new RecentMap<string, true>(16_384, cluster.window);
   /** Wiped validators return as observers, without a key share. */
   const wiped = new Set<number>();
   /** By activation height, ascending. */
@@ -128,7 +128,7 @@ export function createSealedLaneChecker(
   function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       const seen = blocks.of(blockHash);
-      if (validated.get(blockHash) !== undefined || seen === undefined) continue;
+      if (validated.get(blockHash) !== undefined || seen === undefined || blocks.isOld(blockHash)) continue;
       validated.set(blockHash, true);
       const error = validate(block, seen);
       if (error === undefined) continue;

@@ -5,6 +5,7 @@
 
 import type { VotePayload } from "../../types/votes/vote.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
 import { createQuorum } from "./quorum.ts";
@@ -25,8 +26,8 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
   const quorum = createQuorum(cluster.weights);
   /** Honest signers by kind and block hash. */
-  const signersOf = new Map<string, Set<number>>();
-  const irrevocable = new Set<string>();
+  const signersOf = new RecentMap<string, Set<number>>(ANY_COUNT, blocks.window);
+  const irrevocable = new RecentMap<string, true>(ANY_COUNT, blocks.window);
   let last: TraceEvent | undefined;
 
   function note({ kind, blockHash }: VotePayload, validator: number): void {
@@ -38,7 +39,7 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
         : quorum.isFast(quorum.weightOf(holders.filter((holder) => signers.has(holder) || !honest.has(holder))));
     if (!isEnough) return;
     for (let hash: string | undefined = blockHash; hash !== undefined && !irrevocable.has(hash); hash = blocks.of(hash)?.parentHash) {
-      irrevocable.add(hash);
+      irrevocable.set(hash, true);
     }
   }
 
@@ -70,7 +71,7 @@ export function createSecrecyChecker(
       const detail = `With the share that validator ${from} sent, ${count} shares of sealed transaction ${brief(id)} are out (${needed} open it), although no block that holds it is irrevocable: ${[...places].map(brief).join(", ")}.`;
       return reportViolation(atUs, [from], detail);
     }
-    if (!honest.has(from) || message.type !== "seeds") return undefined;
+    if (!honest.has(from) || message.type !== "seeds" || blocks.isOld(message.blockHash)) return undefined;
     if (irrevocable.has(message.blockHash) || isPlacedElsewhere(message.blockHash)) return undefined;
     return reportViolation(atUs, [from], `Validator ${from} sends seeds of block ${brief(message.blockHash)}, which can still be lost.`);
   }

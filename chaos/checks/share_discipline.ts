@@ -5,6 +5,7 @@
 import { bytesEqual } from "../../types/bytes.ts";
 import type { PositionedShare } from "../../types/sealing/decryption_message.ts";
 import type { TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { sentSharesOf } from "./leaked_shares.ts";
 import { SEALED_BLOCK_EVENTS, type SealedBlocks } from "./sealed_blocks.ts";
@@ -16,14 +17,14 @@ const SHARE_BYTES = 32;
 const reportViolation = reporterOf("secrecy", "safety");
 
 interface Known {
-  readonly stored: Map<string, Uint8Array>;
+  readonly stored: RecentMap<string, Uint8Array>;
 }
 
 export function createShareDisciplineChecker(
   { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
   { blocks, irrevocable }: { readonly blocks: SealedBlocks; readonly irrevocable: Irrevocable },
 ): Checker {
-  const validators = weights.map((): Known => ({ stored: new Map() }));
+  const validators = weights.map((): Known => ({ stored: new RecentMap(ANY_COUNT, blocks.window) }));
   const knownOf = (validator: number): Known => validators[validator] as Known;
 
   function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
@@ -67,7 +68,7 @@ export function createShareDisciplineChecker(
       if (event.type === "saved" && honest.has(event.validator)) return onSaved(event);
       if (event.type !== "sent" || !honest.has(event.from)) return undefined;
       const sent = sentSharesOf(event.message);
-      return sent === undefined ? undefined : onShares(event, sent.blockHash, sent.shares);
+      return sent === undefined || blocks.isOld(sent.blockHash) ? undefined : onShares(event, sent.blockHash, sent.shares);
     },
   };
 }

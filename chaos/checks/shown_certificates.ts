@@ -8,11 +8,13 @@ import { SIGNERS_BYTES } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import { voteSigningBytes } from "../../types/votes/signing.ts";
 import { skipPayload } from "../../types/votes/skip.ts";
-import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { CERTIFICATE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
+import type { CheckWindow } from "./window.ts";
 
 /** forwarded: broadcast. record: admitted the validator to a view. finality: the CC of final blocks. parent: the QC in a block stored for
  *  voting. proposal: in the validator's own proposal. served: the proof in a response to a peer that catches up. passedOn: received from a
@@ -36,6 +38,7 @@ export interface ShownCertificates {
   /** Returns the valid certificates that first appear in this trace event, and invalid ones every time. The same trace event gives the same
    *  list. */
   read(event: TraceEvent): readonly ShownCertificate[];
+  readonly window?: CheckWindow | undefined;
 }
 
 /** Trace events that show certificates. */
@@ -46,7 +49,7 @@ interface ValidationResult {
   readonly fault: string | undefined;
 }
 
-const CHECKED_MAX = 32_768;
+const CHECKED_MAX = 16_384;
 const NOTHING: readonly ShownCertificate[] = [];
 
 export function createShownCertificates(cluster: CheckedCluster): ShownCertificates {
@@ -91,6 +94,7 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
   }
 
   return {
+    window: cluster.window,
     read(event) {
       if (event === lastEvent) return shown ?? NOTHING;
       lastEvent = event;
@@ -119,28 +123,15 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
 
 /** Returns a function that says what is wrong with a certificate. Results are cached by content and grouped by view. */
 function createTraceChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const known: Readonly<Record<VoteKind, Map<number, ValidationResult[]>>> = {
-    vote: new Map(),
-    commit: new Map(),
-    timeout: new Map(),
-    fastVote: new Map(),
-    keep: new Map(),
-  };
+  const known = new RecentMap<string, readonly ValidationResult[]>(CHECKED_MAX, cluster.window);
   const examine = createExaminer(cluster);
-  let count = 0;
   return (certificate) => {
-    const { kind, view } = certificate.ballot;
-    if (count >= CHECKED_MAX) {
-      for (const views of Object.values(known)) views.clear();
-      count = 0;
-    }
-    const ofView = known[kind].get(view) ?? [];
-    if (ofView.length === 0) known[kind].set(view, ofView);
+    const key = `${certificate.ballot.kind} ${certificate.ballot.view}`;
+    const ofView = known.get(key) ?? [];
     const same = ofView.find((validated) => areSame(validated.certificate, certificate));
     if (same !== undefined) return same.fault;
     const fault = examine(certificate);
-    ofView.push({ certificate, fault });
-    count++;
+    known.set(key, [...ofView, { certificate, fault }]);
     return fault;
   };
 }

@@ -50,11 +50,11 @@ const EVENTS: readonly TraceEventType[] = ["signedVote", "signedProposal", "ente
 
 const reportViolation = reporterOf("signedOnce", "safety");
 
-export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
+export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership" | "window">): Checker {
   const { honest, weights } = cluster;
   const signers = weights.map(
     (): Signer => ({
-      views: new RecentMap(VIEWS_MAX),
+      views: new RecentMap(VIEWS_MAX, cluster.window),
       life: 0,
       view: 0,
       finalView: rootViewOf(cluster),

@@ -13,13 +13,14 @@ const reportViolation = reporterOf("signedOnce", "safety");
 
 export function createSkipsChecker(cluster: CheckedCluster): Checker {
   /** By validator and view: the block of its fast vote, and whether it has a no-FC proof for that block. */
-  const votes = new RecentMap<string, { readonly blockHash: string; isBeaten: boolean }>(VIEWS_MAX);
+  const votes = new RecentMap<string, { readonly blockHash: string; isBeaten: boolean }>(VIEWS_MAX, cluster.window);
   /** By validator and block. */
-  const refused = new RecentMap<string, boolean>(VIEWS_MAX);
-  const rejecters = new RecentMap<number, Set<number>>(VIEWS_MAX);
+  const refused = new RecentMap<string, boolean>(VIEWS_MAX, cluster.window);
+  const rejecters = new RecentMap<number, Set<number>>(VIEWS_MAX, cluster.window);
 
   function onSigned({ atUs, validator, vote: { ballot } }: TraceEventOf<"signedVote">): Violation | undefined {
     const { kind, view, blockHash } = ballot;
+    if (cluster.window?.isOldView(view) === true) return undefined;
     const own = votes.get(`${validator} ${view}`);
     if (kind === "fastVote" && own === undefined) votes.set(`${validator} ${view}`, { blockHash, isBeaten: false });
     if (isRejection(ballot)) rejecters.set(view, (rejecters.get(view) ?? new Set<number>()).add(validator));

@@ -3,7 +3,7 @@
 
 import type { Receipts, TransactionReceipt } from "../../types/application.ts";
 import { isOfBuilders, type TraceEvent, type TraceEventOf } from "../trace/events.ts";
-import { RecentMap } from "../trace/recent_map.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
 import { brief, reporterOf } from "./violations.ts";
@@ -21,13 +21,16 @@ const RECEIPTS_HEIGHTS_MAX = 4_096;
 
 const reportViolation = reporterOf("stateRoots", "safety");
 
-export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, chain: FinalChain): Checker {
-  const claims: (Claim | undefined)[] = [];
-  const receipts = new RecentMap<number, Receipts>(RECEIPTS_HEIGHTS_MAX);
+export function createStateRootsChecker(
+  { honest, weights, window }: Pick<CheckedCluster, "honest" | "weights" | "window">,
+  chain: FinalChain,
+): Checker {
+  const claims = new RecentMap<number, Claim>(ANY_COUNT, window);
+  const receipts = new RecentMap<number, Receipts>(RECEIPTS_HEIGHTS_MAX, window);
 
   function claim(atUs: number, height: number, next: Claim): Violation | undefined {
-    const first = claims[height];
-    if (first === undefined) claims[height] = next;
+    const first = claims.get(height);
+    if (first === undefined) claims.set(height, next);
     if (first === undefined || first.root === next.root) return undefined;
     const validators = first.validator === next.validator ? [first.validator] : [first.validator, next.validator];
     return reportViolation(atUs, validators, `After height ${height}, ${describe(first)} and ${describe(next)}.`);

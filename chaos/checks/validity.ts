@@ -10,7 +10,7 @@ import { proposalSigningBytes } from "../../types/votes/signing.ts";
 import type { Protocol } from "../scenario/manifest.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
-import { RecentMap } from "../trace/recent_map.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import { bodyOf, expiryHeightOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
@@ -47,11 +47,11 @@ export function createValidityChecker(
   const { blockTransactionsMax, newRulesFromHeight, commonHeightsApart } = options.protocol;
   const { honest } = cluster;
   /** Blocks whose body and signature were found right, by hash. */
-  const validated = new RecentMap<string, CheckedBlock>(BLOCKS_MAX);
+  const validated = new RecentMap<string, CheckedBlock>(BLOCKS_MAX, cluster.window);
   const stored = cluster.weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
-  const orderedAt = new Map<string, number>();
+  const orderedAt = new RecentMap<string, number>(ANY_COUNT, cluster.window);
   const freeMax = cluster.membership === undefined ? 0 : RESPONSES_MAX;
   const isOneOfTwo = application === "ledger";
 

@@ -23,13 +23,13 @@ const EVENTS: readonly TraceEventType[] = [...CHAIN_EVENTS, "signedVote", "stopp
 const reportViolation = reporterOf("validity", "safety");
 
 export function createVoteSubjectsChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  { honest, weights, window }: Pick<CheckedCluster, "honest" | "weights" | "window">,
   options: { readonly chain: FinalChain; readonly genesisTimeMs: number },
 ): Checker {
   const { chain, genesisTimeMs } = options;
   const clocks = createClockBounds(weights.length);
-  const stored = weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
-  const proposedAtUs = new RecentMap<string, number>(BLOCKS_MAX);
+  const stored = weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX, window));
+  const proposedAtUs = new RecentMap<string, number>(BLOCKS_MAX, window);
 
   function onVote({ atUs, validator, vote }: TraceEventOf<"signedVote">): Violation | undefined {
     const { kind, view, blockHash } = vote.ballot;

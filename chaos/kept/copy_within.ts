@@ -19,6 +19,8 @@ export interface Source {
   readonly path: string;
   /** Its name among the kept files. */
   readonly name: string;
+  /** Files of the trace and stores that come before all others of these kinds, in this order. Their paths are relative to `path`. */
+  readonly first?: readonly string[];
 }
 
 /** A file, or a store with all its files. */
@@ -31,13 +33,19 @@ interface Item extends Source {
 export const MIB = 1_048_576;
 
 /** In the order in which they are copied. */
-const KINDS = ["other", "log", "trace", "store"] as const;
+const KINDS = ["other", "log", "first", "trace", "store"] as const;
 const LOG_BYTES_MAX = 8 * MIB;
 
 /** Returns what it has left out, in words. */
 export function copyWithin(sources: readonly Source[], target: string, bytesMax: number): readonly string[] {
-  const items = sources.flatMap(itemsOf);
-  items.sort((left, right) => KINDS.indexOf(left.kind) - KINDS.indexOf(right.kind) || right.changedMs - left.changedMs);
+  const first = sources.flatMap(({ name, first = [] }) => first.map((each) => join(name, each)));
+  const items = sources.flatMap(itemsOf).map((item): Item => (first.includes(item.name) ? { ...item, kind: "first" } : item));
+  items.sort(
+    (left, right) =>
+      KINDS.indexOf(left.kind) - KINDS.indexOf(right.kind) ||
+      first.indexOf(left.name) - first.indexOf(right.name) ||
+      right.changedMs - left.changedMs,
+  );
   const leftOut: string[] = [];
   let left = bytesMax;
   for (const item of items) {

@@ -2,14 +2,29 @@
  *  two generations, because every trace event touches dozens of these maps, and exact LRU order (types/collections/bounded_map.ts) would
  *  cost a twentieth of a run. */
 
+/** Limits the age of entries too, counted in final heights. */
+export interface Expiry {
+  /** The final height. */
+  readonly height: number;
+  /** An entry lasts for at least so many heights after it was set or read, unless `countMax` pushes it out. */
+  readonly keptHeights: number;
+}
+
+/** The `countMax` of a map that only its expiry limits. */
+export const ANY_COUNT = Number.POSITIVE_INFINITY;
+
 export class RecentMap<Key extends string | number, Value extends {}> {
   readonly #countMax: number;
+  readonly #expiry: Expiry | undefined;
+  #youngSinceHeight: number;
   #young = new Map<Key, Value>();
   /** Holds no key of `young`. */
   #old: Map<Key, Value> | undefined;
 
-  constructor(countMax: number) {
+  constructor(countMax: number, expiry?: Expiry) {
     this.#countMax = countMax;
+    this.#expiry = expiry;
+    this.#youngSinceHeight = expiry?.height ?? 0;
   }
 
   get(key: Key): Value | undefined {
@@ -25,7 +40,10 @@ export class RecentMap<Key extends string | number, Value extends {}> {
   }
 
   set(key: Key, value: Value): void {
-    if (this.#young.size >= this.#countMax && !this.#young.has(key)) {
+    const expiry = this.#expiry;
+    const isDue = expiry !== undefined && expiry.height >= this.#youngSinceHeight + expiry.keptHeights;
+    if (isDue || (this.#young.size >= this.#countMax && !this.#young.has(key))) {
+      this.#youngSinceHeight = expiry?.height ?? 0;
       this.#old = this.#young;
       this.#young = new Map();
     }

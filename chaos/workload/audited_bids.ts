@@ -22,6 +22,7 @@ export type Origin =
 
 export interface AuditedBids {
   noteBid(event: TraceEventOf<"bidMade">): void;
+  /** Call it for the final blocks in order. It forgets the bids for lower heights. */
   originOf(header: BlockHeader): Origin;
 }
 
@@ -50,8 +51,9 @@ export function createAuditedBids(options: { readonly sets: Sets; readonly verif
     },
     originOf(header) {
       const { bidHash } = header;
-      if (bidHash === NO_BID) return { type: "self" };
       const known = made.get(bidHash);
+      for (const [hash, { bid }] of made) if (bid.height < header.height) made.delete(hash);
+      if (bidHash === NO_BID) return { type: "self" };
       if (known === undefined) return { type: "unknown" };
       const { bid, inside } = known;
       const failed = inside.type === "unreadable" || inside.type === "broken";

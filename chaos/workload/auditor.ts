@@ -33,15 +33,15 @@ import {
 import { checkedOf, findFinalError, isProtocolMessage, isWrongRefusal, sealedOf } from "./audited_transaction.ts";
 import { AUDITED, type Audited, type AuditorOptions, INTERESTS } from "./auditor_options.ts";
 import { type BondRules, createBondRules } from "./bond_rules.ts";
-import { createExecutedOnce } from "./executed_once.ts";
+import { createExecutedOnce, type ExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
 import { firstDefined } from "./module_model.ts";
 import { type AuditedBlock, findingOf, type Predictor } from "./prediction.ts";
 import { createPredictor } from "./predictors.ts";
-import { createPromises } from "./promises.ts";
+import { createPromises, type Promises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
-import { type Answers, createResponses, describeLoss, lossOf } from "./responses.ts";
+import { type Answers, createResponses, describeLoss, lossOf, type Submitted } from "./responses.ts";
 
 /** The model's root is computed after this many transactions. */
 const ROOT_TRANSACTIONS = 256;
@@ -80,18 +80,18 @@ class Audit {
   readonly #answers: Answers;
   readonly #describeCode: (code: number) => string;
   readonly #receipts: ReceiptLedger;
-  readonly #once = createExecutedOnce();
+  readonly #once: ExecutedOnce;
   readonly #bids: AuditedBids;
   readonly #bonds: BondRules;
   readonly #turns: LaneTurns;
-  readonly #promises = createPromises((hash) => this.#answers.submitted.get(hash)?.isFinal === true);
+  readonly #promises: Promises;
   readonly #heights = new Map<number, AuditedHeight>();
   /** Each validator's executed height, according to its effects. */
   readonly #executed = new Map<number, number>();
   readonly #found = new Map<Audited, Violation>();
   readonly #reported = new Set<Audited>();
   /** Reports of heights whose block is not known yet. */
-  #early: Report[] = [];
+  readonly #early: Report[] = [];
   #followed = 0;
   #sinceRoot = 0;
   #isStuck = false;
@@ -105,18 +105,21 @@ class Audit {
     this.#hasChangingSets = scenario.members !== undefined;
     this.#sets = createSets(cluster, scenario);
     this.#predictor = createPredictor(genesis, modules, { scenario, cluster: { ...cluster, chainId }, keygen, tally });
-    const isHonest = (validator: number): boolean => this.#isHonest(validator);
     this.#answers = createResponses({
       isLedger: this.#isLedger,
       readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
       hasOutsideClients: answersAreLate && (scenario.bridge !== undefined || scenario.workload.hasOutsideClients === true),
       pricesMove: hasMovingPrices(scenario, modules),
-      isHonest,
+      isHonest: (validator) => this.#isHonest(validator),
+      isBehind: (validator) => (this.#executed.get(validator) ?? 0) < this.#predictor.height,
       verify: cluster.verifyEd25519,
+      window: cluster.window,
       truths: scenario.sealing === undefined ? undefined : truths,
     });
-    this.#turns = createLaneTurns(this.#sets, this.#answers);
+    this.#once = createExecutedOnce(cluster.window);
+    this.#promises = createPromises((hash) => this.#answers.submitted.get(hash)?.isFinal === true, cluster.window);
+    this.#turns = createLaneTurns(this.#sets, this.#answers, cluster.window);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
     this.#describeCode = createCodeNames(modules.flatMap(({ state }) => state?.api ?? []));
     this.#receipts = createReceiptLedger(genesis, modules, this.#predictor.model);
@@ -194,7 +197,8 @@ class Audit {
       const detail = `Validator ${owed.validator} never answered what client ${owed.client} submitted ${sinceStart(owed.atUs)}, although it ran on.`;
       this.#report("everyTransactionAnswered", { kind: "liveness", atUs, validators: [owed.validator], detail });
     }
-    if (!this.#isStuck) this.#findLoss(atUs);
+    const detail = this.#isStuck ? undefined : firstDefined([...this.#answers.submitted.values()], (entry) => this.#lossOf(entry));
+    if (detail !== undefined) this.#report("everyTransactionAnswered", { kind: "liveness", atUs, validators: [], detail });
   }
 
   #report(invariant: Audited, violation: Omit<Violation, "invariant">): void {
@@ -245,10 +249,7 @@ class Audit {
   #advance(validator: number, atUs: number): void {
     const next = (): ChainBlock | undefined => (this.#isStuck ? undefined : this.#chain.next());
     for (let block = next(); block !== undefined; block = next()) this.#execute(block, { validator, atUs });
-    if (this.#early.length === 0) return;
-    const early = this.#early;
-    this.#early = [];
-    for (const report of early) this.#compare(report);
+    for (const report of this.#early.splice(0)) this.#compare(report);
   }
 
   #execute(block: ChainBlock, by: { readonly validator: number; readonly atUs: number }): void {
@@ -293,7 +294,9 @@ class Audit {
       reported: undefined,
     });
     for (const { hash } of predictedBundle({ block: audited, expected })) this.#answers.noteFinal(hash);
-    this.#heights.delete(header.height - HEIGHTS_KEPT);
+    this.#heights.delete(header.height - (this.#cluster.window?.keptHeights ?? HEIGHTS_KEPT));
+    if (this.#cluster.window !== undefined && header.height % REPORTS_WITHIN === 0)
+      this.#answers.forgetOld((entry) => this.#lossOf(entry) === undefined);
   }
 
   /** Checks outcomes for one validator's report of one height. */
@@ -341,8 +344,7 @@ class Audit {
   /** Checks conservation within the model, and between the model and the receipt ledger. */
   #balance(validators: readonly number[], atUs: number): void {
     const { model } = this.#predictor;
-    if (model === undefined || this.#followed !== model.height) return;
-    const detail = imbalance(model, this.#receipts);
+    const detail = model?.height === this.#followed ? imbalance(model, this.#receipts) : undefined;
     if (detail !== undefined) this.#report("conservation", { kind: "safety", atUs, validators, detail });
   }
 
@@ -384,15 +386,11 @@ class Audit {
     this.#balance([], atUs);
   }
 
-  #findLoss(atUs: number): void {
+  #lossOf(entry: Submitted): string | undefined {
+    if (entry.isFinal || !entry.isSigned) return undefined;
     const headHeight = this.#predictor.height;
-    for (const entry of this.#answers.submitted.values()) {
-      if (entry.isFinal || !entry.isSigned) continue;
-      const verdict = this.#describeCode(this.#predictor.validate(checkedOf(entry), entry.bytes));
-      const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
-      if (loss === undefined) continue;
-      const detail = describeLoss(entry, loss, { headHeight, verdict });
-      return this.#report("everyTransactionAnswered", { kind: "liveness", atUs, validators: [], detail });
-    }
+    const verdict = this.#describeCode(this.#predictor.validate(checkedOf(entry), entry.bytes));
+    const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
+    return loss && describeLoss(entry, loss, { headHeight, verdict });
   }
 }

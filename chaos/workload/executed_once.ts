@@ -3,6 +3,7 @@
  *  application does not remember what was ordered, so for it only repetition within a block counts. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
+import { ANY_COUNT, type Expiry, RecentMap } from "../trace/recent_map.ts";
 import type { AuditedBlock } from "./prediction.ts";
 
 /** A transaction with a non-zero code below this has not used its nonce. */
@@ -19,10 +20,10 @@ export interface ExecutedOnce {
   }): string | undefined;
 }
 
-export function createExecutedOnce(): ExecutedOnce {
+export function createExecutedOnce(expiry?: Expiry): ExecutedOnce {
   /** The height at which each transaction took effect. */
-  const byHash = new Map<string, number>();
-  const byNonce = new Map<string, number>();
+  const byHash = new RecentMap<string, number>(ANY_COUNT, expiry);
+  const byNonce = new RecentMap<string, number>(ANY_COUNT, expiry);
 
   return {
     take({ block: { header, transactions, bundle = [] }, receipts, bundleReceipts = [], isHonestProposer }) {

@@ -1,11 +1,11 @@
 /** Computes the execution order of a final block's sealed lane from the seeds that clients sealed with (LN8). */
 
 import type { Proposal } from "../../types/blocks/block.ts";
-import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import { turnsAgain } from "../checks/lane_again.ts";
 import { faultyMax } from "../checks/sealed_blocks.ts";
 import type { Sets } from "../checks/sets.ts";
+import { type Expiry, RecentMap } from "../trace/recent_map.ts";
 import type { ChainBlock } from "./final_chain.ts";
 import type { Answers } from "./responses.ts";
 
@@ -17,9 +17,9 @@ export interface LaneTurns {
   of(block: ChainBlock): readonly string[] | undefined;
 }
 
-export function createLaneTurns(sets: Sets, { submitted }: Pick<Answers, "submitted">): LaneTurns {
+export function createLaneTurns(sets: Sets, { submitted }: Pick<Answers, "submitted">, expiry?: Expiry): LaneTurns {
   /** By their root, for a block that no honest validator reported as saved. A Byzantine proposer on real processes reports nothing. */
-  const listsByRoot = createBoundedMap<string, readonly InclusionList[]>(LISTS_MAX);
+  const listsByRoot = new RecentMap<string, readonly InclusionList[]>(LISTS_MAX, expiry);
   return {
     noteProposal: ({ header, lists }) => listsByRoot.set(header.listsRoot, lists),
     of({ header, transactions, lists = listsByRoot.get(header.listsRoot) }) {

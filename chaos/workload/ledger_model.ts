@@ -46,6 +46,7 @@ import {
 } from "./module_model.ts";
 
 const RANGE = 2n ** 128n;
+const FORGET_EVERY_HEIGHTS = 256;
 
 export interface LedgerModelOptions {
   readonly genesis: Genesis;
@@ -155,6 +156,7 @@ export class LedgerModel {
     this.#rules = block.rules ?? this.#genesis.parameters.rules;
     this.#undo = [];
     this.#hashOf = block.hashOf;
+    if (block.height % FORGET_EVERY_HEIGHTS === 0) this.#senders.forgetOld();
     this.kernel.enterBlock(block);
     if (this.kernel.hasModules) this.#history ??= new ModelHistory(block.height);
     this.#pendings.expire({ isPriced: this.kernel.pricedFromHeight !== undefined });

@@ -25,8 +25,9 @@ export interface BlockReceipts {
 }
 
 export class ModelHistory {
-  /** Nodes by level, from the entries up. */
-  readonly #levels: Uint8Array[][] = [[ZERO]];
+  /** Nodes by level, from the entries up, and by position. Only the last two of a level are needed, and kept. */
+  readonly #levels: Map<number, Uint8Array>[] = [new Map([[0, ZERO]])];
+  #count = 1;
 
   /** Earlier heights than `fromHeight` have zero entries. */
   constructor(fromHeight = 1) {
@@ -47,20 +48,19 @@ export class ModelHistory {
   }
 
   #append(entry: Uint8Array): void {
-    const [entries = []] = this.#levels;
-    let at = entries.push(entry) - 1;
-    for (let level = 0; (this.#levels[level]?.length ?? 0) > 1; level++) {
-      const nodes = this.#levels[level] as Uint8Array[];
-      at = Math.floor(at / 2);
-      const [left = ZERO, right = emptyAt(level)] = nodes.slice(2 * at, 2 * at + 2);
-      this.#levels[level + 1] ??= [];
-      (this.#levels[level + 1] as Uint8Array[])[at] = pair(left, right);
+    let node = entry;
+    for (let level = 0, at = this.#count++; ; level++, at = Math.floor(at / 2)) {
+      const nodes = this.#levels[level] ?? new Map<number, Uint8Array>();
+      this.#levels[level] = nodes.set(at, node);
+      nodes.delete(at - 2);
+      if (at === 0) return;
+      node = at % 2 === 0 ? pair(node, emptyAt(level)) : pair(nodes.get(at - 1) as Uint8Array, node);
     }
   }
 
   root(): Uint8Array {
     const top = this.#levels.length - 1;
-    return withLength(this.#levels[top]?.[0] ?? ZERO, { from: top, depth: DEPTH, count: this.#levels[0]?.length ?? 0 });
+    return withLength(this.#levels[top]?.get(0) ?? ZERO, { from: top, depth: DEPTH, count: this.#count });
   }
 }
 

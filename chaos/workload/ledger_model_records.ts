@@ -42,7 +42,7 @@ export interface ModelAccount {
 
 export interface ModelSender {
   readonly id: string;
-  /** Every nonce ever used. The model forgets none. */
+  /** The nonces that it has used, at least those within its window. */
   readonly used: Set<number>;
   highest: number;
   leaf: Leaf | undefined;

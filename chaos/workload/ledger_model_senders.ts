@@ -24,6 +24,11 @@ export class ModelSenders {
     return failing;
   }
 
+  /** Forgets the nonces below each sender's window, which are too old whether or not they were used. Call it between blocks. */
+  forgetOld(): void {
+    for (const { used, highest } of this.list) for (const nonce of used) if (nonce < highest - 255) used.delete(nonce);
+  }
+
   use(payer: ModelAccount, { nonce, onUndo }: { readonly nonce: number; readonly onUndo: (undo: () => void) => void }): void {
     const known = this.#byId.get(payer.id);
     const sender = known ?? { id: payer.id, used: new Set<number>(), highest: 0, leaf: undefined };

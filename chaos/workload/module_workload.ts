@@ -87,4 +87,6 @@ export interface ModuleWorkload {
   observe?(event: TraceEvent): void;
   /** Names what the module's clients still wait for, such as "join of member 4". A run fails if anything is left at its end. */
   outstanding?(): readonly string[];
+  /** On real processes only: names what a slow machine has left no time for. That makes the run inconclusive. */
+  untested?(): readonly string[];
 }

@@ -33,6 +33,7 @@ export function withOutsideTruths(told: SealedTruths, suite: SealingBackend): Ou
 
   return {
     tell: told.tell,
+    forget: told.forget,
     of: (hash, envelope) => told.of(hash) ?? (envelope && decrypt(envelope)),
     observe(event) {
       if (event.type !== "keyLive" || event.secretShare === undefined) return;

@@ -4,7 +4,8 @@
 
 import type { TransactionHash } from "../../types/ids.ts";
 import type { TraceEventOf } from "../trace/events.ts";
-import { HELD_CODES } from "./responses.ts";
+import { ANY_COUNT, type Expiry, RecentMap } from "../trace/recent_map.ts";
+import { isAboutNode, isAlreadyHeld } from "./refusals.ts";
 
 export interface Promises {
   /** `expiryHeight` is undefined if the transaction has none. Returns a message if a rule is violated. */
@@ -17,7 +18,7 @@ export interface Promises {
 }
 
 interface Word {
-  readonly final: Set<TransactionHash>;
+  readonly final: RecentMap<TransactionHash, true>;
   /** The expiry heights of accepted transactions that are neither final nor dropped. */
   readonly accepted: Map<TransactionHash, number>;
   finalHeight: number;
@@ -25,13 +26,13 @@ interface Word {
 
 /** `isFinal` says whether any validator has saved the transaction as final. A validator that finalized it before a restart answers that
  *  it has it, which creates no obligation. */
-export function createPromises(isFinal: (hash: TransactionHash) => boolean): Promises {
+export function createPromises(isFinal: (hash: TransactionHash) => boolean, expiry?: Expiry): Promises {
   const words = new Map<number, Word>();
 
   function wordOf(validator: number): Word {
     let word = words.get(validator);
     if (word === undefined) {
-      word = { final: new Set(), accepted: new Map(), finalHeight: 0 };
+      word = { final: new RecentMap(ANY_COUNT, expiry), accepted: new Map(), finalHeight: 0 };
       words.set(validator, word);
     }
     return word;
@@ -45,7 +46,7 @@ export function createPromises(isFinal: (hash: TransactionHash) => boolean): Pro
         if (expiryHeight !== undefined && !final.has(hash)) accepted.set(hash, expiryHeight);
         return undefined;
       }
-      if (HELD_CODES.has(refusal.code) || !final.has(hash)) return undefined;
+      if (isAlreadyHeld(refusal) || isAboutNode(refusal) || !final.has(hash)) return undefined;
       return `Validator ${validator} refused transaction ${hash} with ${refusal.code}, after it had reported it as final.`;
     },
     noteProposal({ validator, proposal }) {
@@ -66,7 +67,7 @@ export function createPromises(isFinal: (hash: TransactionHash) => boolean): Pro
       for (const { header, receipts } of blocks) {
         word.finalHeight = header.height;
         for (const { hash } of receipts) {
-          word.final.add(hash);
+          word.final.set(hash, true);
           word.accepted.delete(hash);
         }
       }

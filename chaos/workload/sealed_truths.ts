@@ -18,6 +18,7 @@ export type SealedTruth =
 export interface SealedTruths {
   tell(hash: TransactionHash, truth: SealedTruth): void;
   of(hash: TransactionHash, envelope?: ReadEnvelope): SealedTruth | undefined;
+  forget(hash: TransactionHash): void;
 }
 
 export function createSealedTruths(): SealedTruths {
@@ -26,5 +27,6 @@ export function createSealedTruths(): SealedTruths {
     // The first record stays, because a copy of the same bytes is the same transaction.
     tell: (hash, truth) => void (truths.has(hash) || truths.set(hash, truth)),
     of: (hash) => truths.get(hash),
+    forget: (hash) => void truths.delete(hash),
   };
 }

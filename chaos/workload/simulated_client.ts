@@ -8,6 +8,7 @@ import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
 import { createAgenda } from "./agenda.ts";
+import { isAboutNode, isAlreadyHeld } from "./refusals.ts";
 
 export interface Submission {
   readonly client: number;
@@ -57,10 +58,6 @@ const FINAL_WITHIN_US_MAX = 15_000_000;
 const RETRY_US: readonly [number, number] = [200_000, 1_200_000];
 /** Clients avoid a validator that did not answer for this long. */
 const AVOIDED_US = 5_000_000;
-/** These codes mean that the validator already has the transaction. */
-const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
-/** These codes are about the pool, not about the transaction. */
-const OUT_OF_SPACE_CODES: ReadonlySet<string> = new Set(["poolFull", "evicted", "senderLimit", "busy", "standstill"]);
 
 interface Ticket {
   readonly order: Order;
@@ -188,7 +185,7 @@ class WorkloadClient implements SimulatedClient {
     this.#avoidedUntilUs[validator] = 0;
     const ticket = hash === undefined ? undefined : this.#open.get(hash);
     if (ticket === undefined || ticket.validator !== validator || ticket.order.client !== client) return;
-    if (refusal !== undefined && !HELD_CODES.has(refusal.code)) return this.#onRefusal(ticket, refusal, atUs);
+    if (refusal !== undefined && !isAlreadyHeld(refusal)) return this.#onRefusal(ticket, refusal, atUs);
     ticket.state = "accepted";
     this.#wakeAt(ticket, atUs + ticket.patienceUs);
     ticket.patienceUs = Math.min(FINAL_WITHIN_US_MAX, Math.floor(ticket.patienceUs * 1.5));
@@ -201,7 +198,7 @@ class WorkloadClient implements SimulatedClient {
 
   #onRefusal(ticket: Ticket, { code, canRetry }: Refusal, atUs: number): void {
     const isBelieved = !this.#byzantineValidators.has(ticket.validator);
-    if (isBelieved && !OUT_OF_SPACE_CODES.has(code)) ticket.refusals += 1;
+    if (isBelieved && !isAboutNode({ code, canRetry })) ticket.refusals += 1;
     if (isBelieved && (!canRetry || ticket.refusals === ticket.order.refusalsMax))
       return this.#settle(ticket, { type: "refused", atUs, code });
     ticket.state = "waiting";

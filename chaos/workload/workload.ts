@@ -38,6 +38,8 @@ export interface Workload {
   readonly isSettled: boolean;
   /** What the modules' clients still wait for. */
   readonly outstanding: readonly string[];
+  /** What a slow machine has left them no time for. */
+  readonly untested: readonly string[];
   /** Transactions without an outcome. */
   readonly openCount: number;
   /** Returns the submissions that are due, in order: up to `countMax` of honest clients, and as many of a squatter. */
@@ -142,6 +144,9 @@ function startWorkload(options: WorkloadOptions): Workload {
     get outstanding() {
       return moduleWorkload.flatMap((each) => each.outstanding?.() ?? []);
     },
+    get untested() {
+      return moduleWorkload.flatMap((each) => each.untested?.() ?? []);
+    },
     get nextDueUs() {
       return simulatedClient.nextDueUs;
     },
@@ -179,6 +184,9 @@ function withSquatter(squatter: SimulatedClient | undefined, honest: Workload): 
     ...honest,
     get outstanding() {
       return honest.outstanding;
+    },
+    get untested() {
+      return honest.untested;
     },
     get nextDueUs() {
       const times = [honest.nextDueUs, squatter.nextDueUs].filter((atUs) => atUs !== undefined);

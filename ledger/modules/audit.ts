@@ -85,7 +85,7 @@ export class Audit {
       const surplus = holds - owes;
       const giftsMax = credits - before.credits - (funds?.keepsFees === true && asset === this.#feeAsset ? 0n : before.taken);
       const wrong = describeChange(surplus - before.surplus, giftsMax);
-      if (wrong !== undefined) error ??= `${name} holds ${holds} of asset ${asset}, and its liabilities are ${owes}: ${wrong} (MK51)`;
+      if (wrong !== undefined) error ??= `${name} holds ${holds} of asset ${asset}, and its liabilities are ${owes}: ${wrong}`;
       book.positions.set(asset, { surplus, credits, taken: 0n });
     }
     return error;

@@ -31,7 +31,7 @@ export class FramedCallee<Callbacks> implements Callee<Callbacks> {
     if (this.#frame.access !== undefined) return body();
     const result = this.#frame.call(this.#writing, body, undefined as never);
     if (this.#frame.code === 0) return result as R;
-    throw new CallbackFailure(`MK18: ${this.#writing.module}.${this.#writing.name} ended with ${describeCode(this.#frame.code)}`);
+    throw new CallbackFailure(`${this.#writing.module}.${this.#writing.name} ended with ${describeCode(this.#frame.code)}`);
   }
 
   operate<A>(body: (argument: A) => number, argument: A): number {

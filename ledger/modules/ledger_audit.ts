@@ -49,7 +49,8 @@ export function auditWith(report: (violation: AuditViolation, height: number) =>
       });
       if (violation !== undefined) report(violation, meta.height);
       const { total } = executor.work;
-      if (total > BLOCK_WORK_BOUND) report({ invariant: "work", detail: `the block has counted ${total} work (GW13)` }, meta.height);
+      if (total > BLOCK_WORK_BOUND)
+        report({ invariant: "work", detail: `the block has counted ${total} work, and may count ${BLOCK_WORK_BOUND}` }, meta.height);
     };
   };
 }

@@ -140,13 +140,13 @@ const EXCLUDED_KINDS: Partial<Record<VoteKind | "proposal", readonly VoteKind[]>
 function conflictIn(signed: SignedInView, kind: VoteKind | "proposal", blockHash: BlockHash): string | undefined {
   const same = signed.get(kind);
   if (kind !== "keep" && same !== undefined && same.blockHash !== blockHash) return `${kind} for block ${same.blockHash}`;
-  if (kind === "timeout" && signed.has("commit")) return "a commit vote of that view (R8)";
-  if (kind === "commit" && signed.has("timeout")) return "a timeout of that view (R8)";
+  if (kind === "timeout" && signed.has("commit")) return "a commit vote of that view";
+  if (kind === "commit" && signed.has("timeout")) return "a timeout of that view";
   const excluded = EXCLUDED_KINDS[kind]?.find((other) => signed.has(other));
-  if (excluded !== undefined) return `${excluded} of that view (FF2, FF11)`;
+  if (excluded !== undefined) return `${excluded} of that view`;
   for (const otherKind of KINDS_OF_ONE_BLOCK.includes(kind) ? KINDS_OF_ONE_BLOCK : []) {
     const other = signed.get(otherKind);
-    if (other !== undefined && other.blockHash !== blockHash) return `${otherKind} for block ${other.blockHash} (R4)`;
+    if (other !== undefined && other.blockHash !== blockHash) return `${otherKind} for block ${other.blockHash}`;
   }
   return undefined;
 }

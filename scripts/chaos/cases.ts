@@ -14,6 +14,7 @@ import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { soakScenario } from "../../chaos/scenario/soak/soak_scenario.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { findRefusal } from "../../simulator/unsimulated.ts";
 import { requireValidators } from "../../testnet/options/regions.ts";
@@ -177,5 +178,11 @@ function commandOf(words: readonly string[], seed: number | undefined, options: 
   if (options.finality === "fast") own.push("--finality fast");
   if (options.revision !== undefined) own.push(`--revision ${options.revision}`);
   if (options.regions !== undefined) own.push(`--regions ${options.regions.join(",")}`);
-  return ["npm run chaos --", ...words, ...moduleArguments(options), ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
+  return [
+    runnable("npm run chaos --"),
+    ...words,
+    ...moduleArguments(options),
+    ...own,
+    ...(seed === undefined ? [] : [`--seed ${seed}`]),
+  ].join(" ");
 }

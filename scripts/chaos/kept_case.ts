@@ -7,6 +7,7 @@ import { moduleArguments, quoted } from "../../chaos/modules/choice_options.ts";
 import { writeScenario } from "../../chaos/scenario/write.ts";
 import { failureOf, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { registryPath } from "../../node/command/testnet_registry.ts";
 import { SCENARIO_FILE, simulatedFilesOf, withCounterexample } from "../../simulator/kept_files.ts";
 import { networkFilesOf } from "../../testnet/network/kept_files.ts";
@@ -98,8 +99,8 @@ function filesOf({ each, options }: KeptCase, { result, history, waiting, lost }
     const kind = waiting.findLastIndex((other) => other.cluster === cluster) === at ? "network" : "baseline";
     return { path, name: cluster === 0 ? kind : `${kind}.${cluster}` };
   });
-  const { leftOut = [] } = networkFilesOf(sources);
-  const files = { sources, leftOut: [...lost, ...leftOut] };
+  const networks = networkFilesOf(sources, result?.violations.flatMap(({ validators }) => validators) ?? []);
+  const files = { ...networks, leftOut: [...lost, ...(networks.leftOut ?? [])] };
   if (each.type === "story") return files;
   const scenario = withCounterexample(each.scenario, result?.violations.find(({ counterexample }) => counterexample !== undefined) ?? {});
   return { ...files, texts: { [SCENARIO_FILE]: writeScenario(scenario), ...(history !== undefined && { "history.edn": history }) } };
@@ -110,5 +111,5 @@ function shrinkCommand({ each, options }: KeptCase, directory: string | undefine
   const named = options.soak === undefined ? each.name : undefined;
   const scenario = each.type === "story" ? undefined : directory === undefined ? named : join(directory, SCENARIO_FILE);
   const source = scenario === undefined ? [] : [`--scenario ${quoted(scenario)}`];
-  return ["npm run simulate --", ...moduleArguments(options), ...source, "--shrink"].join(" ");
+  return [runnable("npm run simulate --"), ...moduleArguments(options), ...source, "--shrink"].join(" ");
 }

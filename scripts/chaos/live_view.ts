@@ -5,7 +5,7 @@ import type { LiveStatus } from "../../testnet/control/status.ts";
 
 export interface LiveView {
   readonly elapsedMs: number;
-  /** The length of the fault phase. Undefined if it is not known yet. */
+  /** The length of the fault phase, with the delays so far (CF3). Undefined if it is not known yet. */
   readonly wholeMs: number | undefined;
   /** A slow machine heals later than `wholeMs`. */
   readonly isHealed: boolean;
@@ -16,12 +16,16 @@ export interface LiveView {
 
 /** Validators are polled one after another, so a difference of one block is not lag. */
 const BEHIND_MIN = 2;
+/** The clock shows whole seconds. */
+const SHOWN_MS = 1_000;
 
 /** Renders two lines. */
 export function renderLiveView({ elapsedMs, wholeMs, isHealed, status, faults }: LiveView): string {
   const { finalHeight, quietMs, finalityMs, validators } = status;
   const latency = finalityMs === null ? "" : `, latency ${finalityMs} ms`;
-  const time = wholeMs === undefined ? clock(elapsedMs) : `${clock(Math.min(elapsedMs, wholeMs))} of ${clock(wholeMs)}`;
+  const isOverdue = wholeMs !== undefined && elapsedMs + SHOWN_MS > wholeMs;
+  const rest = isHealed ? ", settling" : isOverdue ? ", ending the faults" : wholeMs === undefined ? "" : ` of ${clock(wholeMs)}`;
+  const time = `${clock(elapsedMs)}${rest}`;
   const apart = validators.flatMap(({ validator, state, behind }) => {
     if (state !== "up") return [`${nameOf(validator)} ${state}`];
     return behind !== null && behind >= BEHIND_MIN ? [`${nameOf(validator)} ${behind} behind`] : [];

@@ -140,10 +140,10 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
     recorder.onEvent(reported);
     output.event(reported);
   };
-  const onLook = (status: LiveStatus): void => {
+  const onLook = (status: LiveStatus, lateMs = 0): void => {
     recorder.onLook(status);
     const { elapsedMs, faultsInForce } = recorder;
-    if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs: plan?.healMs, isHealed, status, faults: faultsInForce }));
+    if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs: plan && plan.healMs + lateMs, isHealed, status, faults: faultsInForce }));
   };
   const run = { ...context, name: context.testnetName, runtime, modules, chosen, suite, output: { ...output, event }, onLook };
   const found = await runReal(each, run, options);

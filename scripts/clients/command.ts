@@ -9,6 +9,7 @@ import { describeTotals, describeVerdict, withoutViolations } from "../../chaos/
 import { addUp } from "../../chaos/verdict/totals.ts";
 import { exitCodeOfVerdicts, type Verdict, verdictOf } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { CLIENT_SEED_MAX, parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../../simulator/options.ts";
 import { describePlan, planOf } from "./plan.ts";
@@ -71,7 +72,7 @@ function totalOf(verdicts: readonly Verdict[]): Verdict {
   return verdictOf({ checks: required, faults });
 }
 
-const replayCommandOf = (seed: number): string => `npm run simulate -- --clients --seed ${seed}`;
+const replayCommandOf = (seed: number): string => `${runnable("npm run simulate --")} --clients --seed ${seed}`;
 
 const outputOf = ({ json }: SimulateOptions) => ({
   say: (text: string): unknown => (json ? process.stderr : process.stdout).write(`${text}\n`),

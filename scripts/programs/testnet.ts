@@ -7,6 +7,7 @@ import { MODULES } from "../../modules/index.ts";
 import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/modules/module_testnet.ts";
@@ -41,7 +42,7 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[], a
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const start = options.clusters === undefined ? startRun : (await import("../../testnet/clusters/run.ts")).startClustersRun;
-  const replayCommand = ["npm run testnet --", ...args.map(quoted)].join(" ");
+  const replayCommand = [runnable("npm run testnet --"), ...args.map(quoted)].join(" ");
   const started = start({ options, modules, output, replayCommand, ending, nowMs });
   process.on("exit", () => started.abandon());
   // If the output is closed (`| head`, a closed terminal), the run still shuts down in order.

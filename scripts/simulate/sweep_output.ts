@@ -21,6 +21,7 @@ import { type Verdict, verdictOf } from "../../chaos/verdict/verdict.ts";
 import { formatDuration } from "../../node/command/duration.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { simulatedFilesOf } from "../../simulator/kept_files.ts";
 import { runScenario } from "../../simulator/run.ts";
 import { shrinkFailure } from "../../simulator/shrink_failure.ts";
@@ -110,7 +111,7 @@ export class SweepOutput {
     this.#shrunkFiles.add(file);
     writeOrFail(file, writeScenario(scenario));
     const words = [...moduleArguments(plan), `--scenario ${file}`, ...(plan.signatures === "bls" ? ["--bls"] : [])];
-    this.#say(...lines.map((line) => `  ${line}`), `  replay: npm run simulate -- ${words.join(" ")}`);
+    this.#say(...lines.map((line) => `  ${line}`), `  replay: ${runnable("npm run simulate --")} ${words.join(" ")}`);
   }
 
   /** DB5: prints the replay command, and keeps the run's scenario and trace. */
@@ -174,7 +175,7 @@ function replayCommand(plan: LoadedPlan, { seed, file }: SweepCase, more = ""): 
       : `--scenario ${quoted(file)}${plan.namesSeeds ? ` --seed ${seed}` : ""}`;
   const finality = plan.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
-  return `npm run simulate -- ${[...moduleArguments(plan), ...finality, what].join(" ")}${plan.signatures === "bls" ? " --bls" : ""}${more}${commit === undefined ? "" : `   # at commit ${commit}`}`;
+  return `${runnable("npm run simulate --")} ${[...moduleArguments(plan), ...finality, what].join(" ")}${plan.signatures === "bls" ? " --bls" : ""}${more}${commit === undefined ? "" : `   # at commit ${commit}`}`;
 }
 
 function commitOf(): string | undefined {

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { moduleArguments } from "../../chaos/modules/choice_options.ts";
 import { INCONCLUSIVE_EXIT_CODE } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { runnable } from "../../node/command/runnable.ts";
 import { meantHint } from "../../types/near.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SimulateOptions } from "../options.ts";
@@ -88,7 +89,7 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
       const file = `profit-${tally.name}-${seed}.json`;
       writePlan(file, { goal: tally.name, revision, steps: [...best.plan] });
       say(describeAttempt(tally.target, `Seed ${seed} violates ${tally.name}`, best));
-      say(`  replay: ${["sealstone simulate --profit", ...moduleArguments(options), `--replay ${file}`].join(" ")}\n`);
+      say(`  replay: ${[runnable("sealstone simulate --profit"), ...moduleArguments(options), `--replay ${file}`].join(" ")}\n`);
     }
     if (processorMs() - saidMs < PROGRESS_EVERY_MS) continue;
     saidMs = processorMs();

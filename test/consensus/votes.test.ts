@@ -191,6 +191,11 @@ t.test("R12: two votes of one validator and view are evidence that stands by its
     t.equal(found !== undefined && validateEvidence(found.evidence, driver.fixture.options(0)), 3, name);
     t.match(of(effects, "penalize"), [{ sender: directly(3), reason: "equivocation" }], name);
     t.same(of(driver.vote(3, right), "persistEvidence"), [], `${name}: once`);
+    t.same(
+      driver.core.status.leaders.flatMap(({ validator, hasEquivocated }) => (hasEquivocated ? validator : [])),
+      [3],
+      `${name}: the status names it`,
+    );
   }
   const prolific = createDriver();
   for (let view = 1; view <= 5; view++) {

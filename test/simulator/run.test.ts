@@ -48,7 +48,7 @@ t.test("SIM5: runScenario: expectations, met by the corpus and not by each other
   t.equal(verdict("must_stall_halves").verdict, "pass");
   t.equal(verdict("must_break_split_brain").verdict, "pass");
   t.match(verdict("calm", { expect: "break" }), { verdict: "violation", violation: { invariant: "agreement", kind: "safety" } });
-  t.match(verdict("calm", { expect: "stall" }), { verdict: "violation", violation: { invariant: "noProgressWhenCut" } });
+  t.match(verdict("calm", { expect: "stall" }), { verdict: "violation", violation: { invariant: "expectedStall" } });
 });
 
 t.test("SC2: runScenario: no honest quorum lasts though progress is expected, an error that says so", async (t) => {

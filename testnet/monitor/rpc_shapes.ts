@@ -147,6 +147,14 @@ export async function fetchHashes(client: RpcClient, base: string, height: numbe
   return (await fetchAs(hashes, { client, base, path: urlOf(blockRoute, { heightOrHash: String(height) }), deadlineMs })).transactions;
 }
 
+const accountProof = select(accountRoute.response, ["proof", "height"]);
+const PROOF_DEADLINE_MS = 5_000;
+
+/** The proof of an account or of its absence, and the height of its state. */
+export function fetchAccountProof(client: RpcClient, base: string, { account: id, asset }: { account: AccountId; asset: number }) {
+  return fetchAs(accountProof, { client, base, path: urlOf(accountRoute, { id, asset }), deadlineMs: PROOF_DEADLINE_MS });
+}
+
 interface Request {
   readonly client: RpcClient;
   readonly base: string;

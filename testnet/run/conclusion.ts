@@ -1,11 +1,12 @@
 /** The end of a measured run: stops the load, waits for accepted transactions, compares all validators at every height, and runs the
  *  checks of the modules and the application. */
 
-import { checkOf } from "../../chaos/verdict/verdict.ts";
+import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
 import { withBids } from "../builders/builders_run.ts";
 import { concludeModules, stopModules } from "../modules/shutdown.ts";
+import { fetchAccountProof } from "../monitor/rpc_shapes.ts";
 import { compareUpTo } from "../verdict/compare_heights.ts";
-import { requireNoneRepeated } from "../verdict/repeated.ts";
+import { checkNoneRepeated } from "../verdict/repeated.ts";
 import { otherOpenOf, type Parts, type RunContext, takenOf, type Watched } from "./parts.ts";
 import { settle } from "./settle.ts";
 
@@ -55,6 +56,7 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   }
   const finalHeight = await compare();
   await checkExecutedOnce(parts, { cluster, monitor }, finalHeight);
+  if (sendsTransfers(context.options)) evidence.checks.push(await readSupply(parts, cluster, finalHeight));
   const { applicationFile } = context.options;
   if (applicationFile !== undefined && parts.failure === undefined) {
     const { probeDeterminism } = await import("../verdict/application_probe.ts");
@@ -81,6 +83,17 @@ async function checkExecutedOnce(parts: Parts, { cluster, monitor }: Watched, fi
   const isMoreFinal = agreement.transactions - otherOpenOf(parts) > takenOf(parts.load) || sealed.ordered > takenOf(parts.sealed?.load);
   const total = agreement.transactions + sealed.ordered;
   if (total === 0 || witness === undefined) return;
-  const count = isMoreFinal || parts.lostMax > 0 ? await requireNoneRepeated(parts.client, witness.rpc, finalHeight) : total;
-  parts.evidence.checks.push(checkOf({ name: "executedOnce", count, unit: "final transactions" }));
+  const counted = checkOf({ name: "executedOnce", count: total, unit: "final transactions" });
+  parts.evidence.checks.push(isMoreFinal || parts.lostMax > 0 ? await checkNoneRepeated(parts.client, witness.rpc, finalHeight) : counted);
+}
+
+/** The loads of modules move money too. */
+const sendsTransfers = ({ application, load, sealed, bundles, modulePlans }: RunContext["options"]): boolean =>
+  application === "ledger" && load + sealed + bundles + modulePlans.length > 0;
+
+/** TV10: each attempt asks another validator. */
+async function readSupply({ client }: Parts, cluster: Watched["cluster"], height: number): Promise<Check> {
+  const { checkSupply } = await import("../verdict/supply.ts");
+  const rpcOf = (attempt: number): string => cluster.serving()[attempt % cluster.serving().length]?.rpc ?? "";
+  return checkSupply({ height, prove: (key, attempt) => fetchAccountProof(client, rpcOf(attempt), key) });
 }

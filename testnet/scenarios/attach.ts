@@ -11,6 +11,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Output } from "../../node/command/output.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
+import type { Finding } from "../control/conclusion.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { factsOf } from "../processes/cluster.ts";
 import { createTraceReader } from "../trace/trace_reader.ts";
@@ -39,6 +40,7 @@ export interface AttachOptions {
   readonly lateMs: () => number;
   /** Ends the run with this error. */
   readonly fail: (error: Error) => void;
+  readonly onFinding: (finding: Finding) => void;
 }
 
 export async function attachClients(testnet: LiveTestnet, options: AttachOptions): Promise<Attached> {
@@ -60,7 +62,14 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
   const suite = scenario.workload.hasOutsideClients && options.suite;
   const outsideTruths = suite && withOutsideTruths(createSealedTruths(), await loadSealingBackend());
   const about = { genesis, scenario, members, modules: options.modules, truths: outsideTruths ?? createSealedTruths() };
-  const audit = await createAudit({ ...about, directories, tally: options.tally, beforeRetiring: () => clients.readTrace() });
+  const audit = await createAudit({
+    ...about,
+    directories,
+    toldDirectory: join(directory, "clients", "facts"),
+    tally: options.tally,
+    onFinding: options.onFinding,
+    beforeRetiring: () => clients.readTrace(),
+  });
   const leaders = createLeaderTracker(scenario);
   const types = [...CLIENT_EVENTS, ...(scenario.faults.some(({ targets }) => targets !== undefined) ? (["enteredView"] as const) : [])];
   const reader = createTraceReader(directories.slice(0, validators), { types, removesFiles: false });

@@ -1,14 +1,13 @@
-/** Runs the simulator's checkers on what the validators of a chaos run sign, store and report: at the end, and periodically during a long
- *  run. */
+/** Runs the simulator's checkers on what the validators of a chaos run sign, store and report, while it runs and at its end. */
 
 import type { Offence } from "../../chaos/checks/attribution.ts";
-import type { CheckedCluster } from "../../chaos/checks/checker.ts";
-import { decisiveOf } from "../../chaos/checks/expectation.ts";
+import type { CheckedCluster, Violation } from "../../chaos/checks/checker.ts";
+import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "../../chaos/checks/expectation.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
 import { describeTraceEvent } from "../../chaos/report/describe_event.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
-import type { TraceEvent } from "../../chaos/trace/events.ts";
+import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
 import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
 import { createAuditor } from "../../chaos/workload/auditor.ts";
 import { followsKeygen } from "../../chaos/workload/auditor_options.ts";
@@ -21,20 +20,24 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { Finding } from "../control/conclusion.ts";
 import { checkedClusterOf } from "../trace/checked_cluster.ts";
 import { nowUs } from "../trace/now.ts";
-import { createTraceChecker } from "../trace/trace_checker.ts";
+import { createTraceChecker, type TraceChecker } from "../trace/trace_checker.ts";
+import { createCheckedWriter, markViolation, TRACE_FILES_LIMITS } from "../trace/trace_files.ts";
 import { createTraceReader } from "../trace/trace_reader.ts";
+import { eventToText } from "../trace/trace_text.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
 export interface Audit {
-  /** Call before a fault begins and before it ends. */
-  reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
+  /** Call before a fault begins, once it is injected, and before it ends. A fault of links counts only from then on, which is late on a
+   *  slow machine. */
+  reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "injected" | "end"): void;
   /** Records a trace event of the clients. */
   tell(traceEvent: TraceEvent): void;
   /** Call when all faults have ended. */
   reportHeal(): void;
-  /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
-   *  schedule. */
+  /** DB8: keeps the trace of this moment, for a violation that was seen in another way. */
+  keepNewest(): void;
+  /** Checks a slice of the backlog, and continues on the next call. It returns quickly, so that faults stay on schedule. */
   catchUp(): void;
   /** VD5: checks a slice of the trace events so far. True while a validator may still owe a vote or a block. */
   isAwaitingParticipation(): boolean;
@@ -42,6 +45,7 @@ export interface Audit {
   exempt(validators: Readonly<Record<"taken" | "down", readonly number[]>>): void;
   /** Checks all remaining trace events up to this time. */
   conclude(untilUs: number): AuditVerdict;
+  close(): void;
 }
 
 export interface AuditVerdict {
@@ -66,43 +70,52 @@ const NOT_ALL_CHECKED =
 
 /** The checkers block the testnet's thread for at most this long at a time. */
 const SLICE_MS = 60;
+/** The same while the backlog is small. */
+const STEADY_SLICE_MS = 15;
 /** After the heal there is no schedule to keep. */
 const HEALED_SLICE_MS = 500;
 
 /** A link is cut only once both ends were notified. Until then it may still deliver messages. */
 const ALL_TOLD_US = 1_000_000;
 
-/** `directories` hold the trace events of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
-export async function createAudit(options: {
+/** The trace events of the clients and of the faults, which no node records. */
+const TOLD: readonly TraceEventType[] = ["submitted", "answered", "fault", "phase"];
+
+export interface AuditOptions {
   readonly genesis: Genesis;
   readonly scenario: Scenario;
   readonly modules: readonly SimulatedModule[];
   readonly tally?: Tally | undefined;
+  /** They hold the trace events of the validators, then of the builders. */
   readonly directories: readonly string[];
+  /** DB8: gets the trace events of the clients and of the faults. */
+  readonly toldDirectory?: string;
+  /** The plaintext of what clients sealed. */
   readonly truths: SealedTruths;
   /** Needed where the validator set changes. */
   readonly members?: Pick<MemberNodes, "keys"> | undefined;
   /** CF16: called before the audit retires a file of the trace. */
   readonly beforeRetiring?: () => void;
-}): Promise<Audit> {
-  const { genesis, scenario, modules, truths, tally } = options;
-  const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
-  const keygen = followsKeygen(scenario, modules) ? await observerKeygenOf(genesis, cluster) : undefined;
-  const auditor = createAuditor({
-    cluster,
-    scenario,
-    genesis,
-    chainId: cluster.chainId,
-    modules,
-    truths,
-    keygen,
-    tally,
-    answersAreLate: true,
+  /** CF18: called as soon as a trace event shows a violation that fails the run. */
+  readonly onFinding?: (finding: Finding) => void;
+}
+
+export async function createAudit(options: AuditOptions): Promise<Audit> {
+  const { genesis, scenario, directories, toldDirectory } = options;
+  const mark = (where: "read" | "newest"): void => {
+    for (const directory of [...directories, ...(toldDirectory === undefined ? [] : [toldDirectory])]) markViolation(directory, where);
+  };
+  const checker = await checkerOf(options, (violation) => {
+    if (scenario.expect === "break" && !NEVER_EVEN_IN_A_BREAK.includes(violation.invariant)) return;
+    mark("read");
+    if (checker.eventOf(violation) !== undefined) options.onFinding?.(findingOf(violation, checker, genesis));
   });
-  const checker = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
-  const reader = createTraceReader(options.directories, { removesFiles: true, beforeRetiring: options.beforeRetiring });
+  const reader = createTraceReader(directories, { removesFiles: true, beforeRetiring: options.beforeRetiring });
+  const told = toldDirectory === undefined ? undefined : createCheckedWriter(toldDirectory, TRACE_FILES_LIMITS);
+  // The checkers would slow a measured run, and must not read beyond an expected break.
+  const keepsUp = scenario.expectSpeed === undefined && scenario.expect !== "break";
   const begunAtUs = new Map<number, number>();
-  const built = new Set<number>();
+  const built = { count: 0, height: 0 };
   let events = 0;
   let isCatchingUp = false;
   let firstAskedUs: number | undefined;
@@ -111,9 +124,12 @@ export async function createAudit(options: {
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
     if (!reader.isWhole) return true;
     for (const traceEvent of reader.read(untilUs)) {
+      if (TOLD.includes(traceEvent.type)) told?.write(eventToText(traceEvent));
       checker.observe(traceEvent);
-      if (traceEvent.type === "finalized")
-        for (const block of traceEvent.blocks) if (block.built !== undefined) built.add(block.header.height);
+      for (const block of traceEvent.type === "finalized" ? traceEvent.blocks : []) {
+        if (block.built !== undefined && block.header.height > built.height) built.count++;
+        built.height = Math.max(built.height, block.header.height);
+      }
       events++;
       if (performance.now() > deadlineMs) return false;
     }
@@ -123,15 +139,19 @@ export async function createAudit(options: {
   return {
     reportFault({ index, fault }, edge) {
       const isOfLinks = !("validator" in fault.action);
-      const atUs = edge === "begin" ? nowUs() + (isOfLinks ? ALL_TOLD_US : 0) : Math.max(nowUs(), begunAtUs.get(index) ?? 0);
+      if (edge === (isOfLinks ? "begin" : "injected")) return;
+      const atUs = edge === "end" ? Math.max(nowUs(), begunAtUs.get(index) ?? 0) : nowUs() + (isOfLinks ? ALL_TOLD_US : 0);
       begunAtUs.set(index, atUs);
-      reader.add({ type: "fault", atUs, index, fault, edge });
+      reader.add({ type: "fault", atUs, index, fault, edge: edge === "end" ? "end" : "begin" });
     },
     tell: reader.add,
     reportHeal: () => reader.add({ type: "phase", atUs: nowUs(), phase: "heal", core: [] }),
+    keepNewest: () => mark("newest"),
     catchUp() {
       isCatchingUp ||= reader.isBehind;
-      if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
+      if (!isCatchingUp && !keepsUp) return;
+      const isRead = readUntil(nowUs() - WRITTEN_US, performance.now() + (isCatchingUp ? SLICE_MS : STEADY_SLICE_MS));
+      isCatchingUp &&= !isRead;
     },
     isAwaitingParticipation() {
       const deadlineMs = performance.now() + HEALED_SLICE_MS;
@@ -150,35 +170,38 @@ export async function createAudit(options: {
       // events than are read.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(endUs);
-      if (reader.isWhole) checker.finish(endUs);
-      const guilty = checker.offences;
-      const { expect } = scenario;
-      const decisive = decisiveOf(checker.violations, { expect, atUs: 0 });
-      const violations = expect !== "break" ? checker.violations : decisive === undefined ? [] : [decisive];
-      const findings = violations.map((violation): Finding => {
-        const { invariant, kind, validators, detail, atUs, counterexample } = violation;
-        const event = checker.eventOf(violation);
-        return {
-          invariant,
-          kind,
-          validators,
-          detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" "),
-          ...(counterexample && { counterexample }),
-          ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
-        };
-      });
-      const incomplete = reader.isWhole ? undefined : NOT_ALL_CHECKED;
+      const { isWhole } = reader;
+      if (isWhole) checker.finish(endUs);
+      const incomplete = isWhole ? undefined : NOT_ALL_CHECKED;
       const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
-      return {
-        facts: events,
-        builtBlocks: built.size,
-        isWhole: reader.isWhole,
-        findings,
-        checks: [...checker.checks(incomplete && "only a part of the trace was read"), allJudged],
-        guilty,
-      };
+      const checks = [...checker.checks(incomplete && "only a part of the trace was read"), allJudged];
+      return { facts: events, builtBlocks: built.count, isWhole, findings: findingsOf(checker, options), checks, guilty: checker.offences };
     },
+    close: () => told?.close(),
   };
+}
+
+async function checkerOf(options: AuditOptions, onViolation: (violation: Violation) => void): Promise<TraceChecker> {
+  const { genesis, scenario, modules, truths, tally } = options;
+  const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
+  const keygen = followsKeygen(scenario, modules) ? await observerKeygenOf(genesis, cluster) : undefined;
+  const audited = { scenario, genesis, chainId: cluster.chainId, modules, truths, keygen, tally, answersAreLate: true };
+  const auditor = (own: CheckedCluster) => createAuditor({ ...audited, cluster: own });
+  return createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor, onViolation });
+}
+
+function findingsOf(checker: TraceChecker, { scenario: { expect }, genesis }: AuditOptions): readonly Finding[] {
+  const decisive = decisiveOf(checker.violations, { expect, atUs: 0 });
+  const violations = expect !== "break" ? checker.violations : decisive === undefined ? [] : [decisive];
+  const guilt = checker.offences.length === 0 ? "" : ` ${describeGuilty(checker.offences)}`;
+  return violations.map((violation) => ({ ...findingOf(violation, checker, genesis), detail: `${violation.detail}${guilt}` }));
+}
+
+function findingOf(violation: Violation, checker: TraceChecker, genesis: Genesis): Finding {
+  const { invariant, kind, validators, detail, atUs, counterexample } = violation;
+  const event = checker.eventOf(violation);
+  const seen = event && { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) };
+  return { invariant, kind, validators, detail, ...(counterexample && { counterexample }), ...seen };
 }
 
 /** E27: where the set changes, the state root covers the key generation, so the auditor follows it as a full node does. */

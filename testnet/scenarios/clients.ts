@@ -7,10 +7,11 @@ import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { createSpeedMeter, type Speed, type SpeedMeter } from "../../chaos/speed/meter.ts";
 import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { createStream } from "../../chaos/trace/streams.ts";
+import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
 import { isEnvelope, readEnvelope } from "../../chaos/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../chaos/workload/lying_sealer.ts";
 import type { AskValidator } from "../../chaos/workload/module_workload.ts";
-import { UNREACHABLE } from "../../chaos/workload/responses.ts";
+import { UNREACHABLE } from "../../chaos/workload/refusals.ts";
 import type { SealedTruths } from "../../chaos/workload/sealed_truths.ts";
 import { readTransaction } from "../../chaos/workload/transaction_bytes.ts";
 import { createWorkload, type Submission, type Workload } from "../../chaos/workload/workload.ts";
@@ -50,6 +51,10 @@ export interface Clients {
   readonly openCount: number;
   /** What the modules' clients still wait for. */
   readonly outstanding: readonly string[];
+  /** What the run was too slow for them to try. */
+  readonly untested: readonly string[];
+  /** The highest block that a validator has stored, final or not. */
+  readonly storedHeight: number;
   /** The first wrong thing that a module's client has read from the nodes, if any. */
   readonly violation: string | undefined;
   /** UA2. Undefined unless the scenario has `expectSpeed`. */
@@ -112,6 +117,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   const bundles = createBundleWorkload({ scenario, genesis, modules, rpc, serving: options.servingBuilders });
   let startUs = 0;
   let finalHeight = 0;
+  let storedHeight = 0;
   let isHealed = false;
   let isBusy = false;
   let timer: NodeJS.Timeout | undefined;
@@ -149,6 +155,8 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   function readEvents(): void {
     for (const event of reader.read(Number.POSITIVE_INFINITY)) {
       if (event.type === "saved") finalHeight = Math.max(finalHeight, event.durable.finality.at(-1)?.height ?? 0);
+      for (const { block } of event.type === "saved" ? event.durable.blocks : [])
+        storedHeight = Math.max(storedHeight, block.header.height);
       options.onEvent?.(event);
       meter?.observe(event);
       observe(event);
@@ -189,6 +197,12 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get outstanding() {
       return workload.outstanding;
     },
+    get untested() {
+      return workload.untested;
+    },
+    get storedHeight() {
+      return storedHeight;
+    },
     get violation() {
       return readers.violations[0];
     },
@@ -201,6 +215,12 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
       rpc.close();
     },
   };
+}
+
+/** CF19: what a slow machine has kept the clients from trying is no violation, and has not passed either. */
+export function checkUntested({ untested }: Pick<Clients, "untested">): readonly Check[] {
+  const incomplete = `the run ended before the ${untested.join(", and the ")}`;
+  return untested.length === 0 ? [] : [checkOf({ name: "workload", count: 0, unit: "reports", incomplete, isRequired: true })];
 }
 
 /** Once the clients have stopped, it resolves with undefined. */

@@ -20,6 +20,9 @@ export interface ProcessRecorder {
   finish(): Recorded;
 }
 
+/** CF17: beyond this, the samples are thinned out. A quarter of it is still more than the page has pixels. */
+const LOOKS_MAX = 8_192;
+
 /** `faults` are the scenario's, for describing those that events only name. */
 export function createProcessRecorder(options: {
   readonly faults: readonly Fault[];
@@ -31,7 +34,8 @@ export function createProcessRecorder(options: {
   const { validators, nowMs } = options;
   const words = new Map(options.faults.map((fault) => [faultText(fault), wordsOfAction(fault.action, validators)]));
   const log = createFaultLog();
-  const looks: Look[] = [];
+  let looks: Look[] = [];
+  let looksMax = LOOKS_MAX;
   let startMs: number | undefined;
   let startTimeMs = 0;
   let healedMs: number | undefined;
@@ -74,6 +78,9 @@ export function createProcessRecorder(options: {
           memoryBytes: row.memoryBytes ?? undefined,
         })),
       });
+      if (looks.length <= looksMax) return;
+      looks = thinned(looks);
+      looksMax = Math.max(LOOKS_MAX, 2 * looks.length);
     },
     get elapsedMs() {
       return elapsedMs();
@@ -87,4 +94,18 @@ export function createProcessRecorder(options: {
       return { looks, ...log.finish(endMs), healedMs, endMs, guilty: guilty.length === 0 ? undefined : describeGuilty(guilty) };
     },
   };
+}
+
+/** Keeps the highest latency of each span of time, each change of a validator's state, and each validator's peak of memory. */
+function thinned(looks: readonly Look[]): Look[] {
+  const highest = (some: readonly Look[], read: (look: Look) => number | undefined): Look =>
+    some.reduce((best, look) => ((read(look) ?? 0) > (read(best) ?? 0) ? look : best));
+  const statesAt = (at: number): string | undefined => looks[at]?.validators.map(({ state }) => state).join();
+  const spanMs = Math.max(1, (4 * (looks.at(-1)?.atMs ?? 0)) / LOOKS_MAX);
+  const spans = Map.groupBy(looks, ({ atMs }) => Math.floor(atMs / spanMs));
+  const kept = new Set([
+    ...[...spans.values()].map((span) => highest(span, ({ finalityMs }) => finalityMs)),
+    ...(looks[0]?.validators ?? []).map((_, validator) => highest(looks, ({ validators }) => validators[validator]?.memoryBytes)),
+  ]);
+  return looks.filter((look, at) => kept.has(look) || at === looks.length - 1 || statesAt(at) !== statesAt(at - 1));
 }

@@ -19,16 +19,17 @@ import type { ClusterGroup } from "../clusters/group.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import { claimCluster } from "../control/directories.ts";
 import { type KeeperOptions, keepTestnet } from "../control/keeper.ts";
-import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
+import type { LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
 import { nowUs } from "../trace/now.ts";
 import { type Across, prepareAcross } from "./across.ts";
+import { type Announcer, createAnnouncer } from "./announcer.ts";
 import { type Attached, attachClients } from "./attach.ts";
 import { type AttachedHistory, attachHistory } from "./attach_history.ts";
 import { describeGuilty } from "./audit.ts";
 import { awaitParticipation } from "./await_participation.ts";
-import type { Clients } from "./clients.ts";
+import { checkUntested } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
@@ -40,7 +41,7 @@ import type { ClientSuite } from "./recorded/suite.ts";
 import { settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
 import { untilAborted } from "./waiting.ts";
-import { seenNow, watch } from "./watcher.ts";
+import { findMisread, seenNow, watch } from "./watcher.ts";
 
 export interface ProcessRunOptions {
   /** Other terminals find the testnet under this name. */
@@ -55,7 +56,8 @@ export interface ProcessRunOptions {
   readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
   readonly runtime: RuntimeChoice;
   readonly output: Output;
-  readonly onLook?: LiveOptions["onLook"];
+  /** CF3: `lateMs` is how much later than planned the heal comes, as far as that is known. */
+  readonly onLook?: ((status: LiveStatus, lateMs?: number) => void) | undefined;
   readonly onEnded?: KeeperOptions["onEnded"];
   /** Aborted when the user asks the run to end. */
   readonly signal: AbortSignal;
@@ -97,8 +99,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const chaos = { ...plan.chaos, presentWeights: () => attached?.present.weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
-  const group = across?.group;
-  await claimCluster(name, group?.index ?? 0);
+  const lateMs = (): number => schedule?.lateMs ?? 0;
+  const announcer = createAnnouncer(output);
+  await claimCluster(name, across?.group.index ?? 0);
   const kept = await keepTestnet({
     name,
     validators,
@@ -107,9 +110,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     load: 0,
     runtime,
     chaos,
-    group,
+    group: across?.group,
     onProgress: (text) => output.live(text),
-    onLook: options.onLook,
+    onLook: (status) => options.onLook?.(status, lateMs()),
     onEnded: options.onEnded,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
     onReached: (fault) => schedule?.reached(fault) ?? false,
@@ -118,9 +121,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const { testnet } = kept;
   try {
     const status = await untilAborted(testnet.start(), ended);
-    attached = await attachClients(testnet, { ...options, lateMs: () => schedule?.lateMs ?? 0, fail: (error) => down.abort(error) });
+    attached = await attachClients(testnet, { ...options, lateMs, onFinding: announcer.onFinding, fail: (error) => down.abort(error) });
     const { audit, clients } = attached;
-    const shared = { output, signal: ended, healNow: options.healNow };
+    const shared = { output, announcer, signal: ended, healNow: options.healNow };
     const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
     await untilAborted(Promise.resolve(clients.recorded?.setUp()), ended);
     output.event({ type: "started", name, validators, height: status.finalHeight });
@@ -134,13 +137,14 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const served = await untilAborted(history.checks(), ended);
     const recorded = await untilAborted(Promise.resolve(clients.recorded?.check()), ended);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
+    const misread = result.findings.some(({ detail }) => detail === clients.violation) ? [] : findMisread(clients);
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return {
       ...result,
-      checks: [...checks, ...served, ...probed, ...result.checks, ...(recorded?.checks ?? [])],
+      checks: [...checks, ...served, ...probed, ...result.checks, ...checkUntested(clients), ...(recorded?.checks ?? [])],
       history: recorded,
       speed: clients.readSpeed(),
-      findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]),
+      findings: gravestFirst([...findings, ...result.findings, ...misread]),
     };
   } catch (error) {
     // The checks beside the faults run until this signal ends them.
@@ -148,6 +152,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     throw error;
   } finally {
     attached?.clients.stop();
+    attached?.audit.close();
     history?.stop();
     await kept.end();
   }
@@ -157,6 +162,7 @@ interface ChaosRunContext extends Attached {
   readonly tell: ProcessRunOptions["tell"];
   readonly plan: ProcessPlan;
   readonly output: Output;
+  readonly announcer: Announcer;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;
   readonly across: Across | undefined;
@@ -171,6 +177,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const { plan, tell, audit, clients, output, signal } = context;
   const { expect } = plan.scenario;
   const startMs = performance.now();
+  context.announcer.start();
   const atMs = (): number => Math.round(performance.now() - startMs);
   const recovery = createRecovery();
   const storesLost = new Set<number>();
@@ -209,7 +216,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       return plan.aim(fault, leader);
     },
     awaitsStrategy: () => awaitsStrategy(testnet, plan),
-    inject: injector.inject,
+    inject: (fault) => injector.inject(fault).then(() => audit.reportFault(fault, "injected")),
     lift: injector.lift,
     prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),
   });
@@ -222,7 +229,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       broken.abort();
     };
     clients.start();
-    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context });
+    const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context, ...context.announcer });
     const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
     const stage = stageOf(testnet, output, signal);
     const reported = tell === undefined ? [] : await describeScenario(tell, stage);
@@ -279,9 +286,6 @@ export function noRecovery(settleMsMax: number, why: string | null): Finding {
 const statusOf = (testnet: LiveTestnet): Promise<LiveStatus> => testnet.perform({ type: "status" }) as Promise<LiveStatus>;
 
 const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
-
-const findMisread = ({ violation: detail }: Clients): readonly Finding[] =>
-  detail === undefined ? [] : [{ invariant: "outcomes", kind: "safety", validators: [], detail }];
 
 /** What clients and owners still wait for. */
 function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding[] {

@@ -98,11 +98,13 @@ async function askAgain(validator: number, ask: Ask, samples: readonly Sample[],
       if (response === undefined) return { count, open: `validator ${validator} does not respond` };
     }
     // The status is read last, since pruning goes on meanwhile.
-    const { oldestHeight = 0, finalHeight = 0, historyGaps } = (await ask("/v1/status"))?.json ?? ({} as Json);
+    const status = await ask("/v1/status");
+    const { oldestHeight = 0, finalHeight = 0, historyGaps } = status?.json ?? ({} as Json);
     const owed = differing.filter(({ sample }) => sample.height >= oldestHeight);
-    if (owed.length === 0 && historyGaps === undefined) return { count };
+    if (status?.status === 200 && owed.length === 0 && historyGaps === undefined) return { count };
     waiting = owed.map(({ sample }) => sample);
     if (performance.now() < untilMs) continue;
+    if (status?.status !== 200) return { count, open: `validator ${validator} does not say which heights it has` };
     const lost = owed.filter(
       ({ sample, response }) => response?.status !== 503 && sample.height <= (response?.json.toHeight ?? finalHeight),
     );

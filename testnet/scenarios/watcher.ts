@@ -7,6 +7,7 @@ import type { Finding } from "../control/conclusion.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { Attached } from "./attach.ts";
+import type { Clients } from "./clients.ts";
 import { createPacedClock } from "./paced_clock.ts";
 import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
@@ -18,12 +19,15 @@ const AUDIT_PAUSE_MS = 40;
 
 export const seenNow = (finding: Finding): Finding => ({ ...finding, timeMs: Date.now() });
 
+export const findMisread = ({ violation: detail }: Pick<Clients, "violation">): readonly Finding[] =>
+  detail === undefined ? [] : [{ invariant: "outcomes", kind: "safety", validators: [], detail }];
+
 interface Watcher {
   /** The violations that were seen while faults were active. */
   end(): Promise<readonly Finding[]>;
 }
 
-interface WatchContext extends Pick<Attached, "audit" | "present"> {
+interface WatchContext extends Pick<Attached, "audit" | "present" | "clients"> {
   readonly plan: ProcessPlan;
   readonly output: Output;
   readonly signal: AbortSignal;
@@ -31,23 +35,28 @@ interface WatchContext extends Pick<Attached, "audit" | "present"> {
   /** CF15: validators that have forgotten what they signed, and so sign no more. */
   readonly storesLost: ReadonlySet<number>;
   readonly onBroken: () => void;
+  /** Called when a process has ended by itself. */
+  readonly onEnded: (description: string) => void;
+  /** CF18: called as soon as a violation is seen. */
+  readonly onFinding: (finding: Finding) => void;
 }
 
 export function watch(testnet: LiveTestnet, context: WatchContext): Watcher {
-  const { plan, audit, present, recovery, output, signal } = context;
+  const { plan, audit, present, clients, recovery, output, signal } = context;
   const cut = createPartitionCheck(plan.graceMs);
   const goOn = createGoOnCheck(plan, present.isKnownAmong);
   const paced = createPacedClock(LOOK_INTERVAL_MS);
   let isOver = false;
   let isStalled = false;
   const found: Finding[] = [];
+  const ended = new Set<string>();
 
   async function look(): Promise<void> {
-    const status = (await testnet.perform({ type: "status" })) as LiveStatus;
+    const status = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const { finalHeight, canDecide, why, validators } = status;
     recovery.observe(finalHeight, performance.now());
     const nowMs = paced(performance.now());
-    cut.observe(status, nowMs);
+    cut.observe(status, nowMs, clients.storedHeight);
     goOn.observe(
       {
         states: validators.map(({ state }) => state),
@@ -60,7 +69,18 @@ export function watch(testnet: LiveTestnet, context: WatchContext): Watcher {
       nowMs,
     );
     const isNew = ({ invariant }: Finding): boolean => !found.some((known) => known.invariant === invariant);
-    found.push(...[...cut.findings, ...goOn.findings].filter(isNew).map(seenNow));
+    for (const finding of [...cut.findings, ...goOn.findings, ...findMisread(clients)].filter(isNew).map(seenNow)) {
+      found.push(finding);
+      if (plan.scenario.expect === "break") continue;
+      audit.keepNewest();
+      context.onFinding(finding);
+    }
+    // It is a violation only if the process is still gone at the end.
+    for (const text of status.ended.filter((each) => !ended.has(each))) {
+      if (ended.size === 0) audit.keepNewest();
+      ended.add(text);
+      context.onEnded(text);
+    }
     if (testnet.isBroken()) context.onBroken();
     if (!canDecide && !isStalled) {
       output.say(`nothing can become final: ${why}`);

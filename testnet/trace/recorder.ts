@@ -7,6 +7,7 @@ import { kindOf, viewOf } from "../../chaos/network/wire.ts";
 import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DriverEffect } from "../../node/driver/driver.ts";
+import type { Signer } from "../../node/driver/signer.ts";
 import type { NodeEpochs } from "../../node/machine/epochs.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -47,6 +48,7 @@ export function withTrace(
       return ValidatorIndex.of(node < 0 ? validator : node);
     },
   };
+  let isResend = false;
   const watches = createWatches(watched, reached);
   const record = (event: TraceEvent): void => {
     writer?.write(eventToText(event));
@@ -69,15 +71,17 @@ export function withTrace(
       const isSigning = machine.identity.isValidator;
       links = machine.epochs?.links;
       record({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning, ...restored });
-      return watchInputs(machine, { record, validator, nodes });
+      const signer = machine.signer && watchSigner(machine.signer, { record, validator, isResend: () => isResend });
+      return watchInputs({ ...machine, signer }, { record, validator, nodes });
     },
     wrapPerform(given) {
       const perform = wrapPerform?.(given) ?? given;
       return (effect) => {
-        // Takes the time first, so that whatever peers do with a signature has a later timestamp.
+        // Takes the time first, so that whatever peers do with a message has a later timestamp.
         const atUs = nowUs();
+        isResend = effect.type === "signVote" && effect.isResend;
         const signed = perform(effect);
-        const event = eventOf(effect, signed, { atUs, validator }, nodes);
+        const event = eventOf(effect, { atUs, validator }, nodes);
         if (event !== undefined) record(event);
         return signed;
       };
@@ -122,6 +126,26 @@ interface Recording {
   readonly record: (event: TraceEvent) => void;
   readonly validator: number;
   readonly nodes: Nodes;
+}
+
+/** A signature is recorded before it is sent. Otherwise a kill or a pause between the two would leave a certificate with a vote that the
+ *  trace lacks (CF19). */
+function watchSigner(
+  signer: Signer,
+  { record, validator, isResend }: Omit<Recording, "nodes"> & { readonly isResend: () => boolean },
+): Signer {
+  return withInstead(signer, {
+    signVote(ballot) {
+      const vote = signer.signVote(ballot);
+      record({ type: "signedVote", atUs: nowUs(), validator, vote, isResend: isResend() });
+      return vote;
+    },
+    signProposal(unsigned) {
+      const proposal = signer.signProposal(unsigned);
+      record({ type: "signedProposal", atUs: nowUs(), validator, proposal });
+      return proposal;
+    },
+  });
 }
 
 function watchInputs(machine: Machine, { record, validator, nodes }: Recording): Machine {
@@ -181,16 +205,12 @@ const senderOf = (from: PeerKey | Extract<ReplicaInput, { type: "vote" }>["from"
 /** Undefined for effects that no checker needs. */
 function eventOf(
   effect: DriverEffect,
-  signed: ReplicaInput | undefined,
+
   by: { readonly atUs: number; readonly validator: number },
   nodes: Nodes,
 ): TraceEvent | undefined {
   const { atUs, validator } = by;
   switch (effect.type) {
-    case "signVote":
-      return signed?.type === "signedVote" ? { type: "signedVote", ...by, vote: signed.vote, isResend: effect.isResend } : undefined;
-    case "signProposal":
-      return signed?.type === "signedProposal" ? { type: "signedProposal", ...by, proposal: signed.proposal } : undefined;
     case "sendDirect": {
       // Only the message matters, not its recipients.
       const { message } = effect;

@@ -11,6 +11,7 @@ import { createSets, holderOf } from "../../chaos/checks/sets.ts";
 import { createStallChecker } from "../../chaos/checks/stall.ts";
 import { createStateSyncChecker } from "../../chaos/checks/state_synced.ts";
 import { createSubjectCounter } from "../../chaos/checks/subjects.ts";
+import { createCheckWindow, WINDOW_HEIGHTS } from "../../chaos/checks/window.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
 import type { Check } from "../../chaos/verdict/verdict.ts";
@@ -46,10 +47,16 @@ export function createTraceChecker(options: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
-  /** The checkers for the scenario's clients. */
-  readonly auditor: readonly Checker[];
+  /** Creates the checkers for the scenario's clients. */
+  readonly auditor: (cluster: CheckedCluster) => readonly Checker[];
+  /** CF17: defaults to WINDOW_HEIGHTS. */
+  readonly windowHeights?: number;
+  /** Called for the first violation of each checker. */
+  readonly onViolation?: (violation: Violation) => void;
 }): TraceChecker {
-  const { cluster, genesisTimeMs } = options;
+  const { genesisTimeMs } = options;
+  const window = createCheckWindow(options.windowHeights ?? WINDOW_HEIGHTS);
+  const cluster = { ...options.cluster, window };
   const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
   const scenario = { ...options.scenario, protocol };
   const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
@@ -67,7 +74,7 @@ export function createTraceChecker(options: {
     ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
     ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
     ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
-    ...options.auditor,
+    ...options.auditor(cluster),
     ...(scenario.expect === "break" ? [] : [participation]),
   ];
   function report(checker: Checker, violation: Violation): void {
@@ -75,6 +82,7 @@ export function createTraceChecker(options: {
     fired.add(checker);
     violations.push(violation);
     if (current !== undefined) events.set(violation, current);
+    options.onViolation?.(violation);
   }
   const dispatch = createDispatcher(checkers, { validators: cluster.weights.length, report });
   const sets = createSets(cluster, scenario);
@@ -85,6 +93,7 @@ export function createTraceChecker(options: {
       const event = { ...given, atUs: given.atUs - genesisTimeMs * 1_000 };
       if (!isBelieved(event, cluster)) return;
       current = event;
+      window.observe(event);
       sets.read(event);
       counter.observe(event);
       if (event.type === "delivered" && event.message.type === "vote") {

@@ -5,7 +5,7 @@ import { describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import type { Cluster } from "../processes/cluster.ts";
 import { requireAgreement } from "./observed_agreement.ts";
 
-/** How long the slowest validator has to report the blocks that the others have. */
+/** How long the validators that lack blocks may go without reporting one more. */
 const COMPARE_DEADLINE_MS = 60_000;
 const COMPARE_INTERVAL_MS = 100;
 
@@ -16,13 +16,15 @@ export async function compareUpTo(
   monitor: Monitor,
   height: number,
 ): Promise<void> {
-  const untilMs = context.nowMs() + COMPARE_DEADLINE_MS;
+  let last = { missing: Number.POSITIVE_INFINITY, atMs: context.nowMs() };
   for (;;) {
     await monitor.takeBlocks();
     requireAgreement(monitor.agreement);
     const behind = cluster.serving().filter(({ validator }) => monitor.agreement.nextHeightOf(validator) <= height);
     if (behind.length === 0) return;
-    if (context.nowMs() > untilMs) {
+    const missing = behind.reduce((sum, { validator }) => sum + height + 1 - monitor.agreement.nextHeightOf(validator), 0);
+    if (missing < last.missing) last = { missing, atMs: context.nowMs() };
+    if (context.nowMs() > last.atMs + COMPARE_DEADLINE_MS) {
       const heights = behind.map(({ validator }) => `validator ${validator} shows ${monitor.agreement.nextHeightOf(validator) - 1}`);
       const head = `final height ${height}, but not on all validators: ${heights.join(", ")}`;
       throw new CommandFailure("liveness", [head, ...describeWaiting(await monitor.sample())].join("\n  "));

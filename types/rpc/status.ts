@@ -42,6 +42,7 @@ const leaderTime = t.object({
   validator,
   delayMs: t.optional(t.number).describe("smoothed time from when its proposal is due to the QC; absent: not measured yet"),
   isSlow: t.bool.describe("whether it has lately used up its time budget, and loses turns"),
+  hasEquivocated: t.optional(t.bool).describe("true: the node has found it double-signing, in this epoch and since its start"),
 });
 
 const unreachable = t.object({

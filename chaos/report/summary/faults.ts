@@ -57,7 +57,10 @@ export function createFaultLog(): FaultLog {
       const rest = [...open.values()].map(
         (fault): RecordedFault => ({ ...fault, toMs: Math.max(fault.fromMs, endMs), recovery: "active" }),
       );
-      return { faults: [...over, ...rest].sort((left, right) => left.fromMs - right.fromMs), recoveryMs: recovery.longestMs };
+      return {
+        faults: [...over, ...rest].sort((left, right) => left.fromMs - right.fromMs),
+        recoveryMs: over.length + rest.length === 0 ? undefined : recovery.longestMs,
+      };
     },
   };
 }

@@ -16,6 +16,8 @@ interface Seen {
   readonly finalHeight: number | undefined;
   readonly roundTripMs: number | undefined;
   readonly leader: NonNullable<NodeStatus["leaders"]>[number] | undefined;
+  /** Some node has evidence against it. */
+  readonly hasEquivocated: boolean;
   readonly own:
     | { readonly cpuShare: number | undefined; readonly memoryBytes: number; readonly uptimeMs: number; readonly runtime: string }
     | undefined;
@@ -36,16 +38,19 @@ function signerText(signer: NodeStatus["signer"]): string | undefined {
 function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
   const witness = nodes[viewpoint]?.status;
   const peerOf = (validator: number) => witness?.peers.find((peer) => peer.validator === validator && peer.isLinked);
+  const isAccused = (validator: number) => nodes.some(({ status }) => status?.leaders?.[validator]?.hasEquivocated === true);
   const asked = nodes.map(({ name, status, cpuShare }, index): Seen => {
     const validator = status?.validator ?? index;
     const reported = testnet?.states[index];
+    const isValidator = status === undefined || status.validator !== undefined;
     return {
       name,
       isUp: status !== undefined,
       finalHeight: status?.finalHeight,
       roundTripMs: peerOf(validator)?.roundTripMs,
       roles: [signerText(status?.signer), testnet?.standbys?.[index]].filter(Boolean).join(", "),
-      leader: status !== undefined && status.validator === undefined ? undefined : witness?.leaders?.[validator],
+      leader: isValidator ? witness?.leaders?.[validator] : undefined,
+      hasEquivocated: isValidator && isAccused(validator),
       state:
         reported !== undefined && reported !== "up"
           ? reported
@@ -65,6 +70,7 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
       finalHeight: peer?.status?.finalHeight,
       roundTripMs: peer?.roundTripMs,
       leader: witness?.leaders?.[validator],
+      hasEquivocated: isAccused(validator),
       own: undefined,
     };
     return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not connected" : "connected", ...seen }];
@@ -88,13 +94,14 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
   );
 }
 
-function cellsOf({ name, state, isUp, roles, finalHeight, roundTripMs, leader, own }: Seen, level: number) {
+function cellsOf({ name, state, isUp, roles, finalHeight, roundTripMs, leader, hasEquivocated, own }: Seen, level: number) {
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
   return [
     name,
     <>
       <i class={isUp ? "dot good" : "dot bad"} /> {state}
       {roles && <small> {roles}</small>}
+      {hasEquivocated && <small class="warn"> equivocated: evidence is stored</small>}
     </>,
     <>
       {finalHeight === undefined ? "–" : numberText(finalHeight)}

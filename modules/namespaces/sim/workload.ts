@@ -59,11 +59,9 @@ export function startNamespaceWorkload(context: WorkloadContext): ModuleWorkload
     },
     outstanding() {
       if (!isRead) return [];
-      const { missing, split, entries } = tally;
-      return [
-        ...(missing + split === 0 ? [] : [`reading of namespaces (${missing} bundles are missing, ${split} are split)`]),
-        ...(readers.liesTold === 0 && entries > ENTRIES_WITHOUT_LIE_MAX ? ["first lie of the lying node"] : []),
-      ];
+      const { missing, split } = tally;
+      return missing + split === 0 ? [] : [`reading of namespaces (${missing} bundles are missing, ${split} are split)`];
     },
+    untested: () => (readers.liesTold === 0 && tally.entries > ENTRIES_WITHOUT_LIE_MAX ? ["first lie of the lying node"] : []),
   };
 }

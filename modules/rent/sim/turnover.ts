@@ -10,7 +10,7 @@ import { urlOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
 import { rent } from "../api.ts";
 
-export interface Turnover extends Required<Omit<ModuleWorkload, "readNodes">> {
+export interface Turnover extends Required<Omit<ModuleWorkload, "readNodes" | "untested">> {
   /** Call right after the leaves' eviction. Calls `revive` with the time from which they may be revived, which is at least `atUs`. */
   wait(leaves: readonly ProvenLeaf[], atUs: number, revive: (atUs: number) => void): void;
 }

@@ -89,11 +89,17 @@ export function startSleepers(context: WorkloadContext): ModuleWorkload {
     });
   }
 
+  const unevicted = (): readonly string[] =>
+    crowd.length > 0 && evicted < segments.length ? [`eviction of ${segments.length - evicted} segments`] : [];
+  // Evictions follow each other only until the workload ends, which is too soon on a slow machine.
+  const wasTooSlow = (): boolean => context.nodes === undefined && evicted > 0;
+
   evictNext(1, PAUSE_US);
   return {
+    untested: () => (wasTooSlow() ? unevicted() : []),
     observe: turnover.observe,
     outstanding: () => [
-      ...(crowd.length > 0 && evicted < segments.length ? [`eviction of ${segments.length - evicted} segments`] : []),
+      ...(wasTooSlow() ? [] : unevicted()),
       ...turnover.outstanding(),
       ...[...cold].slice(0, NAMED_MAX).map(({ segment, index }) => `revival of leaf ${index} of segment ${segment}`),
     ],

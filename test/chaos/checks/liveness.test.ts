@@ -168,6 +168,16 @@ t.test(
     const final = (made: MadeBlock, atUs: number): Untimed => ({ ...saves(0, made), atUs }) as Untimed;
     t.match(stall([...begin, final(FIRST, 10_001 + graceUs)]), /made height 1 final, above 0, \d+ ms after the last fault began/);
     t.equal(stall([...begin, final(FIRST, 10_000 + graceUs)]), undefined);
+    const inFlight = [commits(0, FIRST), ...begin, final(FIRST, 10_001 + graceUs)];
+    t.equal(stall(inFlight), undefined, "a slow machine completes the certificate of an earlier view");
+    t.match(stall([...inFlight, final(SECOND, 10_002 + graceUs)]), /made height 2 final.*no quorum is left/);
+    const minority = { ...scenario, faults: scenario.faults.slice(1) };
+    t.match(firstViolation(createStallChecker(cluster, minority), [...begin.slice(1), final(FIRST, 10_001 + graceUs)]), {
+      invariant: "expectedStall",
+      kind: "liveness",
+      validators: [0, 1, 2],
+      detail: /validators 0, 1, 2 connected, which are a quorum/,
+    });
     t.equal(
       stall([...begin, final(FIRST, 20_000), { ...saves(1, FIRST), atUs: 10_001 + graceUs } as Untimed]),
       undefined,

@@ -25,6 +25,10 @@ const CASES: readonly (readonly [string, readonly TraceEvent[], RegExp?])[] = [
   ["the verdict follows the parent", [says(0, "later"), ...finalizes(6), says(0, "valid"), ...finalizes(7)]],
   ["the parent is not final", [says(0, "later"), ...finalizes(5)]],
   ["a crash comes before the verdict", [says(0, "later"), ...finalizes(6), eventOf({ type: "stopped", why: "crash" })]],
+  [
+    "a kill for good comes before the verdict",
+    [eventOf({ type: "fault", fault: { isPermanent: true, action: { type: "crash", validator: 0 } } }), says(0, "later"), ...finalizes(6)],
+  ],
   ["no verdict until the next block", [says(0, "later"), ...finalizes(6), ...finalizes(7)], /still has no verdict/],
   ["no verdict on a block that it has ordered", [orders(7), ...PUT_OFF]],
   ["no verdict, and it has ordered only the parent", [orders(6), ...PUT_OFF], /still has no verdict/],

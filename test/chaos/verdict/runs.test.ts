@@ -47,7 +47,14 @@ t.test("VD6: a stall that is observed, one that never comes, and a fault too sho
   const stall = (faults) => run(`expect: stall\nphases: { faultsMs: 4s }\nfaults: [${faults}]`);
   t.match(stall("{ type: partition, groups: [[0, 1], [2, 3]] }"), { outcome: "held", named: { expectedStall: { count: 4_000 } } });
   const goesOn = stall("{ type: partition, groups: [[0, 1, 2], [3]] }, { type: pause, validator: 3, at: 100ms, for: 200ms }");
-  t.match(goesOn.named.expectedStall, { outcome: "violated", detail: /expects a stall/ });
+  t.match(goesOn.named.expectedStall, { outcome: "violated", detail: /expects a stall.* validators 0, 1, 2 connected/ });
+  const minority = stall("{ type: partition, groups: [[0, 1, 2], [3]] }");
+  t.match(minority.named.expectedStall, {
+    outcome: "violated",
+    kind: "liveness",
+    detail: /validators 0, 1, 2 connected, which are a quorum/,
+  });
+  t.not(minority.named.noProgressWhenCut.outcome, "violated");
   const short = stall("{ type: partition, groups: [[0, 1], [2, 3]], at: 1s, for: 1s }");
   t.match(short, { outcome: "inconclusive", named: { expectedStall: { outcome: "unchecked" } } });
 });

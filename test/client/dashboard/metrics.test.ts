@@ -65,6 +65,7 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
     [`${own}:nth-child(7)`, `${Math.round(metric("uptime_seconds") / 3_600)} h`],
     // Blocks of the last two seconds do not count: nodes are asked at different moments.
     ["tbody tr:nth-child(2) td:nth-child(3)", `${reported} ${height - executed - reported} blocks behind`],
+    ["tbody tr:nth-child(2) td:nth-child(2) small", " equivocated: evidence is stored"],
     ["tbody tr:nth-child(2) td:nth-child(4)", ms(of("round_trip_seconds", 1))],
     ["tbody tr:nth-child(2) td:nth-child(8)", `${ms(of("leader_delay_seconds", 1))} slow, loses turns`],
   ]);

@@ -71,7 +71,7 @@ export function nodeAfter(looks: number) {
   );
   const leaders = [
     { validator: 0, isSlow: false },
-    { validator: 1, delayMs: 143, isSlow: true },
+    { validator: 1, delayMs: 143, isSlow: true, hasEquivocated: true },
   ];
   const [validator] = genesis.validators;
   const heights = { finalHeight: HEIGHT, executedHeight: HEIGHT, provenHeight: HEIGHT, view: View.of(LAST_VIEW + 1) };

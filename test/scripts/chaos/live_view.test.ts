@@ -22,6 +22,6 @@ t.test("renderLiveView: time, height, faults in force, and who is not with the o
   t.equal(renderLiveView(view), "1:01 of 30:00  height 812, last block 0.1 s ago, latency 85 ms\n  crash V1  |  V1 killed, V2 5 behind");
   const calm = { ...view, status: status([{ state: "up", behind: 0 }]), faults: [] };
   t.match(renderLiveView(calm), /no fault {2}\| {2}all caught up$/);
-  t.match(renderLiveView({ ...view, elapsedMs: 1_800_001 }), /\n {2}crash V1/, "the heal may come late");
-  t.match(renderLiveView({ ...calm, elapsedMs: 1_800_001, isHealed: true }), /^30:00 of 30:00.*\n {2}all faults over/);
+  t.match(renderLiveView({ ...view, elapsedMs: 1_800_001 }), /^30:00, ending the faults .*\n {2}crash V1/, "the heal may come late");
+  t.match(renderLiveView({ ...calm, elapsedMs: 1_800_001, isHealed: true }), /^30:00, settling .*\n {2}all faults over/);
 });

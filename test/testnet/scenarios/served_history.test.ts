@@ -32,6 +32,11 @@ const CASES = [
   ["an event is gone", { "/v1/modules/margin/events": { events: [] } }, lost("events")],
   ["a gap is named", { "/v1/status": { ...STATUS, historyGaps: [{}] } }, { outcome: "violated", detail: /reports gaps/ }],
   ["an index lags", { "/v1/accounts/bob/fills": { toHeight: 6, fills: [] } }, { outcome: "unchecked", isRequired: true }],
+  [
+    "it may be pruned, and the validator is too busy to say",
+    { "/v1/margin/fills": { toHeight: 9, fills: [] }, "/v1/status": 503 },
+    { outcome: "unchecked", isRequired: true },
+  ],
   ["it is pruned", { "/v1/transactions/ab/proof": 404, "/v1/status": { ...STATUS, oldestHeight: 8 } }, { outcome: "held", count: 6 }],
 ] as const;
 

@@ -25,7 +25,7 @@ function factsOf(scenario: Scenario): readonly TraceEvent[] {
 /** Simulated times count from genesis, those of real validators from 1970. */
 function validate(scenario: Scenario, events: readonly TraceEvent[]): TraceChecker {
   const { checked: cluster, genesis } = createFixture(scenario, "fast");
-  const made = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor: [] });
+  const made = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor: () => [] });
   for (const event of events) made.observe(eventFromText(eventToText({ ...event, atUs: event.atUs + genesis.timeMs * 1_000 })));
   return made;
 }

@@ -1,0 +1,92 @@
+/** TV10 No money is lost or made: in each asset, the other accounts hold exactly what the issuer has issued. No route lists the accounts, but
+ *  the proof that a key is absent shows the next one, so the check walks through all of them. It runs after the measurement. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Check } from "../../chaos/verdict/verdict.ts";
+import { type AccountRecord, accountProofCodec, decodeAccountRecord } from "../../ledger/proofs/account_proof.ts";
+import { messageOf } from "../../node/command/failure.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { checkBooks, Unreadable } from "../modules/checks.ts";
+
+export interface AccountKey {
+  readonly account: AccountId;
+  readonly asset: number;
+}
+
+export interface SupplyOptions {
+  /** Resolves with the proof of the key, and the height of its state. `attempt` counts from 0. Rejects if no validator gives one. */
+  readonly prove: (key: AccountKey, attempt: number) => Promise<{ readonly proof: Uint8Array; readonly height: number }>;
+  /** The state must be of this height at least. */
+  readonly height: number;
+  readonly pauseMs?: number;
+}
+
+const FIRST_KEY: AccountKey = { account: "0".repeat(64) as AccountId, asset: 0 };
+const ASSET_MAX = 2 ** 32 - 1;
+const ACCOUNTS_MAX = 1_000_000;
+/** A busy validator refuses, and a state has proofs only once a later block names it. */
+const ATTEMPTS_MAX = 300;
+const WAIT_MS_MAX = 60_000;
+const PAUSE_MS = 100;
+
+/** A chain that cannot be read leaves it unchecked. */
+export async function checkSupply(options: SupplyOptions): Promise<Check> {
+  let count = 0;
+  const check = await checkBooks({ name: "supply", count: 1, unit: "accounts" }, async () => {
+    const totals = new Map<number, { issued: bigint; held: bigint }>();
+    count = 0;
+    for await (const { asset, isIssuer, creditsPosted, debitsPosted } of accountsOf(options)) {
+      const total = totals.get(asset) ?? { issued: 0n, held: 0n };
+      totals.set(asset, total);
+      if (isIssuer) total.issued += debitsPosted - creditsPosted;
+      else total.held += creditsPosted - debitsPosted;
+      if (++count > ACCOUNTS_MAX) throw new Unreadable(`the chain has more than ${ACCOUNTS_MAX} accounts`);
+    }
+    const [asset, total] = [...totals].find(([, { issued, held }]) => issued !== held) ?? [];
+    if (total === undefined) return undefined;
+    const { issued, held } = total;
+    const difference = held < issued ? `${issued - held} are lost` : `${held - issued} came from nowhere`;
+    return `${issued} smallest units of asset ${asset} were issued, and the accounts hold ${held}: ${difference}`;
+  });
+  return { ...check, count };
+}
+
+async function* accountsOf(options: SupplyOptions): AsyncGenerator<AccountRecord> {
+  for (let key: AccountKey | undefined = FIRST_KEY; key !== undefined; ) {
+    const found = await firstFrom(key, options);
+    if (found === undefined) return;
+    yield found;
+    key = keyAfter(found);
+  }
+}
+
+/** The account with this key, or else the next one. */
+async function firstFrom(key: AccountKey, options: SupplyOptions): Promise<AccountRecord | undefined> {
+  const decoded = accountProofCodec.decode(await proofOf(key, options));
+  if (!decoded.ok) throw new Unreadable(`the proof of account ${key.account} is malformed`);
+  // Slot 0 is the head of the list, and no account.
+  const records = decoded.value.records.filter(({ slot }) => slot !== 0).map(({ record }) => decodeAccountRecord(record));
+  return records.find(({ account, asset }) => account > key.account || (account === key.account && asset >= key.asset));
+}
+
+async function proofOf(key: AccountKey, { prove, height, pauseMs = PAUSE_MS }: SupplyOptions): Promise<Uint8Array> {
+  let why = "";
+  const untilMs = performance.now() + WAIT_MS_MAX;
+  for (let attempt = 0; attempt < ATTEMPTS_MAX && performance.now() < untilMs; attempt++) {
+    try {
+      const proven = await prove(key, attempt);
+      if (proven.height >= height) return proven.proof;
+      why = `the newest proofs are of height ${proven.height}, and not of ${height}`;
+    } catch (error) {
+      why = messageOf(error);
+    }
+    await sleep(pauseMs);
+  }
+  throw new Unreadable(`the accounts cannot be read: ${why}`);
+}
+
+function keyAfter({ account, asset }: AccountKey): AccountKey | undefined {
+  if (asset < ASSET_MAX) return { account, asset: asset + 1 };
+  const next = (BigInt(`0x${account}`) + 1n).toString(16).padStart(64, "0");
+  return next.length > 64 ? undefined : { account: next as AccountId, asset: 0 };
+}
