@@ -14,7 +14,7 @@ export function renderAnomaly({ check, calls, earlier }: Anomaly): string {
   const x = (event: number): number => PLOT_LEFT + ((PLOT_RIGHT - PLOT_LEFT) * events.indexOf(event)) / (events.length - 1);
   const rows = calls.flatMap((call, row) => {
     const y = row * ROW_HEIGHT;
-    const text = `${describeCall(call)}, ${describeSpan(call)}`;
+    const text = `${describeCall(call)} (${describeSpan(call)})`;
     const bar = { x: x(call.invoked), y: y + 24, width: x(call.ended) - x(call.invoked), height: BAR_HEIGHT };
     return [
       box({ x: 0, y: y + ROW_HEIGHT - 1, width: PICTURE_WIDTH, height: 0.6 }, "grid"),

@@ -113,5 +113,5 @@ Deno.test({ name: "pays", sanitizeOps: true, sanitizeResources: true }, async ()
   const file = join(t.testdir({ "own.js": source }), "own.js");
   const options = { cwd: fileURLToPath(new URL("../../../", import.meta.url)), env: { ...process.env, NO_COLOR: "1" } };
   const { stdout } = await promisify(execFile)(deno.executable, ["test", "--allow-all", "--no-check", file], options);
-  t.match(stdout, /passed\n.*clientCalls \d+.*ok \| 1 passed/s);
+  t.match(stdout, /unnamed passed.*clientCalls \d+.*ok \| 1 passed/s);
 });
