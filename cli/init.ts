@@ -1,4 +1,4 @@
-/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators, bots, or a venue. It replaces no file,
+/** `sealstone init`: writes a project with an application, its tests and a chaos scenario, or with bots or a venue. It replaces no file,
  *  and to an existing package.json or .gitignore it only adds what is missing. */
 
 import {
@@ -147,7 +147,8 @@ function replaceFile(path: string, text: string): void {
 function exampleText(name: string): string {
   return readFileSync(join(PROJECT_ROOT, "examples", name), "utf8")
     .replace(/"\.\.\/scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
-    .replaceAll('"../client/index.ts"', '"sealstone"');
+    .replaceAll('"../client/index.ts"', '"sealstone"')
+    .replaceAll("./names_scenario.yaml", "./scenario.yaml");
 }
 
 function readManifest(file: string, project: Project): Json {

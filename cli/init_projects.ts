@@ -16,11 +16,18 @@ export interface Project {
 }
 
 export const APPLICATION: Project = {
-  examples: { "names.ts": "names.ts", "names.test.ts": "names_test.ts", "network.ts": "names_network.ts" },
+  examples: {
+    "names.ts": "names.ts",
+    "names.test.ts": "names_test.ts",
+    "network.ts": "names_network.ts",
+    "chaos.ts": "names_chaos.ts",
+    "scenario.yaml": "names_scenario.yaml",
+  },
   scripts: {
     test: "node --test",
     check: "tsc",
     network: "node network.ts",
+    chaos: "node --test chaos.ts",
     simulate: "sealstone simulate --application names.ts --seeds 5",
   },
   first: ["test", "network"],
@@ -34,12 +41,13 @@ export const APPLICATION: Project = {
 | \`npm run check\` | checks the types |
 | \`npm run network\` | starts four validators, partitions them and proves a value |
 | \`npm run simulate\` | runs random operations under faults, and finds handlers that are not deterministic |
+| \`npm run chaos\` | runs the clients in \`chaos.ts\` under the faults of \`scenario.yaml\`, and checks that they are linearizable |
 | \`npx sealstone testnet up --application names.ts\` | keeps a testnet running, with a dashboard, until \`npx sealstone testnet down\` |
 
 Every validator must compute the same result. A handler may use only its input and its context: no
 clock, no random numbers, no network and no variable that outlives the call.
 
-The guide is \`node_modules/sealstone/docs/build/applications.md\`.
+The guides are \`build/applications.md\` and \`chaos/your-application.md\` in \`node_modules/sealstone/docs/\`.
 `,
 };
 

@@ -18,7 +18,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Run a testnet and break it",
     pages: [
       ...inFolder("build", "testnet dashboard"),
-      ...inFolder("chaos", "faults scenarios kernel reports debugging"),
+      ...inFolder("chaos", "your-application faults scenarios kernel reports debugging"),
       ...inFolder("chaos", "simulator clients attacks"),
     ],
   },
