@@ -1,9 +1,9 @@
-/** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of short files. */
+/** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of files. */
 
 import type { Runtime, RuntimeName } from "../../node/command/runtimes.ts";
 import type { Check } from "./checks.ts";
 import type { Durations } from "./durations.ts";
-import { ALONE, BATCH_STARTS, hasPrefix, isLongFile, WITH_PEERS } from "./split.ts";
+import { ALONE, BATCH_STARTS, hasPrefix, isLongFile, LONG_BATCHES, WITH_PEERS } from "./split.ts";
 
 export interface Task {
   /** `node FILE`, `deno FILE` or `check NAME`. */
@@ -56,12 +56,16 @@ export function jobsOfFiles(runtime: Runtime, files: readonly string[], duration
   });
 }
 
-/** The files of each process. A batch has neighbours, which import much the same. A file that is long or has no recorded duration gets a
+/** The files of each process. A batch has neighbours, which import much the same. A file that has peers or no recorded duration gets a
  *  process of its own. */
 export function groupsOfFiles(files: readonly string[], durations: Durations): string[][] {
   const isAlone = (file: string): boolean => needsPeers(file, durations) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
   const sharing = files.filter((file) => !isAlone(file));
-  const batches = Map.groupBy(sharing, (file) => BATCH_STARTS.findLast((start) => start <= file)).values();
+  const batchOf = (file: string): string | undefined =>
+    isLongFile(file, durations)
+      ? `long ${LONG_BATCHES.find((prefix) => file.startsWith(prefix))}`
+      : BATCH_STARTS.findLast((start) => start <= file);
+  const batches = Map.groupBy(sharing, batchOf).values();
   return [...files.filter(isAlone).map((file) => [file]), ...batches];
 }
 
@@ -72,7 +76,7 @@ export function taskOfFile(runtime: RuntimeName, file: string, durations: Durati
 }
 
 function needsPeers(file: string, durations: Durations): boolean {
-  return isLongFile(file, durations) || WITH_PEERS.includes(file);
+  return (isLongFile(file, durations) && !hasPrefix(file, LONG_BATCHES)) || WITH_PEERS.includes(file);
 }
 
 function neverRotatedSecondsOf(file: string): number {

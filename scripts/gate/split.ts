@@ -85,6 +85,10 @@ export const BATCH_STARTS: readonly string[] = [
   "test/storage/",
 ];
 
+/** Long files of the engine share a process too, with the others whose first matching prefix is the same. They need no peer and start no
+ *  process, and each would load the whole simulator. */
+export const LONG_BATCHES: readonly string[] = ["test/engine/replica/b", "test/engine/replica/s", "test/engine/"];
+
 /** Prefixes of short files that cannot share a process, because they test something that a process has only once. */
 export const ALONE: readonly string[] = [
   // The SDK remembers the nonces that it has handed out.

@@ -114,11 +114,12 @@ t.test("selectJobs: a file without a recorded duration runs in the quick gate, i
   t.strictSame(namesOf(jobs.filter((job) => job.work.files?.includes(file))), [`node ${file}`]);
 });
 
-t.test("selectJobs: batches have neither long files nor peers", async (t) => {
+t.test("selectJobs: batches have no peers, and no long files but the engine's, which stay among themselves", async (t) => {
   const batches = jobsFor(["--all"]).filter(({ tasks }) => tasks.length > 1);
   t.ok(batches.length > 0);
   t.notOk(batches.some(({ hasPeers }) => hasPeers));
-  t.notOk(batches.some(({ work }) => work.files.some((file) => durations.get(`node ${file}`).isLong)));
+  const withLong = batches.flatMap(({ work }) => (work.files.some((file) => isLongFile(file, durations)) ? work.files : []));
+  t.strictSame(new Set(withLong), new Set(all.filter((file) => file.startsWith("test/engine/") && isLongFile(file, durations))));
   t.notOk(
     jobsFor([]).some(({ hasPeers }) => hasPeers),
     "nothing in the quick gate has peers",
