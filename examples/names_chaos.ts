@@ -52,7 +52,7 @@ const owners = linearizable<string, string, string>({
   },
 });
 
-test("the name service is linearizable", async () => {
+await test("the name service is linearizable", async () => {
   const run = await runScenario({
     scenario: new URL("./names_scenario.yaml", import.meta.url),
     application: new URL("./names.ts", import.meta.url),
