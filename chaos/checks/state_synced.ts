@@ -2,7 +2,8 @@
 
 import type { Checker } from "./checker.ts";
 
-export function createStateSyncChecker(expected: readonly number[]): Checker {
+/** `excused` are validators whose outage ended before they were far enough behind, so they may rightly catch up by blocks (CF5). */
+export function createStateSyncChecker(expected: readonly number[], excused: ReadonlySet<number> = new Set()): Checker {
   const storedHeights = new Map<number, number>();
   const missing = new Set(expected);
   return {
@@ -21,10 +22,15 @@ export function createStateSyncChecker(expected: readonly number[]): Checker {
       return undefined;
     },
     finish(atUs) {
-      if (missing.size === 0) return undefined;
-      const validators = [...missing];
+      const validators = [...missing].filter((validator) => !excused.has(validator));
+      if (validators.length === 0) return undefined;
       const detail = `No state sync was completed by ${validators.map((validator) => `validator ${validator}`).join(", ")} (expectStateSync).`;
       return { invariant: "progress", kind: "liveness", atUs, validators, detail };
+    },
+    observed() {
+      const untested = [...missing].filter((validator) => excused.has(validator));
+      const incomplete = `the outage of validator ${untested.join(", ")} ended before it needed a state sync (expectStateSync)`;
+      return untested.length === 0 ? undefined : { count: 0, incomplete, isRequired: true };
     },
   };
 }

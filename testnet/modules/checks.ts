@@ -21,6 +21,12 @@ const PAUSE_MS = 500;
 
 export const isUnreadable = (error: unknown): error is Error => error instanceof Unreadable || error instanceof ClientError;
 
+const LATE_REASONS: readonly string[] = ["unanswered", "behind", "stale", "notCertified"];
+
+/** CF19: a read has failed because the nodes are busy, late or catching up. */
+export const isLateRead = (error: unknown): boolean =>
+  error instanceof Unreadable || (error instanceof ClientError && error.type === "read" && LATE_REASONS.includes(error.reason));
+
 /** `error` says what is wrong. `unread` says why the check could not be completed, which makes the run inconclusive. */
 export function moduleCheckOf(
   subject: Subject,

@@ -4,9 +4,11 @@
 import type { Violation } from "../../chaos/checks/checker.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import type { Check } from "../../chaos/verdict/verdict.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
+import { isLateRead, moduleCheckOf } from "../modules/checks.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { createScenarioClock, type ScenarioClock } from "./scenario_clock.ts";
 
@@ -65,4 +67,11 @@ export async function prepareAcross(
       return own;
     },
   };
+}
+
+/** CF19: clients that could not read a chain have shown nothing. If that chain stands still, its own checks say so. */
+export function resultOfFailure(error: unknown): AcrossResult {
+  const detail = messageOf(error);
+  if (!isLateRead(error)) return { findings: [{ invariant: "noCrash", kind: "crash", validators: [], detail }], checks: [] };
+  return { findings: [], checks: [moduleCheckOf({ name: "workload", count: 0, unit: "reports" }, { unread: detail })] };
 }

@@ -1,7 +1,7 @@
 /** Runs the simulator's checkers on what the validators of a chaos run sign, store and report, while it runs and at its end. */
 
 import type { Offence } from "../../chaos/checks/attribution.ts";
-import type { CheckedCluster, Violation } from "../../chaos/checks/checker.ts";
+import type { CheckedCluster, Invariant, Violation } from "../../chaos/checks/checker.ts";
 import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "../../chaos/checks/expectation.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
@@ -43,8 +43,9 @@ export interface Audit {
   isAwaitingParticipation(): boolean;
   /** These validators owe neither: `taken` by a fault that lasts forever, and `down` because their process does not run. */
   exempt(validators: Readonly<Record<"taken" | "down", readonly number[]>>): void;
-  /** Checks all remaining trace events up to this time. */
-  conclude(untilUs: number): AuditVerdict;
+  readonly excuseStateSync: TraceChecker["excuseStateSync"];
+  /** Checks all remaining trace events up to this time. The final checks of the `unjudged` invariants report nothing. */
+  conclude(untilUs: number, unjudged?: readonly Invariant[]): AuditVerdict;
   close(): void;
 }
 
@@ -165,13 +166,14 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
       checker.participation.exempt(taken);
       checker.participation.noteDown(down);
     },
-    conclude(untilUs) {
+    excuseStateSync: checker.excuseStateSync,
+    conclude(untilUs, unjudged) {
       // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more trace
       // events than are read.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(endUs);
       const { isWhole } = reader;
-      if (isWhole) checker.finish(endUs);
+      if (isWhole) checker.finish(endUs, unjudged);
       const incomplete = isWhole ? undefined : NOT_ALL_CHECKED;
       const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
       const checks = [...checker.checks(incomplete && "only a part of the trace was read"), allJudged];

@@ -10,7 +10,7 @@ import { createRecovery } from "../../chaos/report/summary/recovery.ts";
 import type { Speed } from "../../chaos/speed/meter.ts";
 import type { Check, FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { formatDuration } from "../../node/command/duration.ts";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
@@ -23,12 +23,12 @@ import type { LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
 import { nowUs } from "../trace/now.ts";
-import { type Across, prepareAcross } from "./across.ts";
+import { type Across, prepareAcross, resultOfFailure } from "./across.ts";
 import { type Announcer, createAnnouncer } from "./announcer.ts";
 import { type Attached, attachClients } from "./attach.ts";
 import { type AttachedHistory, attachHistory } from "./attach_history.ts";
 import { describeGuilty } from "./audit.ts";
-import { awaitParticipation } from "./await_participation.ts";
+import { awaitParticipation, type ParticipationParts } from "./await_participation.ts";
 import { checkUntested } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
@@ -38,7 +38,7 @@ import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
 import type { CheckedHistory } from "./recorded/clients.ts";
 import type { ClientSuite } from "./recorded/suite.ts";
-import { settle } from "./settling.ts";
+import { checkUnjudged, type Settling, type SettlingParts, settle } from "./settling.ts";
 import { prolongForStateSync } from "./state_sync_outage.ts";
 import { untilAborted } from "./waiting.ts";
 import { findMisread, seenNow, watch } from "./watcher.ts";
@@ -130,10 +130,10 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const chaosRun = createChaosRun(testnet, { plan, tell: options.tell, ...attached, ...shared, across: prepared });
     schedule = chaosRun.schedule;
     history = attachHistory(testnet, plan);
-    const { checkedUntilUs, ...result } = await untilAborted(chaosRun.run(), ended);
+    const { checkedUntilUs, unjudged, ...result } = await untilAborted(chaosRun.run(), ended);
     sayBuilderFailures(testnet.files, output.say);
     output.live("checking the invariants");
-    const { findings, checks, ...judged } = audit.conclude(checkedUntilUs);
+    const { findings, checks, ...judged } = audit.conclude(checkedUntilUs, unjudged);
     const served = await untilAborted(history.checks(), ended);
     const recorded = await untilAborted(Promise.resolve(clients.recorded?.check()), ended);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
@@ -170,7 +170,7 @@ interface ChaosRunContext extends Attached {
 
 interface ChaosRun {
   readonly schedule: FaultSchedule;
-  run(): Promise<ProcessRunResult & { readonly checkedUntilUs: number }>;
+  run(): Promise<ProcessRunResult & Pick<Settling, "unjudged"> & { readonly checkedUntilUs: number }>;
 }
 
 function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
@@ -218,7 +218,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     awaitsStrategy: () => awaitsStrategy(testnet, plan),
     inject: (fault) => injector.inject(fault).then(() => audit.reportFault(fault, "injected")),
     lift: injector.lift,
-    prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), signal, healNow }),
+    prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), onTooShort: audit.excuseStateSync, signal, healNow }),
   });
 
   async function run(): ReturnType<ChaosRun["run"]> {
@@ -230,7 +230,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     };
     clients.start();
     const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context, ...context.announcer });
-    const across = context.across?.run().catch((error: unknown) => [{ findings: [crashOf(messageOf(error))], checks: [] }]);
+    const across = context.across?.run().catch((error: unknown) => [resultOfFailure(error)]);
     const stage = stageOf(testnet, output, signal);
     const reported = tell === undefined ? [] : await describeScenario(tell, stage);
     if (tell === undefined) await schedule.run();
@@ -241,12 +241,9 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     recovery.require(performance.now());
     const isSettled = (): boolean => recovery.isOver && clients.isSettled && findOwed(context).length === 0;
     const waits = { isSettled, look: () => statusOf(testnet), audit, clients, signal };
-    let untilMs = expect === "break" ? 0 : await settle(plan, waits);
-    if (performance.now() < untilMs) {
-      await awaitParticipation(plan, waits);
-      untilMs = await settle(plan, waits);
-    }
-    const waiting = findOwed(context).map(seenNow);
+    const { untilMs, unjudged } = expect === "break" ? { untilMs: 0, unjudged: [] } : await settleFully(plan, waits);
+    const isJudged = ({ invariant }: Finding): boolean => !unjudged.some((each) => each === invariant);
+    const waiting = findOwed(context).filter(isJudged).map(seenNow);
     const dueMs = Date.now();
     const ofAcross = (await across) ?? [];
     const ofClients = (await clients.recorded?.end()) ?? [];
@@ -255,16 +252,17 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const crashes = [...last.ended, ...injector.failures].map(crashOf);
     const figures = {
       checkedUntilUs,
+      unjudged,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
       faults: [...(await injector.count(schedule.missed)), ...(await stage.countFaults()), ...ofClients],
-      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks)],
+      checks: [...stage.checks, ...ofAcross.flatMap(({ checks }) => checks), ...checkUnjudged(unjudged)],
     };
     // After agreement is broken, the validators never converge.
     if (expect === "break") return { findings: crashes, ...figures };
     const stands = recovery.isOver ? [] : [{ ...noRecovery(plan.settleMsMax, last.why), timeMs: dueMs }];
     // A validator that has crashed never catches up.
-    const concluded = await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS));
+    const concluded = (await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS))).filter(isJudged);
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
       findings: [...reported, ...ofAcross.flatMap(({ findings }) => findings), ...watched, ...crashes, ...stands, ...waiting, ...concluded],
@@ -275,6 +273,14 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   }
 
   return { schedule, run };
+}
+
+/** The wait for every validator's vote and block sends new transfers, so the run settles again after it. */
+async function settleFully(plan: ProcessPlan, waits: SettlingParts & ParticipationParts): Promise<Settling> {
+  const first = await settle(plan, waits);
+  if (first.unjudged.length > 0 || performance.now() >= first.untilMs) return first;
+  await awaitParticipation(plan, waits);
+  return settle(plan, waits);
 }
 
 /** `why` is the validators' explanation, which they give only after a longer stall. */

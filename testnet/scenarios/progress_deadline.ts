@@ -7,6 +7,8 @@ export interface ProgressDeadline {
   /** Call it after each poll. A measure above all earlier ones is progress. */
   observe(measure: number): void;
   readonly isOver: boolean;
+  /** The last progress is more recent than the time that may pass without any. */
+  readonly hasRecentProgress: boolean;
   /** By `performance.now()`, if the validators go on responding as they have. */
   readonly untilMs: number;
 }
@@ -21,14 +23,21 @@ export function createProgressDeadline(stillMsMax: number, nowMs: () => number =
   let pacedMs = paced(startMs);
   let dueMs = stillMsMax;
   let best: number | undefined;
+  let progressMs = Number.NEGATIVE_INFINITY;
   return {
     observe(measure) {
       pacedMs = paced(nowMs());
-      if (best !== undefined && measure > best) dueMs = Math.min(EXTENSION_MAX * stillMsMax, pacedMs + stillMsMax);
+      if (best !== undefined && measure > best) {
+        progressMs = pacedMs;
+        dueMs = Math.min(EXTENSION_MAX * stillMsMax, pacedMs + stillMsMax);
+      }
       best = Math.max(best ?? measure, measure);
     },
     get isOver() {
       return pacedMs >= dueMs;
+    },
+    get hasRecentProgress() {
+      return pacedMs < progressMs + stillMsMax;
     },
     get untilMs() {
       return startMs + dueMs * (pacedMs === 0 ? 1 : (nowMs() - startMs) / pacedMs);

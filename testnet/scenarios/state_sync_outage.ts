@@ -14,9 +14,17 @@ const EMPTYING: readonly FaultType[] = ["wipe", "lateStart"];
 
 type Chain = Pick<LiveStatus, "finalHeight" | "canDecide">;
 
+interface OutageParts {
+  look(): Promise<Chain>;
+  /** Called if the outage ends before the validator is far enough behind. */
+  onTooShort(validator: number): void;
+  readonly signal: AbortSignal;
+  readonly healNow: AbortSignal;
+}
+
 export function prolongForStateSync(
   { scenario, faults, settleMsMax }: Pick<ProcessPlan, "scenario" | "faults" | "settleMsMax">,
-  { look, signal, healNow }: { look(): Promise<Chain>; readonly signal: AbortSignal; readonly healNow: AbortSignal },
+  { look, onTooShort, signal, healNow }: OutageParts,
 ): ScheduleParts["prolong"] {
   const { joiningLead, commonHeightsApart = 0 } = scenario.protocol;
   // Of several outages of one validator, a wipe is the one that is meant, and otherwise the longest.
@@ -41,6 +49,7 @@ export function prolongForStateSync(
         // Without a quorum the scenario goes on, since only the end of another fault brings more blocks.
         chain = await (chain.canDecide ? clock.hold(chainSoon()) : chainSoon());
       }
+      if (chain.finalHeight < farHeight && planned.process !== undefined) onTooShort(planned.process);
     };
   };
 }

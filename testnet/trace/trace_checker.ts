@@ -22,8 +22,10 @@ import type { SignedVote } from "../../types/votes/vote.ts";
 export interface TraceChecker {
   /** Trace events must arrive in order of their time, which counts from 1970. */
   observe(event: TraceEvent): void;
-  /** The run is over. */
-  finish(atUs: number): void;
+  /** The run is over. The final checks of the `unjudged` invariants report nothing. */
+  finish(atUs: number, unjudged?: readonly Invariant[]): void;
+  /** CF5: this validator's outage was too short for the state sync that the scenario expects. */
+  excuseStateSync(validator: number): void;
   /** `cutShort` says why `finish` was not called. */
   checks(cutShort: string | undefined): readonly Check[];
   readonly participation: Pick<ParticipationChecker, "isAwaiting" | "exempt" | "noteDown">;
@@ -68,12 +70,13 @@ export function createTraceChecker(options: {
   const fired = new Set<Checker>();
   const sealed = { chain: consensus.chain, isUndisturbed: scenario.faults.length === 0 };
   const participation = createParticipationChecker(cluster, scenario, { awaitsSuspended: true });
+  const excused = new Set<number>();
   const counter = createSubjectCounter((node) => cluster.honest.has(node));
   const checkers = [
     ...consensus.checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
     ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
-    ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
+    ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync, excused)]),
     ...options.auditor(cluster),
     ...(scenario.expect === "break" ? [] : [participation]),
   ];
@@ -103,14 +106,15 @@ export function createTraceChecker(options: {
       }
       dispatch(event);
     },
-    finish(atUs) {
+    finish(atUs, unjudged = []) {
       current = undefined;
       for (const checker of checkers) {
         const violation = checker.finish?.(atUs - genesisTimeMs * 1_000);
-        if (violation !== undefined) report(checker, violation);
+        if (violation !== undefined && !unjudged.includes(violation.invariant)) report(checker, violation);
       }
     },
     checks: (cutShort) => checksOf({ scenario, checkers, counter, violations, cutShort, polled: POLLED }),
+    excuseStateSync: (validator) => void excused.add(validator),
     participation,
     violations,
     eventOf: (violation) => events.get(violation),

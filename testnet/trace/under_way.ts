@@ -64,7 +64,6 @@ function remainsOf(durable: Durable, store: Store): Durable {
     shares: durable.shares.filter(({ blockHash }) => shares.some((stored) => stored.blockHash === blockHash)),
     evidence: [],
     ...(durable.beaten && { beaten: durable.beaten.filter(({ ballot }) => store.beatenProof(ballot.epoch, ballot.view) !== undefined) }),
-    ...(durable.beaten && { beaten: durable.beaten.filter(({ ballot }) => store.beatenProof(ballot.epoch, ballot.view) !== undefined) }),
     ...(wanted !== undefined && (wanted.type === "stopped") === isStopped ? { stop: wanted } : {}),
   };
 }

@@ -38,6 +38,9 @@ t.test("readCases: scenarios and process scenarios, each with the command that r
   t.match(casesOf("--soak", "--minutes", "1", "--seed", "5"), [
     { name: "soak, seed 5", replayCommand: /--soak --minutes 1m --validators 4.* --seed 5$/ },
   ]);
+  const [{ replayCommand, scenario }] = casesOf("--soak", "--minutes", "2", "--seed", "5");
+  const words = replayCommand.slice(replayCommand.indexOf("--soak --minutes 2m")).split(" ");
+  t.same(casesOf(...words)[0].scenario, scenario, "a soak's replay command gives the same soak");
 });
 
 t.test("CF11, CF14: the consistency workload and --history are used or refused", async (t) => {

@@ -3,7 +3,7 @@
 import t, { type Test } from "tap";
 import { createPacedClock } from "../../../testnet/scenarios/paced_clock.ts";
 import { createProgressDeadline } from "../../../testnet/scenarios/progress_deadline.ts";
-import { settle } from "../../../testnet/scenarios/settling.ts";
+import { checkUnjudged, settle } from "../../../testnet/scenarios/settling.ts";
 import { createGoOnCheck } from "../../../testnet/scenarios/whole_quorum.ts";
 
 t.test("CF6: createProgressDeadline: only a new high extends it, and only up to the limit", async (t) => {
@@ -35,7 +35,10 @@ async function settledAtMs(t: Test, heightAt: (look: number) => number, exempt: 
     looks++;
     return { finalHeight: 50 + looks, validators: [{ validator: 0, state: "up", finalHeight: heightAt(looks) }] };
   }
-  await settle({ settleMsMax: 250, chaos: { exempt } }, { isSettled: () => true, look, signal: new AbortController().signal });
+  await settle(
+    { settleMsMax: 250, chaos: { exempt } },
+    { isSettled: () => true, look, clients: { openCount: 0 }, signal: new AbortController().signal },
+  );
   restore();
   return 100 * looks;
 }
@@ -44,6 +47,31 @@ t.test("CF6: settle: waits for a validator that catches up, and not for one that
   t.equal(await settledAtMs(t, (look) => 10 * look), 500);
   t.equal(await settledAtMs(t, () => 10), 300);
   t.equal(await settledAtMs(t, () => 10, [0]), 100);
+});
+
+t.test("CF6: settle: at its limit, a backlog that still shrinks is not judged, and one that stands is", async (t) => {
+  async function unjudgedOf(stateAt: (look: number) => { chain: number; own: number; open: number }) {
+    let looks = -1;
+    const { restore } = t.capture(performance, "now", () => 100 * Math.max(0, looks));
+    const clients = { openCount: 0 };
+    async function look() {
+      const { chain, own, open } = stateAt(++looks);
+      clients.openCount = open;
+      return { finalHeight: chain, validators: [{ validator: 0, state: "up", finalHeight: own }] };
+    }
+    const { unjudged } = await settle(
+      { settleMsMax: 150, chaos: {} },
+      { isSettled: () => false, look, clients, signal: new AbortController().signal },
+    );
+    restore();
+    return checkUnjudged(unjudged).map(({ name, outcome, isRequired }) => [name, outcome, isRequired]);
+  }
+  const all = ["progress", "participation", "everyTransactionAnswered"].map((name) => [name, "unchecked", true]);
+  t.same(await unjudgedOf((at) => ({ chain: 50 + at, own: at, open: 0 })), all, "a validator catches up");
+  t.same(await unjudgedOf((at) => ({ chain: at, own: at, open: 50 - at })), all, "transactions get their outcomes");
+  t.same(await unjudgedOf((at) => ({ chain: at, own: at, open: Math.max(1, 3 - at) })), [], "a transaction is lost");
+  t.same(await unjudgedOf((at) => ({ chain: 50 + at, own: Math.min(at, 2), open: 50 - at })), [], "a validator gets stuck");
+  t.same(await unjudgedOf((at) => ({ chain: 5, own: 5, open: 50 - at })), [], "the chain stands still");
 });
 
 t.test("CF6: createGoOnCheck: a quorum is not stalled while one of its validators catches up", async (t) => {

@@ -7,9 +7,16 @@ const scenario = { protocol: { joiningLead: 30, commonHeightsApart: 16 }, expect
 const outage = (type: string, validator: number, lastsMs = 1) => ({ fault: { action: { type, validator } }, process: validator, lastsMs });
 const { signal } = new AbortController();
 
-function prolongOf(faults: readonly object[], heights: number[], { canDecide = true, settleMsMax = 600_000, healNow = signal } = {}) {
+function prolongOf(
+  faults: readonly object[],
+  heights: number[],
+  { canDecide = true, settleMsMax = 600_000, healNow = signal, tooShort = [] } = {},
+) {
   const look = async () => ({ finalHeight: heights.shift() ?? 10, canDecide });
-  return prolongForStateSync({ scenario, faults, settleMsMax }, { look, signal, healNow });
+  return prolongForStateSync(
+    { scenario, faults, settleMsMax },
+    { look, onTooShort: (validator) => tooShort.push(validator), signal, healNow },
+  );
 }
 
 function countingClock() {
@@ -45,4 +52,13 @@ t.test("CF5: a chain that stands, the wait ends at its bound or with an early he
   const kill = outage("crash", 2);
   for (const more of [{ settleMsMax: 1 }, { healNow: AbortSignal.abort() }])
     await t.resolves(prolongOf([kill], [], more)(kill)(countingClock()));
+});
+
+t.test("CF5: only an outage that ends before the chain is far ahead is reported as too short", async (t) => {
+  const wipe = outage("wipe", 2);
+  const tooShort = [];
+  await prolongOf([wipe], [46], { tooShort })(wipe)(countingClock());
+  t.same(tooShort, []);
+  await prolongOf([wipe], [11, 12, 13], { tooShort, settleMsMax: 1 })(wipe)(countingClock());
+  t.same(tooShort, [2]);
 });

@@ -2,14 +2,17 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { CommandFailure } from "../../../node/command/failure.ts";
+import { isLateRead } from "../../modules/checks.ts";
 
 /** A step takes seconds. This is for a machine that is overloaded many times over. */
 export const WAIT_MS_MAX = 240_000;
 const LOOK_MS = 100;
 
-/** False on a timeout. */
+/** False on a timeout. A read that gets no response in time is repeated (CF19). */
 export async function isSoon(isSo: () => Promise<boolean>, waitMsMax = WAIT_MS_MAX): Promise<boolean> {
-  for (const untilMs = performance.now() + waitMsMax; !(await isSo()); await sleep(LOOK_MS)) if (performance.now() > untilMs) return false;
+  const look = (): Promise<boolean> =>
+    Promise.resolve(isSo()).catch((error: unknown) => (isLateRead(error) ? false : Promise.reject(error)));
+  for (const untilMs = performance.now() + waitMsMax; !(await look()); await sleep(LOOK_MS)) if (performance.now() > untilMs) return false;
   return true;
 }
 

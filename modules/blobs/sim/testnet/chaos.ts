@@ -7,7 +7,7 @@ import { createClient } from "../../../../client/modules/client.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ProcessScenario, Stage } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
+import { isSoon, until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
@@ -99,7 +99,7 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
       const [data, pieces] = [stream.bytes(BLOB_BYTES), chunksOf(genesis.validators)];
       const tree = wholeTreeOf({ size: BLOB_BYTES, pieces }, change(encodeBlob(code, data, pieces).data));
       const blob = await announceBlob(client, { name: NAME, size: BLOB_BYTES, epoch: genesis.epoch, tree });
-      const result = blob === undefined ? "noNumber" : await certifyBlob(client, url, blob, tree);
+      const result = blob === undefined ? "noNumber" : await whenAnswered(() => certifyBlob(client, url, blob, tree));
       if (blob === undefined || result !== "certified") throw new CommandFailure("liveness", `a blob was not certified: ${result}`);
       return { ...blob, data };
     },
@@ -107,7 +107,7 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
       await stage.act(`read and sample blob ${blob.number} at every validator`, []);
       const urls = await urlsOf(stage);
       for (const at of urls) {
-        const [result, sampled] = [await readBlob(code, at, blob), await sampleBlob(at, blob)];
+        const [result, sampled] = [await whenAnswered(() => readBlob(code, at, blob)), await whenAnswered(() => sampleBlob(at, blob))];
         const read = typeof result === "string" ? result : bytesEqual(result, blob.data) ? "same" : "other data";
         if (read === expected.read && expected.sampled.includes(sampled)) continue;
         const detail = `DA11: at ${at}, reading blob ${blob.number} gives "${read}" and sampling "${sampled}"`;
@@ -116,6 +116,16 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
       stage.check({ name: "blobs.readings", count: urls.length, unit: "readings", isRequired: true });
     },
   };
+}
+
+/** CF19: asks again while the node is busy or does not respond in time. Returns the last result if that never ends. */
+export async function whenAnswered<Result>(step: () => Promise<Result>, waitMsMax?: number): Promise<Result> {
+  let result: Result | undefined;
+  await isSoon(async () => {
+    result = await step();
+    return result !== "busy" && result !== "silent";
+  }, waitMsMax);
+  return result as Result;
 }
 
 function chunkFilesOf(stage: Stage, validator: number): readonly string[] {

@@ -202,14 +202,13 @@ async function checkBooks(
   { link, clusters, plan, signal }: Run,
   books: { readonly fromMs: number; check(): Promise<string | undefined> },
 ): Promise<Outcome> {
-  const tested = { name: "bridges.conserved", count: 0, unit: "delivered packets", isRequired: plan.perSecond > 0 };
-  if (!(await links.isSoWithin(clusters[0].scenario.phases.settleMsMax, () => links.isDrained(link), signal)))
+  const drain = () => links.isSoWithin(clusters[0].scenario.phases.settleMsMax, () => links.isDrained(link), signal);
+  const { isDrained, error, unread } = await links.readDrainedBooks({ drain, findError: books.check });
+  const isRequired = plan.perSecond > 0 || unread !== undefined;
+  const tested = { name: "bridges.conserved", count: 0, unit: "delivered packets", incomplete: unread, isRequired };
+  if (!isDrained)
     return { text: "not drained", findings: [unfinished("Packets have no result, or claims are unpaid, after the faults ended.")], tested };
-  const [error, { delivered, refunded }, [{ epoch }]] = [
-    await books.check(),
-    await links.countResults(link, books.fromMs),
-    await links.recordsOf(link),
-  ];
+  const [{ delivered, refunded }, [{ epoch }]] = [await links.countResults(link, books.fromMs), await links.recordsOf(link)];
   const findings = error === undefined ? [] : [unsafe(`The ends of the bridge do not add up: ${error}.`)];
   return {
     text: `${delivered} packets delivered, ${refunded} refunded; home trusts the peer's epoch ${epoch}`,

@@ -6,6 +6,7 @@ import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
+import { checkBooks } from "../../../../testnet/modules/checks.ts";
 import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/network/parameters.ts";
 import { runningMs } from "../../../../testnet/processes/running_time.ts";
@@ -120,6 +121,21 @@ export async function startBooks(link: Link, route: Route, accounts: readonly st
   const before = await read();
   return async (elsewhere = 0n): Promise<string | undefined> =>
     findImbalance({ before, after: await read(), held: await heldOf(link, route), elsewhere });
+}
+
+/** A payment whose sender has stopped waiting may still leave between two reads. So each reading begins with `drain`, which resolves with
+ *  false if packets stay without a result, and an error counts only if it stays the same (TV4). */
+export async function readDrainedBooks(books: { drain(): Promise<boolean>; findError(): Promise<string | undefined> }) {
+  let isDrained = true;
+  const check = await checkBooks({ name: "bridges.conserved", count: 1, unit: "bridges" }, async () => {
+    isDrained = await books.drain();
+    return isDrained ? books.findError() : undefined;
+  });
+  const [error, unread] = [
+    check.outcome === "violated" ? check.detail : undefined,
+    check.outcome === "unchecked" ? check.detail : undefined,
+  ];
+  return { isDrained, error, unread };
 }
 
 export interface Books {

@@ -42,8 +42,7 @@ export async function loseSite(stage: Stage, meanwhile?: () => Promise<void>): P
   agreement.add(1, await blocksFrom(await activeUrlOf(stage), seenHeight + 1));
   const [first] = agreement.divergences;
   if (first !== undefined) throw new CommandFailure("safety", `with the nodes of validator 0 as 0 and 1: ${describeDivergence(first)}`);
-  witness.requireNoEvidence();
-  stage.check({ name: "signedOnce", count: 1, unit: "attempts" });
+  stage.check({ name: "signedOnce", count: 1, unit: "attempts", incomplete: witness.requireNoEvidence(), isRequired: true });
 }
 
 /** The node that a validator's index names comes first. */

@@ -45,6 +45,7 @@ export async function runAttempts(stage: Stage, attempt: Attempt): Promise<void>
   const own = (await nodesOf(stage)).map(({ config }) => config);
   const witness = createWitness({ own, others: stage.files.validators.slice(1).map(({ configPath }) => configPath) });
   const misses: string[] = [];
+  let unread: string | undefined;
   try {
     for (let nodes = await untilSettled(stage); misses.length < ATTEMPTS; ) {
       const miss = await attempt({ stage, witness, ...nodes });
@@ -54,12 +55,12 @@ export async function runAttempts(stage: Stage, attempt: Attempt): Promise<void>
       misses.push(miss);
     }
   } finally {
-    witness.requireNoEvidence();
+    unread = witness.requireNoEvidence();
   }
   const isMet = misses.length < ATTEMPTS;
   const attempts = { count: misses.length + Number(isMet), unit: "attempts" };
   const incomplete = isMet ? undefined : `the machine may be too slow; in ${ATTEMPTS} attempts: ${misses.join("; ")}`;
-  stage.check({ name: "signedOnce", ...attempts });
+  stage.check({ name: "signedOnce", ...attempts, incomplete: unread, isRequired: true });
   stage.check({ name: "takeover", ...attempts, incomplete, isRequired: true });
 }
 

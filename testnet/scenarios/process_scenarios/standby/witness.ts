@@ -5,7 +5,6 @@ import { dirname, join } from "node:path";
 import type { TraceEvent } from "../../../../chaos/trace/events.ts";
 import { arePayloadsConflicting } from "../../../../crypto/evidence.ts";
 import { hashHeader } from "../../../../crypto/hashes.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { BlockHeader } from "../../../../types/blocks/block_header.ts";
 import type { VotePayload } from "../../../../types/votes/vote.ts";
 import { createTraceReader } from "../../../trace/trace_reader.ts";
@@ -19,8 +18,8 @@ export interface Witness {
   firstVoteUs(config: string, sinceUs: number): number | undefined;
   hasSentShares(config: string, sinceUs: number): boolean;
   latestProposal(): BlockHeader | undefined;
-  /** Throws CommandFailure "safety". */
-  requireNoEvidence(): void;
+  /** Returns why evidence could have been missed, or undefined. Throws CommandFailure "safety". */
+  requireNoEvidence(): string | undefined;
 }
 
 const TYPES = ["delivered", "signedVote", "sent", "saved"] as const;
@@ -93,8 +92,8 @@ export function createWitness(nodes: { readonly own: readonly string[]; readonly
     requireNoEvidence() {
       catchUp();
       if (evidence.length > 0) throw new CheckFailure("signedOnce", "safety", `evidence exists: ${[...new Set(evidence)].join("; ")}`);
-      if (votes.size === 0 || !readers.every(({ reader }) => reader.isWhole))
-        throw new CommandFailure("crash", "the trace events are incomplete, so evidence could have been missed");
+      const isWhole = votes.size > 0 && readers.every(({ reader }) => reader.isWhole);
+      return isWhole ? undefined : "the trace events are incomplete, so evidence could have been missed";
     },
   };
 }
