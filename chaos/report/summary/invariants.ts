@@ -80,7 +80,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   application: {
     holds: "An application throws nothing, and its invariants and properties hold after every block.",
-    broken: "The application threw, or broke one of its invariants or properties",
+    broken: "A handler, hook or query threw, or an invariant or a property does not hold",
   },
   sometimes: { holds: "Each state that the application names under `sometimes` was reached.", broken: "A named state was not reached" },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
