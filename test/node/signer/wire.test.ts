@@ -78,7 +78,7 @@ t.test("a running signer imports no libp2p, RPC, ledger or replica, and few pack
   const files = [...alwaysLoadedFrom(["scripts/signer.ts", ...lazy, "crypto/bls_blst.ts", "crypto/bls_noble.ts"])];
   t.ok(files.includes("node/signer/server.ts"));
   t.same(
-    files.filter((file) => /^(p2p|ledger|client|simulator|testnet|node\/(rpc|network)|engine\/(?!signer))/.test(file)),
+    files.filter((file) => /^(p2p|ledger|client|chaos|simulator|testnet|node\/(rpc|network)|engine\/(?!signer))/.test(file)),
     [],
   );
   const sources = files.map((file) => readFileSync(join(PROJECT_ROOT, file), "utf8")).join("\n");
