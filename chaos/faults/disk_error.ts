@@ -18,6 +18,7 @@ export const diskError = defineFault({
   duration: "lasting",
   unit: "I/O errors",
   process: "mayExit",
+  canEndQuorum: true,
   describe: ({ validator, operation, once }) => `${once ? "one" : "each"} ${operation} of ${nameOf(validator)} fails with EIO`,
   label: ({ operation }) => `${operation} error`,
 });

@@ -186,6 +186,9 @@ t.test(
     t.match(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs)]), /expects a stall, but blocks became final/);
     t.equal(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs + 60_000_000)]), undefined, "it has stalled without the other fault");
     t.equal(stall([...begin, { ...phase("heal"), atUs: 20_000 } as Untimed, final(FIRST, 10_001 + graceUs)]), undefined);
+    const failing = { ...scenario, faults: [{ action: { type: "diskError", validator: 2 } }, scenario.faults[1]] };
+    const early = [begin[1], final(FIRST, 60_000_000)];
+    t.equal(firstViolation(createStallChecker(cluster, failing), early), undefined, "the disk error has not begun");
     const lossy = readCorpusScenario("must_stall_commit_votes_lost").scenario;
     const lossBegins = { ...fault(0, lossy.faults[0].action), atUs: 60_000_000 };
     const lost = (events: readonly Untimed[]) => firstViolation(createStallChecker(cluster, lossy), events)?.detail;

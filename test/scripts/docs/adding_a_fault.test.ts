@@ -1,7 +1,7 @@
 /** "Adding a fault" shows the code of `diskError` as it is. The manual's runner runs the page's scenario. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
@@ -20,4 +20,17 @@ t.test("Adding a fault: each excerpt stands in its source file", async (t) => {
   t.equal(excerpts.length, SOURCES.length);
   for (const [index, file] of SOURCES.entries())
     t.ok(unindented(readFileSync(join(PROJECT_ROOT, file), "utf8")).includes(unindented(excerpts[index].text)), file);
+});
+
+t.test("Adding a fault: the page names each source file that knows of its example", async (t) => {
+  const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), "utf8");
+  const page = read("docs/contributing/faults.md");
+  const knowing = ["chaos", "simulator", "testnet"]
+    .flatMap((folder) => readdirSync(join(PROJECT_ROOT, folder), { recursive: true }).map((file) => join(folder, file)))
+    .filter((file) => file.endsWith(".ts") && /diskError/i.test(read(file)));
+  t.ok(knowing.length > SOURCES.length);
+  t.same(
+    knowing.filter((file) => !page.includes(basename(file))),
+    [],
+  );
 });
