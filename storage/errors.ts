@@ -72,6 +72,15 @@ export function readError(what: string, cause: unknown): StoreError {
   return new StoreError({ code: "readFailed", message, cause });
 }
 
+/** The error when a statement on an open database reports damage. SQLite names no file, and reports a failed read in the same way (V14). */
+export function sqliteCorruptError(cause: unknown): StoreError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  const message =
+    `A SQLite file of the data directory is damaged or unreadable. SQLite said: ${reason}. ` +
+    `It is the operator's move: check the disk and its mount (${DISK_ERRORS_PAGE}).`;
+  return new StoreError({ code: "readFailed", message, cause });
+}
+
 /** The hint for an unusable store. Following it needs neither a backup nor new keys. */
 export const BEGIN_AGAIN =
   "move the data directory away, and restore a backup in its place (`sealstone store restore`) or leave it empty: the node loads the rest from its peers. " +
@@ -106,7 +115,7 @@ export function unreadableSnapshotError(snapshot: {
   const message =
     `Of the snapshot of height ${snapshot.height} in ${snapshot.directory}, ${snapshot.reason}. The history is pruned and no other snapshot serves, so the store does not open. ` +
     `Nothing was removed. It is the operator's move: check the disk and its mount, and try again. If the error stays, ${BEGIN_AGAIN}`;
-  return new StoreError({ code: "corrupt", message });
+  return new StoreError({ code: "readFailed", message });
 }
 
 /** A format that this release does not know (failure 3: never read with permissive defaults). */

@@ -1,8 +1,8 @@
 /** Maps store errors to exit codes. The store's messages are kept, since they already include advice. */
 
-import { readError, StoreError, type StoreErrorCode } from "../../storage/errors.ts";
+import { readError, StoreError, type StoreErrorCode, sqliteCorruptError } from "../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
-import { isSqliteIoError } from "../../storage/indexes/sqlite.ts";
+import { isSqliteCorrupt, isSqliteIoError } from "../../storage/indexes/sqlite.ts";
 import { CommandFailure, type FailureCode, messageOf, systemCodeOf } from "../command/failure.ts";
 import { openFilesHint } from "../operator/open_files.ts";
 
@@ -49,8 +49,15 @@ export function saveFailure(cause: unknown): unknown {
 /** The error to end with when nothing has handled `error`. A read that the device has failed is no bug of ours, so it does not count as a
  *  crash (V14). The test is by name and code, because the error may have come from another thread. */
 export function withReadFailure(error: unknown): unknown {
-  const failed = isSqliteIoError(error) ? readError("a SQLite file of the data directory", error) : error;
+  const failed = asStoreError(error);
   if (!(failed instanceof Error) || failed.name !== "StoreError" || systemCodeOf(failed) !== "readFailed") return error;
   const advice = "This node needs that read, and stops; start it again on the same data directory.";
   return new CommandFailure("environment", `${failed.message} ${advice}`, { cause: error });
+}
+
+/** SQLite's errors of a read become the store's. An error that already has its exit code and its advice stays. */
+function asStoreError(error: unknown): unknown {
+  if (error instanceof CommandFailure) return error;
+  if (isSqliteIoError(error)) return readError("a SQLite file of the data directory", error);
+  return isSqliteCorrupt(error) ? sqliteCorruptError(error) : error;
 }

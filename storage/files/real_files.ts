@@ -93,12 +93,11 @@ class RealFile implements OpenFile {
     this.#named(() => fs.fdatasyncSync(this.#descriptor));
   }
 
-  /** Adds the path to errors. The system does not name a descriptor's file, and the operator needs to know which disk failed. */
   #named<T>(call: () => T): T {
     try {
       return call();
     } catch (error) {
-      throw error instanceof Error ? Object.assign(error, { path: this.path }) : error;
+      throw withPath(error, this.path);
     }
   }
 
@@ -108,6 +107,9 @@ class RealFile implements OpenFile {
     fs.closeSync(this.#descriptor);
   }
 }
+
+/** The system does not name a descriptor's file, and the operator needs to know which disk failed. */
+const withPath = (error: unknown, path: string): unknown => (error instanceof Error ? Object.assign(error, { path }) : error);
 
 /** Copies the bytes only if they share memory with other buffers, as small ones do. */
 function plainBytesOf(read: Uint8Array): Uint8Array {
@@ -175,6 +177,8 @@ function syncDirectory(path: string): void {
   const descriptor = fs.openSync(path, "r");
   try {
     fs.fsyncSync(descriptor);
+  } catch (error) {
+    throw withPath(error, path);
   } finally {
     fs.closeSync(descriptor);
   }
@@ -207,7 +211,7 @@ async function replace(path: string, parts: readonly Uint8Array[]): Promise<void
   } catch (error) {
     // The next attempt may have another name, and the disk may be full.
     fs.rmSync(temporary, { force: true });
-    throw error;
+    throw withPath(error, path);
   } finally {
     fs.closeSync(descriptor);
   }

@@ -12,7 +12,8 @@ import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
 import { HistoryRuns, RUNS_SCHEMA } from "./history_runs.ts";
 import { type AccountSink, PendingHistory } from "./pending_history.ts";
-import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
+import { sqliteSettings } from "./sqlite.ts";
+import { openDatabase } from "./sqlite_damage.ts";
 
 export interface AccountHistoryOptions {
   readonly file: string;
@@ -64,25 +65,18 @@ export class AccountHistory {
   /** A file of another chain or of a later release, or a damaged one, is deleted and recreated. Throws if the file cannot be used now. */
   static open(options: AccountHistoryOptions): AccountHistory {
     const { file, blockHashAt } = options;
-    let database: DatabaseSync | undefined;
-    try {
-      database = new DatabaseSync(file);
+    // A failing or full disk must not cause a rebuild: after a change of the sealing key, the blocks no longer say whom an older sealed
+    // transaction named.
+    const { opened } = openDatabase(file, (database) => {
       database.exec(SETTINGS);
       const marks = database.prepare("SELECT version, height, block FROM marks").get();
       const height = Height.of(Number(marks?.height));
       const isOurs = height === Height.ZERO || blockHashAt(height) === marks?.block;
-      if (isOurs && marks?.version === OLD_ROWS_VERSION) database.exec(FROM_OLD_ROWS);
-      if (isOurs && (marks?.version === VERSION || marks?.version === OLD_ROWS_VERSION))
-        return new AccountHistory(database, height, options);
-    } catch (error) {
-      // A new file has no marks, and a damaged one is rebuilt. A full disk must not cause that: after a change of the sealing key, the
-      // blocks no longer say whom an older sealed transaction named.
-      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
-        database?.close();
-        throw error;
-      }
-    }
-    database?.close();
+      if (!isOurs || (marks?.version !== VERSION && marks?.version !== OLD_ROWS_VERSION)) return undefined;
+      if (marks.version === OLD_ROWS_VERSION) database.exec(FROM_OLD_ROWS);
+      return new AccountHistory(database, height, options);
+    });
+    if (opened !== undefined) return opened;
     for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
     const fresh = new DatabaseSync(file);
     fresh.exec(SCHEMA);

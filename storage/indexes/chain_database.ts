@@ -5,7 +5,8 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { isSqliteUnavailable, rewriteLog, syncDatabase } from "./sqlite.ts";
+import { rewriteLog, syncDatabase } from "./sqlite.ts";
+import { openDatabase } from "./sqlite_damage.ts";
 
 const USED_BYTES_SQL =
   "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
@@ -139,24 +140,14 @@ export function openChainDatabase(options: {
   readonly schema: string;
 }): DatabaseSync {
   const { file, chainId, version } = options;
-  let database: DatabaseSync | undefined;
-  let isDamaged = false;
-  try {
-    database = new DatabaseSync(file);
+  const { opened, contentError } = openDatabase(file, (database) => {
     database.exec(options.settings);
     const marks = database.prepare("SELECT version, chain FROM marks").get();
-    if (marks?.version === version && marks.chain === chainId) return database;
-  } catch (error) {
-    // A new file has no marks, and a damaged one is recreated. Events cannot be rebuilt from blocks, so a full disk must not cause their
-    // deletion.
-    if (!(error instanceof Error) || isSqliteUnavailable(error)) {
-      database?.close();
-      throw error;
-    }
-    isDamaged = !error.message.includes("no such table");
-  }
-  database?.close();
-  if (isDamaged) keepDamaged(file);
+    return marks?.version === version && marks.chain === chainId ? database : undefined;
+  });
+  if (opened !== undefined) return opened;
+  // A new file has no marks. A damaged one is kept, because events cannot be rebuilt from blocks.
+  if (contentError !== undefined && !contentError.message.includes("no such table")) keepDamaged(file);
   for (const end of FILE_ENDS) rmSync(`${file}${end}`, { force: true });
   const fresh = new DatabaseSync(file);
   try {

@@ -13,7 +13,8 @@ import type { FrameLocation } from "../logs/segmented_log.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { removeDatabase } from "./range_files.ts";
 import type { HashStart } from "./run_pages.ts";
-import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
+import { sqliteSettings } from "./sqlite.ts";
+import { openDatabase } from "./sqlite_damage.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "./transaction_runs.ts";
 
 export type IndexRow =
@@ -46,25 +47,14 @@ export class IndexDatabase {
   /** The index of the store `storeId`; undefined when it is missing or damaged. Throws when it cannot be used now. */
   static openExisting(files: Files, path: string, storeId: Uint8Array): IndexDatabase | undefined {
     if (!files.exists(path)) return undefined;
-    let database: DatabaseSync | undefined;
-    try {
-      database = new DatabaseSync(files.databasePath(path));
+    return openDatabase(files.databasePath(path), (database) => {
       database.exec(SETTINGS);
       const row = database.prepare("SELECT version, store, final_height, operation_height FROM marks").get();
-      if (row !== undefined && row.store === toHex(storeId) && (row.version === INDEX_VERSION || row.version === OLD_ROWS_VERSION)) {
-        if (row.version === OLD_ROWS_VERSION) database.exec(FROM_OLD_ROWS);
-        const marks = { finalHeight: Height.of(Number(row.final_height)), operationHeight: Height.of(Number(row.operation_height)) };
-        return new IndexDatabase(database, marks);
-      }
-    } catch (error) {
-      // I9: only an error of the content is a reason to rebuild the index.
-      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
-        database?.close();
-        throw error;
-      }
-    }
-    database?.close();
-    return undefined;
+      if (row?.store !== toHex(storeId) || (row.version !== INDEX_VERSION && row.version !== OLD_ROWS_VERSION)) return undefined;
+      if (row.version === OLD_ROWS_VERSION) database.exec(FROM_OLD_ROWS);
+      const marks = { finalHeight: Height.of(Number(row.final_height)), operationHeight: Height.of(Number(row.operation_height)) };
+      return new IndexDatabase(database, marks);
+    }).opened;
   }
 
   /** Creates an empty index, replacing any existing file. */

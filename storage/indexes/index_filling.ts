@@ -4,15 +4,14 @@
 import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
 import type { Files } from "../files/files.ts";
-import { fullDiskOf, withDiskCause } from "../files/full_disk.ts";
-import { isIoError } from "../files/io_errors.ts";
+import { withDiskCause } from "../files/full_disk.ts";
 import type { StoreLimits } from "../limits.ts";
 import type { FrameLocation, LogPosition } from "../logs/segmented_log.ts";
 import type { StoreParts } from "../recovery.ts";
 import { IndexDatabase } from "./index_database.ts";
 import { IndexRange } from "./index_range.ts";
 import { type RangeFile, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
-import { isSqliteUnavailable } from "./sqlite.ts";
+import { confirmDamage } from "./sqlite_damage.ts";
 import { INDEX_NAME, type IndexLocation, StoreIndex } from "./store_index.ts";
 
 interface IndexOptions {
@@ -42,22 +41,24 @@ export function openIndex(options: IndexOptions): StoreIndex {
 
 /** Takes each range that it deletes out of `found`. */
 function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex {
-  const { parts } = options;
+  const { files, directory, parts } = options;
   const place: IndexLocation = { ...options, storeId: parts.storeId };
-  while (found.length > 0) {
-    const newest = found.at(-1) as OpenDatabase;
-    try {
-      if (fits(newest.database, parts)) {
-        const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, options) }));
-        return fill(new StoreIndex(place, ranges), parts, endOf(found));
-      }
-    } catch (error) {
-      // SQLite found damage in the index. Damage in our own logs recurs in the last attempt, and is thrown there.
-      if (!(error instanceof Error) || fullDiskOf(error) !== undefined || isSqliteUnavailable(error) || isIoError(error)) throw error;
-    }
-    found.pop();
-    newest.database.close();
-    removeDatabase(options.files, `${options.directory}/${newest.name}`);
+  for (const [position, { name, first }] of [...found.entries()].reverse()) {
+    const path = `${directory}/${name}`;
+    const close = (): void => found.splice(position)[0]?.database.close();
+    const attempt = (): StoreIndex | undefined => {
+      const newest = found[position]?.database ?? IndexDatabase.openExisting(files, path, parts.storeId);
+      if (newest === undefined) return undefined;
+      found[position] = { name, first, database: newest };
+      if (!fits(newest, parts)) return undefined;
+      const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, options) }));
+      return fill(new StoreIndex(place, ranges), parts, endOf(found));
+    };
+    // Damage in our own logs also fails an attempt. It recurs with the fresh index, and is thrown there.
+    const { opened } = confirmDamage(files.databasePath(path), { attempt, close });
+    if (opened !== undefined) return opened;
+    close();
+    removeDatabase(files, path);
   }
   const fresh = new StoreIndex(place, []);
   try {

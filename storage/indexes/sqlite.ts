@@ -34,6 +34,11 @@ export function isSqliteIoError(error: unknown): boolean {
   return hasResult(error, RESULTS.io);
 }
 
+/** True when the error, or its cause, says that a database is damaged. A read that fails with EIO during a statement gives the same error. */
+export function isSqliteCorrupt(error: unknown): boolean {
+  return hasResult(error, CORRUPT) || (error instanceof Error && isSqliteCorrupt(error.cause));
+}
+
 /** True when the disk, a limit or another process is at fault, so that the error, or its cause, says nothing about the database's content. */
 export function isSqliteUnavailable(error: unknown): boolean {
   return Object.values(RESULTS).some((result) => hasResult(error, result)) || (error instanceof Error && isSqliteUnavailable(error.cause));
@@ -47,6 +52,7 @@ const RESULTS = {
   full: { code: 13, text: "database or disk is full" },
   cannotOpen: { code: 14, text: "unable to open database file" },
 } as const;
+const CORRUPT = { code: 11, text: "database disk image is malformed" } as const;
 
 function hasResult(error: unknown, { code, text }: { readonly code: number; readonly text: string }): boolean {
   if (!(error instanceof Error)) return false;

@@ -1,8 +1,8 @@
 /** State snapshots: named parts in packs, listed by a manifest. A part that two snapshots share is stored once, so an unchanged part
  *  costs the next snapshot nothing (E28). Every file is written under a temporary name, synced and renamed. The manifest comes last, so
  *  it never names a missing part. The newest few snapshots are kept, and the newest few at common heights, which peers load (E26). A
- *  snapshot only shortens a restart: a damaged one is set aside and reported, and the previous one, or genesis, is used. If neither is
- *  possible and the snapshot is merely unreadable, it is kept, and the store does not open. */
+ *  snapshot only shortens a restart: a damaged one is set aside and reported, and the previous one, or genesis, is used. One that is merely
+ *  unreadable is kept for the next start. If nothing else serves then, the store does not open (V14). */
 
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../../engine/replica/interface.ts";
@@ -53,6 +53,8 @@ export class Snapshots implements StoredSnapshots {
   readonly #loose: LooseParts;
   /** The stored blocks cannot be replayed from a snapshot below this height. */
   readonly #usefulHeightMin: number;
+  /** Heights that `load` could not read. Their files stay, but pruning and peers must not rely on them. */
+  readonly #unreadable = new Set<Height>();
   #held: ReadonlySet<string> = new Set();
   #isHurried = false;
 
@@ -106,6 +108,7 @@ export class Snapshots implements StoredSnapshots {
     this.#files.syncDirectory(this.#parts);
     await this.#files.replace(this.#pathOf(listed.height), encodeManifest(listed));
     this.#files.syncDirectory(this.#directory);
+    this.#unreadable.delete(listed.height);
   }
 
   hold(names: ReadonlySet<string>): void {
@@ -149,7 +152,7 @@ export class Snapshots implements StoredSnapshots {
   }
 
   /** Loads the newest intact snapshot not above `upTo`. `isAcceptable` compares its height and root with the store's records. Throws
-   *  StoreError "corrupt", and sets nothing aside, if the store depends on a snapshot that the device cannot read. */
+   *  StoreError "readFailed", and sets nothing aside, if the store depends on a snapshot that the device cannot read. */
   load(
     isAcceptable: (height: Height, root: StateRoot) => boolean,
     upTo: number = Number.POSITIVE_INFINITY,
@@ -173,7 +176,10 @@ export class Snapshots implements StoredSnapshots {
     const unreadable = faults.find(({ mayPass }) => mayPass);
     if (unreadable !== undefined && (snapshot?.height ?? 0) < this.#usefulHeightMin)
       throw unreadableSnapshotError({ ...unreadable, directory: this.#directory });
-    for (const { height } of faults) this.#files.remove(this.#pathOf(height));
+    for (const { height, mayPass } of faults) {
+      if (mayPass) this.#unreadable.add(height);
+      else this.#files.remove(this.#pathOf(height));
+    }
     const repairs = faults.map(
       ({ height, reason }) => `Snapshot of height ${height} was set aside: ${reason}. The state is replayed from an earlier one.`,
     );
@@ -181,12 +187,16 @@ export class Snapshots implements StoredSnapshots {
   }
 
   get heights(): readonly Height[] {
-    return snapshotHeightsAmong(this.#files.list(this.#directory));
+    return this.#storedHeights.filter((height) => !this.#unreadable.has(height));
   }
 
   at(height: Height): StoredSnapshot | undefined {
-    const manifest = this.#manifestAt(height);
+    const manifest = this.#unreadable.has(height) ? undefined : this.#manifestAt(height);
     return manifest?.version === MANIFEST_VERSION ? manifest : undefined;
+  }
+
+  get #storedHeights(): readonly Height[] {
+    return snapshotHeightsAmong(this.#files.list(this.#directory));
   }
 
   get #parts(): string {
@@ -256,9 +266,13 @@ export class Snapshots implements StoredSnapshots {
 
   async #dropOld(withinMs: number): Promise<void> {
     const { snapshotsKept, commonSnapshotsKept, commonHeightsApart } = this.#limits;
-    const { heights } = this;
-    const common = heights.filter((height) => isCommon(height, commonHeightsApart)).slice(-commonSnapshotsKept);
-    const kept = new Set([...heights.slice(-snapshotsKept), ...common]);
+    const newestOf = (among: readonly Height[]): readonly Height[] => [
+      ...among.slice(-snapshotsKept),
+      ...among.filter((height) => isCommon(height, commonHeightsApart)).slice(-commonSnapshotsKept),
+    ];
+    const heights = this.#storedHeights;
+    // An unreadable snapshot ages like any other, but displaces no usable one.
+    const kept = new Set([...newestOf(heights), ...newestOf(this.heights)]);
     const [named, bare] = [new Set<string>(), new Set<string>()];
     for (const height of heights) {
       if (!kept.has(height)) this.#files.remove(this.#pathOf(height));

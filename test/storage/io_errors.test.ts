@@ -12,7 +12,7 @@ import { createRealFiles } from "../../storage/files/real_files.ts";
 import { ChainDatabase, lastHeightIn, openChainDatabase } from "../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
 import { createFailingFiles } from "../../testnet/disk/failing_files.ts";
-import { sqliteIoError } from "../support/synced_databases.ts";
+import { sqliteCorrupt, sqliteIoError } from "../support/synced_databases.ts";
 import { CHAIN_ID, describeStore, IDENTITY, scriptedSaves } from "./fixtures.ts";
 
 const HEIGHTS = 4;
@@ -107,9 +107,25 @@ t.test(
     }
     for (const error of [failure, errorFromData(errorToData(failure)), sqliteIoError()])
       t.match(await endWith(error), { exitCode: 2, reason: /could not read .*"Disk errors".*start it again/, waitsForSpaceOf: undefined });
+    for (const error of [sqliteCorrupt(), errorFromData(errorToData(sqliteCorrupt())), new Error(sqliteCorrupt().message)])
+      t.match(await endWith(error), { exitCode: 2, reason: /damaged or unreadable.*check the disk/ });
     t.match(await endWith(new TypeError("a bug")), { exitCode: 127 });
   },
 );
+
+t.test("V14: a failed sync of a directory, or write of a file that replaces another, names its path", async (t) => {
+  const directory = t.testdir();
+  const { fsyncSync, writev } = fs;
+  t.teardown(() => Object.assign(fs, { fsyncSync, writev }));
+  const failure = () => Object.assign(new Error("EIO: i/o error"), { code: "EIO" });
+  fs.fsyncSync = () => {
+    throw failure();
+  };
+  fs.writev = (_descriptor, _parts, done) => done(failure());
+  const files = createRealFiles();
+  t.throws(() => files.syncDirectory(directory), { code: "EIO", path: directory });
+  await t.rejects(files.replace(`${directory}/pack`, [new Uint8Array(1)]), { code: "EIO", path: `${directory}/pack` });
+});
 
 class Heights extends ChainDatabase {
   constructor(file: string) {

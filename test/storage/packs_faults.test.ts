@@ -96,6 +96,34 @@ for (const where of WHERES) {
     t.match(repairs[0], /height 2 was set aside: part \w+ cannot be read \(EIO\)/);
   });
 
+  t.test(`V14: load: a ${where} is unreadable for a while, its snapshot serves at the next start`, async (t) => {
+    const files = await filesWith([1]);
+    const snapshots = snapshotsOn(failingAt(files, sectorOf(files, NAMES[1], where)));
+    t.same([snapshots.load(() => true).snapshot?.height, snapshots.heights], [undefined, []], "pruning and peers do not rely on it");
+    t.equal(snapshotsOn(files).load(() => true).snapshot?.height, 1);
+  });
+
+  t.test(`V14: save: a snapshot with an unreadable ${where} displaces no usable one, and goes when it is old`, async (t) => {
+    const files = await filesWith([1, 2]);
+    const sector = sectorOf(files, stateAt(2).names[1], where);
+    const snapshots = snapshotsOn(failingAt(files, sector));
+    snapshots.load(() => true);
+    await snapshots.save(stateAt(3));
+    t.same(snapshots.heights, [1, 3]);
+    t.equal(snapshotsOn(files).load(() => true, 2).snapshot?.height, 2);
+    await snapshots.save(stateAt(4));
+    t.same(snapshotsOn(files).heights, [3, 4]);
+    t.notOk(hasPackOf(files, sector));
+  });
+
+  t.test(`V14: save: a snapshot with an unreadable ${where} is taken again, and serves`, async (t) => {
+    const files = await filesWith([1]);
+    const snapshots = snapshotsOn(failingAt(files, sectorOf(files, NAMES[1], where)));
+    snapshots.load(() => true);
+    await snapshots.save(stateAt(1));
+    t.equal(snapshots.load(() => true).snapshot?.height, 1);
+  });
+
   t.test(`E28: save: a ${where} stays unreadable, its pages are written again and its pack goes`, async (t) => {
     const files = await filesWith([1]);
     const sector = sectorOf(files, NAMES[0], where);
@@ -142,7 +170,7 @@ for (const where of WHERES) {
       await store.close();
       const failing = failingAt(files, sectorOf(files, NAMES[0], where));
       if (isPruned) {
-        const refusal = { code: "corrupt", message: /height 12 .* cannot be read \(EIO\).* Nothing was removed/ };
+        const refusal = { code: "readFailed", message: /height 12 .* cannot be read \(EIO\).* Nothing was removed/ };
         await t.rejects(openFileStore({ ...options, files: failing }), refusal);
         t.throws(() => inspectStore("/data", { checksAll: true, files: failing }), refusal);
       }

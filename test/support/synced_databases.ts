@@ -34,6 +34,10 @@ export const sqliteFull = (): Error => Object.assign(new Error("database or disk
 /** The error of a failing disk, and of a full quota, as SQLite gives it. */
 export const sqliteIoError = (): Error => Object.assign(new Error("disk I/O error"), { code: "ERR_SQLITE_ERROR", errcode: 778 });
 
+/** The error of a damaged file, and of a read that fails with EIO while a statement runs, as SQLite gives it. */
+export const sqliteCorrupt = (): Error =>
+  Object.assign(new Error("database disk image is malformed"), { code: "ERR_SQLITE_ERROR", errcode: 11 });
+
 /** While `isFull`, a test for free space meets a full quota. */
 export function fillQuota(t: Test, isFull: () => boolean): void {
   const { writeFileSync } = fs;
