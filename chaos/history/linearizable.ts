@@ -7,12 +7,18 @@ import { ednOf } from "./edn.ts";
 import type { Call, History } from "./history.ts";
 import { type KeyedState, type Moment, momentsOf, type SearchOptions, search } from "./search.ts";
 
+/** The state after a call, and the output that the call then has. */
+interface Step<State, Output> {
+  readonly state: State;
+  readonly output?: Output | undefined;
+}
+
 /** What a correct system does when it gets one call at a time. States are plain data, and no function changes one. */
 export interface Model<State, Input = unknown, Output = unknown> {
   init(): State;
-  /** The next state and the output that the call must have, or undefined if it cannot take effect in this state. Where several outputs are
-   *  right, look at `call.output`, and return it. The output is not compared if the call's outcome is unknown. */
-  step(state: State, call: Call<Input, Output>): { readonly state: State; readonly output?: Output | undefined } | undefined;
+  /** The next state and the output that the call must have, or undefined if it cannot take effect in this state. Where several are right,
+   *  return a list of them all. The output is not compared if the call's outcome is unknown. */
+  step(state: State, call: Call<Input, Output>): Step<State, Output> | readonly Step<State, Output>[] | undefined;
   /** Calls with different keys do not affect each other, so each key has a state and a search of its own. That is much faster. */
   keyOf?(call: Call<Input, Output>): string | number;
   /** The budget of the search. Beyond it the check is unchecked. Defaults to 20 million, which take some seconds. */
@@ -81,15 +87,19 @@ function engineOf(model: Model<unknown>, stepsMax: number): Engine {
       throw new TypeError(`the model's state cannot be compared: ${messageOf(cause)}`, { cause });
     }
   }
-  function step(state: KeyedState, call: Call): KeyedState | undefined {
-    budget.steps--;
-    const next = model.step(state.value, call);
+  function step(state: KeyedState, call: Call): readonly KeyedState[] {
+    const result = model.step(state.value, call);
+    const alternatives = (Array.isArray(result) ? result : result === undefined ? [] : [result]) as readonly Step<unknown, unknown>[];
+    budget.steps -= Math.max(1, alternatives.length);
     if (typeof state.value === "object" && keyed(state.value).key !== state.key)
       throw new TypeError("step has changed its state, which the search still needs; return a changed copy");
-    if (next === undefined) return undefined;
-    if (!("state" in Object(next))) throw new TypeError("step must return { state, output }, or undefined");
-    if (call.outcome === "ok" && !isDeepStrictEqual(next.output, call.output)) return undefined;
-    return next.state === state.value ? state : keyed(next.state);
+    const states: KeyedState[] = [];
+    for (const next of alternatives) {
+      if (!("state" in Object(next))) throw new TypeError("step must return { state, output }, a list of those, or undefined");
+      if (call.outcome === "ok" && !isDeepStrictEqual(next.output, call.output)) continue;
+      states.push(next.state === state.value ? state : keyed(next.state));
+    }
+    return states;
   }
   return { first: keyed(model.init()), step, budget };
 }

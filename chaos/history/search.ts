@@ -1,7 +1,7 @@
 /** HC4 Searches for an order of calls that fits a model and real time. It is Lowe's just-in-time linearization ("Testing for
  *  linearizability", 2017): a depth-first walk through the ends of the calls, where a call takes effect only once an end needs it.
  *
- *  Two rules keep it small. A call that fits a state and leaves it alone no longer has to take effect, so reads cause no branch. And a
+ *  Two rules keep it small. A call that fits a state and can leave it alone no longer has to take effect, so reads cause no branch. And a
  *  configuration is skipped if an earlier one had the same state, owed no more and had used no more, so calls of unknown outcome seldom do. */
 
 import type { Call, History } from "./history.ts";
@@ -14,8 +14,8 @@ export interface KeyedState {
 
 export interface SearchOptions {
   readonly first: KeyedState;
-  /** Undefined if the call cannot have its output in this state. */
-  readonly step: (state: KeyedState, call: Call) => KeyedState | undefined;
+  /** The states that the call can lead to. None if it cannot have its output in this state. */
+  readonly step: (state: KeyedState, call: Call) => readonly KeyedState[];
   /** The search subtracts what it uses, and ends below 0. */
   readonly budget: { steps: number };
   /** Whether a call that was ok must take effect. Any other may. */
@@ -100,7 +100,7 @@ export function search(moments: readonly Moment[], { first, step, budget, isRequ
 
   /** The bits of those calls that do not fit the state as it is. */
   const unfitOf = (entries: readonly Entry[], state: KeyedState): bigint =>
-    entries.reduce((bits, { call, bit }) => (step(state, call)?.key === state.key ? bits : bits | bit), 0n);
+    entries.reduce((bits, { call, bit }) => (step(state, call).some(({ key }) => key === state.key) ? bits : bits | bit), 0n);
 
   function enter({ at, state, owed, used }: Omit<Configuration, "isTried">): void {
     const required = moments[at]?.arrivals.filter(({ call }) => isRequired(call)) ?? [];
@@ -109,10 +109,12 @@ export function search(moments: readonly Moment[], { first, step, budget, isRequ
 
   function apply(from: Configuration, { call, bit }: Entry): void {
     budget.steps--;
-    const state = (from.used & bit) === 0n ? step(from.state, call) : undefined;
-    if (state === undefined || state.key === from.state.key) return;
-    const owing = (moments[from.at] as Moment).open.filter((other) => other.bit !== bit && (from.owed & other.bit) !== 0n);
-    visit({ at: from.at, state, owed: unfitOf(owing, state), used: from.used | bit });
+    if ((from.used & bit) !== 0n) return;
+    for (const state of step(from.state, call)) {
+      if (state.key === from.state.key) continue;
+      const owing = (moments[from.at] as Moment).open.filter((other) => other.bit !== bit && (from.owed & other.bit) !== 0n);
+      visit({ at: from.at, state, owed: unfitOf(owing, state), used: from.used | bit });
+    }
   }
 
   enter({ at: 0, state: first, owed: 0n, used: 0n });

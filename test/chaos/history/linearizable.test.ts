@@ -20,6 +20,16 @@ const queue = {
   step: (state, { name, input }) => (name === "write" ? { state: [...state, input] } : { state: state.slice(1), output: state[0] ?? 0 }),
 };
 
+/** A write may be dropped in silence, a "cas" takes any item, and a read counts the ones. */
+const bag = {
+  init: () => [],
+  step(state, { name, input }) {
+    if (name === "read") return { state, output: state.filter((item) => item === 1).length };
+    if (name === "write") return [{ state: [...state, input].sort() }, ...(input === 1 ? [{ state }] : [])];
+    return state.map((item, at) => ({ state: state.toSpliced(at, 1), output: item % 2 }));
+  },
+};
+
 /** Each row has name, input, output, invocation and end. The outputs "unknown" and "failed" are outcomes. */
 const historyOf = (rows) =>
   rows.map(([name, input, result, invoked, ended], client) => {
@@ -34,15 +44,15 @@ function hasOrder(model, left, required, state = model.init()): boolean {
   return left.some((next) => {
     const isPassed = (other) => other.outcome === "ok" && other.ended < next.invoked;
     if (next.outcome === "failed" || left.some((other) => isPassed(other) && required.includes(other))) return false;
-    const stepped = model.step(state, next);
     const rest = left.filter((other) => other !== next && !isPassed(other));
-    return (next.outcome === "unknown" || stepped.output === next.output) && hasOrder(model, rest, required, stepped.state);
+    const fitting = [model.step(state, next)].flat().filter(({ output }) => next.outcome === "unknown" || output === next.output);
+    return fitting.some((stepped) => hasOrder(model, rest, required, stepped.state));
   });
 }
 
 t.test("HC4, HC5: the verdict is that of a search through all orders, and no call of a violation can be spared", async (t) => {
   const row = fc.tuple(fc.constantFrom("read", "write", "cas"), fc.nat(2), fc.nat(2), fc.nat(7), fc.nat(12), fc.nat(6));
-  for (const model of [register, queue]) {
+  for (const model of [register, queue, bag]) {
     const counts = { held: 0, violated: 0 };
     const agrees = (drawn): boolean => {
       const rows = drawn.map(([name, input, output, fate, at, lasts], index) => {
@@ -62,6 +72,19 @@ t.test("HC4, HC5: the verdict is that of a search through all orders, and no cal
     fc.assert(fc.property(fc.array(row, { minLength: 2, maxLength: 8, size: "max" }), agrees), { numRuns: 1_500 });
     t.ok(counts.held > 200 && counts.violated > 200, JSON.stringify(counts));
   }
+});
+
+t.test("HC4: a call of unknown outcome may have taken any of the model's alternatives, and only one", async (t) => {
+  const before = [
+    ["write", 0, undefined, 0, 1],
+    ["write", 1, undefined, 2, 3],
+    ["read", undefined, 1, 4, 5],
+    ["cas", undefined, "unknown", 6, 7],
+  ];
+  const holds = (...after) => linearizable(bag)(historyOf([...before, ...after])).violation === undefined;
+  t.ok(holds(["read", undefined, 0, 8, 9]));
+  t.ok(holds(["read", undefined, 0, 8, 9], ["cas", undefined, 0, 10, 11]));
+  t.notOk(holds(["read", undefined, 0, 8, 9], ["cas", undefined, 1, 10, 11]));
 });
 
 /** Writes of 1 to `count`, each with a read after it. */
@@ -106,6 +129,7 @@ t.test("HC4: a model whose mistake would make the result wrong is refused", asyn
     [{ init: () => [], step: (state) => ({ state, output: void state.push(1) }) }, /step has changed its state/],
     [{ ...register, init: () => new Date() }, /an instance of a class/],
     [{ ...register, step: () => [true, 1] }, /step must return/],
+    [{ ...register, step: (state) => [{ state }, undefined] }, /step must return/],
     [{ ...register, keyOf: () => ({}) }, /keyOf must return/],
     [{ step: register.step }, /takes \{ init, step \}/],
   ];
