@@ -33,7 +33,7 @@ export function formatHistory(history: History, clients: number, fieldsOf = plai
 
 const plainFieldsOf: FieldsOf = ({ input, outcome, output, error }, edge) => {
   if (edge === "invoked") return { value: ednOf(input) };
-  return outcome === "ok" ? { value: ednOf(output === undefined ? input : output) } : { value: ednOf(input), error: ednOf(error) };
+  return outcome === "ok" ? { value: ednOf(output) } : { value: ednOf(input), error: ednOf(error) };
 };
 
 /** Throws TypeError unless the value is plain data. EDN has one word for null and undefined, so `absent` can tell them apart. */

@@ -111,7 +111,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     broken: "A validator lost a part of its history",
   },
   clientCalls: {
-    holds: "The recorded clients ran until after the heal, and each kind of call was ok at least once.",
+    holds: "The recorded clients had results after the heal, and each kind of call was ok at least once.",
     broken: "A client threw",
   },
   linearizableWrites: {

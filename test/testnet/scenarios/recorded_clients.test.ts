@@ -41,7 +41,7 @@ t.test("HC1, CF14: a call is failed only if it says so, and unknown if it throws
     "{:type :invoke, :process 1, :f :put, :value 3}",
     '{:type :info, :process 1, :f :put, :value 3, :error "deadline"}',
     "{:type :invoke, :process 2, :f :put, :value 4}",
-    "{:type :ok, :process 2, :f :put, :value 4}",
+    "{:type :ok, :process 2, :f :put, :value nil}",
     "",
   ]);
 });
@@ -57,6 +57,37 @@ t.test("CF20: clients run until their fourth call after the heal, and let timers
   isHealed = true;
   const { calls } = await running;
   t.equal(calls.filter(({ isAfterHeal }) => isAfterHeal).length, 8);
+});
+
+/** Runs a client that writes and reads, beside a sound one. The heal follows its first round, and `act` then handles its calls. */
+function runHealed(act, settleMsMax: number) {
+  let isHealed = false;
+  async function client({ call, isRunning }) {
+    while (isRunning()) {
+      for (const name of ["write", "read"]) await call(name, 1, () => (isHealed ? act(name) : 1));
+      isHealed = true;
+    }
+  }
+  return run([looping, client], { isHealed: () => isHealed, settleMsMax, callDeadlineMs: 200 });
+}
+
+const closed = () => Promise.reject(new Error("closed"));
+
+t.test("CF20: a client or a kind of call that never works again after the heal leaves the run unchecked", async (t) => {
+  const cases = [
+    [closed, /^client 1 had no result after the heal; its last error: closed$/],
+    [() => failed("refused"), /^client 1 had no result after the heal; its last error: refused$/],
+    [(name) => (name === "read" ? closed() : 1), /^"read" had no result after the heal; its last error: closed$/],
+  ];
+  const runs = await Promise.all(cases.map(([act]) => runHealed(act, 300)));
+  for (const [at, [, detail]] of cases.entries()) t.match(runs[at].checks, [{ outcome: "unchecked", isRequired: true, detail }]);
+});
+
+t.test("CF20: the run waits for a client that recovers late, and a kind of call may be refused after the heal", async (t) => {
+  let count = 0;
+  const { checks, calls } = await runHealed((name) => (++count <= 20 ? closed() : name === "write" ? failed("taken") : 1), 60_000);
+  t.match(checks, [{ outcome: "held" }]);
+  t.match(calls.filter(({ client }) => client === 1).slice(22), [{ outcome: "failed" }, { outcome: "ok" }]);
 });
 
 t.test("CF20, HC2: clients that did not do their work leave the run unchecked, and one that throws violates it", async (t) => {

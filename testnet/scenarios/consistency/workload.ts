@@ -23,8 +23,6 @@ const CALL_DEADLINE_MS = 120_000;
 const FAILOVER_CHANCE = 0.5;
 /** A write then expects the next value, which tests that it cannot take effect early. */
 const AHEAD_CHANCE = 0.15;
-/** However slow the machine was, each check then has something to look at. */
-const ROUNDS_AFTER_HEAL = 2;
 
 /** Undefined unless the scenario has that workload. */
 export function consistencySuiteOf({ scenario, serving, noteSubmitted }: ConsistencyOptions): ClientSuite | undefined {
@@ -53,7 +51,7 @@ export function consistencySuiteOf({ scenario, serving, noteSubmitted }: Consist
 }
 
 async function runClient(
-  { index, chainId, account, random, signal, isHealed, call }: ClientContext,
+  { index, chainId, account, random, signal, isHealed, isRunning, call }: ClientContext,
   { failover, noteSubmitted }: Pick<RealNodes, "noteSubmitted"> & { readonly failover: Failover },
 ): Promise<void> {
   const { url, fetch } = failover;
@@ -75,9 +73,9 @@ async function runClient(
 
   // Every fourth client only reads, since a write of its own would hide a read that goes back.
   const isWriter = index % 4 !== 3;
-  for (let left = ROUNDS_AFTER_HEAL; left > 0 && !signal.aborted; await pause(random.between(1, PAUSE_MS_MAX), signal)) {
-    if (isHealed()) left--;
+  while (isRunning()) {
     if (isWriter) await perform(known + Number(!isHealed() && random.chance(AHEAD_CHANCE)));
     await perform(undefined);
+    await pause(random.between(1, PAUSE_MS_MAX), signal);
   }
 }

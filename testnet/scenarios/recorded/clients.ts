@@ -9,6 +9,7 @@ import { createStream } from "../../../chaos/trace/streams.ts";
 import { type Check, checkOf, type FaultEffects } from "../../../chaos/verdict/verdict.ts";
 import { CommandFailure, escapeControls, messageOf } from "../../../node/command/failure.ts";
 import { pause } from "../../../node/command/pause.ts";
+import { type AfterHeal, createAfterHeal } from "./after_heal.ts";
 import type { ClientContext, ClientSuite, FundedAccount, ScenarioCluster } from "./suite.ts";
 
 export interface RecordedClients {
@@ -57,6 +58,7 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
   const cluster = { ...options.cluster, signal: recorder.signal };
   const { signal } = cluster;
   const problems: Problems = { thrown: [], late: [], isFull: false };
+  const afterHeal = createAfterHeal();
   const running = new Map<number, Promise<unknown>>();
 
   async function runClient(index: number): Promise<void> {
@@ -66,11 +68,15 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
       // Even a pause of 0 lets timers run, so a loop of calls that end at once cannot stop the faults.
       await pause(pauses.between(0, suite.pauseMsMax), signal);
       if (isHealed()) callsLeft--;
-      return recorder.record({ client: index, name, input }, act);
+      const ended = await recorder.record({ client: index, name, input }, act);
+      afterHeal.note(ended);
+      return ended;
     };
+    // Four calls can fail within a moment while a validator still catches up.
+    const isRunning = (): boolean => (callsLeft > 0 || afterHeal.missing !== undefined) && !signal.aborted;
     const own = { index, account: cluster.accounts[index] as FundedAccount, random: createStream(seed, `client ${index}`) };
     try {
-      await suite.clients[index]?.({ ...cluster, ...own, isHealed, isRunning: () => callsLeft > 0 && !signal.aborted, call });
+      await suite.clients[index]?.({ ...cluster, ...own, isHealed, isRunning, call });
     } catch (error) {
       if (!signal.aborted) problems.thrown.push(`Client ${index} threw: ${escapeControls(messageOf(error))}`);
     }
@@ -94,6 +100,8 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
       await isDoneWithin(all, options.settleMsMax + suite.callDeadlineMs, signal);
       problems.isFull = recorder.isFull;
       problems.late = [...running.keys()];
+      // The abort ends the open calls as unknown, which would replace the clients' own errors.
+      problems.missing = afterHeal.missing;
       ending.abort();
       await isDoneWithin(all, CLEAN_UP_MS, options.cluster.signal);
       return suite.countFaults?.() ?? [];
@@ -113,16 +121,18 @@ interface Problems {
   readonly thrown: string[];
   /** The clients that had not returned at the end. */
   late: readonly number[];
+  missing?: AfterHeal["missing"];
   isFull: boolean;
 }
 
 /** The checkers say nothing about a kind of call that was never ok, or about calls that were never made. */
-function checkCalls(calls: History, { thrown: [thrown], late, isFull }: Problems): Check {
+function checkCalls(calls: History, { thrown: [thrown], late, missing, isFull }: Problems): Check {
   const never = [...Map.groupBy(calls, ({ name }) => name)].find(([, all]) => all.every(({ outcome }) => outcome !== "ok"));
   const gaps = [
     isFull && "the history reached its limit and ended the clients; make fewer calls, or record smaller values",
-    late.length > 0 && `client ${late[0]} did not return after the heal; end its loop once isRunning() is false`,
     never !== undefined && `"${never[0]}" was never ok; its last error: ${escapeControls(never[1].at(-1)?.error ?? "")}`,
+    missing !== undefined && `${missing.subject} had no result after the heal; its last error: ${escapeControls(missing.error)}`,
+    late.length > 0 && `client ${late[0]} did not return after the heal; end its loop once isRunning() is false`,
     !calls.some(({ isAfterHeal }) => isAfterHeal) && "no call was made after the heal; let the clients loop while isRunning() is true",
   ];
   return checkOf({

@@ -34,7 +34,7 @@ export interface ClientContext extends ScenarioCluster {
   readonly account: FundedAccount;
   /** Follows from the scenario's seed and `index`. */
   readonly random: Stream;
-  /** True until the client has made four calls after the heal. */
+  /** True until the client has made four calls after the heal, and every client and kind of call has had a result there. */
   readonly isRunning: () => boolean;
   /** Whether all faults have ended. */
   readonly isHealed: () => boolean;
