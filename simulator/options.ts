@@ -10,10 +10,13 @@ import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { CORES_VARIABLE, ownCores } from "../node/threads/count.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
+import { mergeRanges, type SeedRange } from "./seed_ranges.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
 
 export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, KeepChoice {
-  /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
+  /** With `lastsMs`, further seeds follow until the time is over. */
+  readonly seedRanges: readonly SeedRange[];
+  /** The lowest and the highest seed of those ranges. */
   readonly first: number;
   readonly last: number;
   /** Names or files. */
@@ -63,7 +66,12 @@ const CORES_MAX = 256;
 
 export const SIMULATE_OPTIONS = {
   seed: { type: "string", value: "N", about: "run one seed, and print its scenario on one line" },
-  seeds: { type: "string", value: "N[..M]", about: `run seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
+  seeds: {
+    type: "string",
+    multiple: true,
+    value: "N[..M]",
+    about: `run seeds 1 to N, or N to M; repeat it to add more (1 to ${SEEDS_DEFAULT})`,
+  },
   scenario: {
     type: "string",
     multiple: true,
@@ -149,14 +157,13 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   const { finality = "standard" } = values;
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
-  const [first, last] = seedsOf(values.seed, values.seeds ?? (profit && "3"));
-  if (values.clients === true && last > CLIENT_SEED_MAX) throw usage(`--clients has seeds up to ${CLIENT_SEED_MAX}`);
+  const seeds = seedsOf(values.seed, values.seeds ?? (profit && ["3"]));
+  if (values.clients === true && seeds.last > CLIENT_SEED_MAX) throw usage(`--clients has seeds up to ${CLIENT_SEED_MAX}`);
   return {
     type: "run",
     options: {
       ...moduleOptionsOf(values),
-      first,
-      last,
+      ...seeds,
       scenarios: values.scenario ?? [],
       namesSeeds: (values.seed ?? values.seeds) !== undefined,
       cores: integerOf(values.cores, { name: "--cores", min: 1, max: CORES_MAX, fallback: Math.min(CORES_MAX, ownCores()) }),
@@ -229,22 +236,26 @@ function checkSigners(values: Readonly<Record<string, unknown>>): void {
     throw usage(`--signers changes the clusters of seeds, so it does not go with --${other}`);
 }
 
-function seedsOf(seed: string | undefined, seeds: string | undefined): readonly [number, number] {
-  if (seed !== undefined) {
-    const only = seedOf(seed, "--seed");
-    return [only, only];
-  }
-  if (seeds === undefined) return [1, SEEDS_DEFAULT];
+function seedsOf(
+  seed: string | undefined,
+  seeds: readonly string[] = [`${SEEDS_DEFAULT}`],
+): Pick<SimulateOptions, "seedRanges" | "first" | "last"> {
+  const only = seed === undefined ? undefined : seedOf(seed, "--seed");
+  const seedRanges = only === undefined ? mergeRanges(seeds.map(rangeOf)) : [{ first: only, last: only }];
+  return { seedRanges, first: Math.min(...seedRanges.map(({ first }) => first)), last: Math.max(...seedRanges.map(({ last }) => last)) };
+}
+
+function rangeOf(seeds: string): SeedRange {
   const range = /^(\d+)\.\.(\d+)$/.exec(seeds);
   if (range === null) {
     const count = seedOf(seeds, "--seeds");
     if (count === 0) throw usage("--seeds 0 runs nothing: give a number from 1 on, or a range such as 5..9");
-    return [1, count];
+    return { first: 1, last: count };
   }
   const first = seedOf(range[1] ?? "", "--seeds");
   const last = seedOf(range[2] ?? "", "--seeds");
   if (last < first) throw usage(`--seeds ${seeds} is empty: the second number must not be below the first`);
-  return [first, last];
+  return { first, last };
 }
 
 function seedOf(text: string, option: string): number {

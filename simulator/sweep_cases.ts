@@ -17,6 +17,7 @@ import { seedWithVersions } from "../chaos/scenario/versions.ts";
 import { expandCombinedSeed } from "./combined/seeds.ts";
 import { SEED_MAX, type SimulateOptions } from "./options.ts";
 import { type RunOptions, ScenarioError } from "./run.ts";
+import { seedAt, seedCountOf } from "./seed_ranges.ts";
 import { expandAttackSeed } from "./speed/attacks.ts";
 import { runOrCrash, type SweepCase, type SweepRun } from "./sweep.ts";
 
@@ -31,19 +32,20 @@ export type LoadedPlan = CasePlan & LoadedChoice;
 export type CaseResult = SweepRun | { readonly refusal: string };
 
 /** The runs of each written scenario, or of the family. */
-export function casesPerSweep({ written, namesSeeds, first, last, lastsMs }: CasePlan): number {
+export function casesPerSweep({ written, namesSeeds, seedRanges, last, lastsMs }: CasePlan): number {
   if (written.length > 0 && !namesSeeds) return 1;
-  return (lastsMs === undefined ? last : SEED_MAX) - first + 1;
+  return seedCountOf(seedRanges) + (lastsMs === undefined ? 0 : SEED_MAX - last);
 }
 
 export function caseAt(plan: LoadedPlan, index: number): SweepCase {
   const [position, offset] = [Math.floor(index / casesPerSweep(plan)), index % casesPerSweep(plan)];
   const [written, file] = [plan.written[position], plan.scenarios[position]];
+  const named = seedAt(plan.seedRanges, offset);
   if (written === undefined || file === undefined) {
-    const scenario = scenarioOfSeed(plan, plan.first + offset);
-    return { name: scenario.name, seed: plan.first + offset, scenario };
+    const scenario = scenarioOfSeed(plan, named);
+    return { name: scenario.name, seed: named, scenario };
   }
-  const seed = plan.namesSeeds ? plan.first + offset : written.seed;
+  const seed = plan.namesSeeds ? named : written.seed;
   const scenario = withFinality(withChosen({ ...written, seed }, plan), plan);
   return { name: plan.namesSeeds ? `${file}, seed ${seed}` : file, seed, scenario, file };
 }

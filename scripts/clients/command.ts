@@ -12,6 +12,7 @@ import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failur
 import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { CLIENT_SEED_MAX, parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../../simulator/options.ts";
+import { seedAfter } from "../../simulator/seed_ranges.ts";
 import { describePlan, planOf } from "./plan.ts";
 import type { RunResult } from "./run.ts";
 import { installRuntime } from "./runtime/install.ts";
@@ -37,7 +38,7 @@ export async function simulateClients(args: readonly string[]): Promise<number> 
     options.lastsMs === undefined
       ? seed === options.last
       : seed === CLIENT_SEED_MAX || 1_000 * (process.uptime() - startSeconds) > options.lastsMs;
-  for (let seed = options.first, goesOn = true; goesOn; seed++) {
+  for (let seed = options.first, goesOn = true; goesOn; seed = seedAfter(options.seedRanges, seed)) {
     const [plan, name] = [planOf(seed), `seed ${seed}`];
     if (options.first === options.last) say(`${name}: ${describePlan(plan)}`);
     const result = await runPlan(plan);

@@ -24,6 +24,7 @@ import type { Output } from "../../node/command/output.ts";
 import { runnable } from "../../node/command/runnable.ts";
 import { simulatedFilesOf } from "../../simulator/kept_files.ts";
 import { runScenario } from "../../simulator/run.ts";
+import { describeSeeds } from "../../simulator/seed_ranges.ts";
 import { shrinkFailure } from "../../simulator/shrink_failure.ts";
 import { exitCodeOfSweeps, type Sweep, type SweepCase, type SweepFailure, type SweepRun, summaryOf } from "../../simulator/sweep.ts";
 import { casesPerSweep, type LoadedPlan, runOptionsOf } from "../../simulator/sweep_cases.ts";
@@ -40,10 +41,10 @@ export class SweepOutput {
 
   /** A written scenario has its settings in its file. Those of a drawn seed are nowhere else, so a pipe gets them all. */
   begin(firstCase: () => SweepCase): void {
-    const { first, last, scenarios, json } = this.#plan;
+    const { seedRanges, first, last, scenarios, json } = this.#plan;
     if (scenarios.length === 0 && first !== last) return;
     const { name, seed, scenario, file } = firstCase();
-    const seeds = casesPerSweep(this.#plan) === 1 ? `seed ${seed}` : `seeds ${first} to ${last}`;
+    const seeds = casesPerSweep(this.#plan) === 1 ? `seed ${seed}` : `seeds ${describeSeeds(seedRanges, last)}`;
     if (file !== undefined) this.#say(`${file}: ${describeBriefly(scenario)}, ${seeds}`);
     else if ((json ? process.stderr : process.stdout).isTTY === true) this.#say(`${name}: ${describeBriefly(scenario)}`);
     else this.#say(describeScenario(scenario));

@@ -10,6 +10,7 @@ import { runnable } from "../../node/command/runnable.ts";
 import { meantHint } from "../../types/near.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SimulateOptions } from "../options.ts";
+import { describeSeeds, seedAfter } from "../seed_ranges.ts";
 import { processorMs } from "../speed/command.ts";
 import { applicationTarget } from "./application.ts";
 import { type Attempt, climb } from "./climb.ts";
@@ -55,7 +56,7 @@ export async function runProfit(options: Options, tradingAt: (revision: number) 
 }
 
 function search(known: readonly TargetGoal[], options: Options & { readonly revision: number }, say: Say): number {
-  const { first, last, lastsMs, revision, profit } = options;
+  const { seedRanges, first, last, lastsMs, revision, profit } = options;
   const goals = profit.goals?.map((name) => goalOf(known, name)) ?? known;
   const tallies = goals.map((goal): Tally => {
     return {
@@ -78,7 +79,8 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
   let [seed, saidMs] = [first, startMs];
   // Without --keep-going, a goal rests after its first violation.
   const open = (): Tally[] => tallies.filter(({ violatingSeeds }) => options.keepGoing || violatingSeeds.length === 0);
-  for (; open().length > 0 && (lastsMs === undefined ? seed <= last : seed === first || processorMs() - startMs < lastsMs); seed++) {
+  const isDue = (): boolean => (lastsMs === undefined ? seed <= last : seed === first || processorMs() - startMs < lastsMs);
+  for (; open().length > 0 && isDue(); seed = seedAfter(seedRanges, seed)) {
     for (const tally of open()) {
       const observe = (evaluation: Evaluation): void => count(tally, evaluation);
       const { best, runs } = climb(tally.target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
@@ -93,14 +95,14 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
     }
     if (processorMs() - saidMs < PROGRESS_EVERY_MS) continue;
     saidMs = processorMs();
-    say(`Seeds ${first} to ${seed} are done.`);
+    say(`Seeds ${describeSeeds(seedRanges, seed)} are done.`);
   }
   const [runs, processorSeconds] = [tallies.reduce((sum, each) => sum + each.runs, 0), Math.round((processorMs() - startMs) / 1_000)];
   const tried = [...steps].toSorted(([left], [right]) => (left < right ? -1 : 1));
   say(`Steps accepted: ${tried.map(([kind, { sent, accepted }]) => `${kind} ${accepted} of ${sent}`).join(", ")}.`);
   for (const tally of tallies) say(describeTally(tally));
   const violated = tallies.filter(({ violatingSeeds }) => violatingSeeds.length > 0).length;
-  const done = `${runs} plans of seeds ${first} to ${seed - 1} in ${processorSeconds} s of processor time`;
+  const done = `${runs} plans of seeds ${describeSeeds(seedRanges, seed - 1)} in ${processorSeconds} s of processor time`;
   const inconclusive = tallies.filter(isInconclusive).length;
   const verdicts = `${tallies.length - violated - inconclusive} held, ${violated} violated${inconclusive > 0 ? `, ${inconclusive} inconclusive` : ""}`;
   say(`${verdicts}; ${done}. The next seed is ${seed}.`);

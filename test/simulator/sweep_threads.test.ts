@@ -7,7 +7,7 @@ import { scenario } from "../../chaos/scenario/build.ts";
 import { MODULES } from "../../modules/index.ts";
 import { JobThreads } from "../../simulator/job_threads.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
-import { runCase } from "../../simulator/sweep_cases.ts";
+import { caseAt, casesPerSweep, runCase } from "../../simulator/sweep_cases.ts";
 
 t.test("SIM12: a worker gives the results of the main thread, for a scenario that passes and one that fails", async (t) => {
   const passing = scenario("a", { validators: 4, phases: { faultsMs: 300 } }).build();
@@ -24,4 +24,13 @@ t.test("SIM12: a worker gives the results of the main thread, for a scenario tha
   const [passed, failed] = [await jobs.take(), await jobs.take()];
   t.strictSame([passed.result, failed.result], [runCase(plan, 2), runCase(plan, 3)]);
   t.match([passed.result, failed.result], [{ verdict: "pass", operations: { results: { "lockers.rent": {} } } }, { verdict: "violation" }]);
+});
+
+t.test("SIM12: the runs of a repeated --seeds are the seeds of its ranges, also for a scenario", async (t) => {
+  for (const written of [[], [scenario("a", { validators: 4 }).build()]]) {
+    const { options } = parseSimulateOptions(`--seeds 2 --seeds 8..9${written.length > 0 ? " --scenario a" : ""}`.split(" "));
+    const plan = { ...options, written, ...(await loadChoice(MODULES, options)) };
+    const seeds = Array.from({ length: casesPerSweep(plan) }, (_, index) => caseAt(plan, index).seed);
+    t.same(seeds, [1, 2, 8, 9]);
+  }
 });
