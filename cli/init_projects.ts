@@ -47,7 +47,8 @@ export const APPLICATION: Project = {
 Every validator must compute the same result. A handler may use only its input and its context: no
 clock, no random numbers, no network and no variable that outlives the call.
 
-The guides are \`build/applications.md\` and \`chaos/your-application.md\` in \`node_modules/sealstone/docs/\`.
+The guides are \`node_modules/sealstone/docs/build/applications.md\` and
+\`node_modules/sealstone/docs/chaos/your-application.md\`.
 `,
 };
 
