@@ -2,6 +2,7 @@
  *  and those of an application's workload (DM11). */
 
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
+import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -43,13 +44,16 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   if (plan === undefined) return undefined;
   const { simulatedClient } = workload;
   const [operator, ...senders] = actorsOf(context) as [Actor, ...Actor[]];
-  const clients = new Clients(context, { actors: senders, openMax: OPEN_MAX, firstClient: FIRST_CLIENT, streamName: "declared workload" });
+  const applications = applicationsAmong(modules);
+  // The spam of `fees` soon lifts prices above the floors, and validators would refuse an application's operations from then on (DM11).
+  const offer = applications.length === 0 ? {} : { congestionFactor: PRICE_MULTIPLE_MAX };
+  const settings = { actors: senders, openMax: OPEN_MAX, firstClient: FIRST_CLIENT, streamName: "declared workload" };
+  const clients = new Clients(context, { ...settings, ...offer });
   const { stream } = clients;
   let timeMs = 0;
   const now = () => ({ height: simulatedClient.finalHeight, timeMs });
   const accounts = senders.map(({ account }) => account);
   const drawer = createOperationDrawer({ stream, accounts, now });
-  const applications = applicationsAmong(modules);
   const ofApplication = new ApplicationClients(context, { accounts, stream, timeMs: () => timeMs });
   const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
   const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });

@@ -87,6 +87,15 @@ t.test("DM6, DM11, DM12: the cluster runs the workload with its state, on the mo
   }
 });
 
+t.test("DM11: an application's operations run while spam has raised the prices", async (t) => {
+  const { choice, calm } = await load(t, { moduleName: "fees" });
+  const tally = createTally();
+  t.equal(runScenario({ ...calm(), phases: { ...calm().phases, faultsMs: 3_000 } }, { ...choice, tally }).violation, undefined);
+  const { results } = tally.summary();
+  const executed = ["notes.claim", "notes.release"].flatMap((name) => Object.values(results[name])).reduce((sum, count) => sum + count, 0);
+  t.ok(executed >= 30, `${executed} operations ran, of about 60 transactions`);
+});
+
 t.test("DM11: a mistake in a workload is an error of usage that says what to do", async (t) => {
   const claim = "{ sender: accounts[0], operation: 'claim', input: { name: 'a', size: 1 } }";
   const cases = [
