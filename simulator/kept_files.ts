@@ -1,7 +1,7 @@
 /** DB8 The files of a simulated run: its scenario, and the beginning and the end of its trace in words. */
 
 import type { Violation } from "../chaos/checks/checker.ts";
-import type { RunFiles } from "../chaos/kept/kept_runs.ts";
+import { type RunFiles, SCENARIO_FILE } from "../chaos/kept/kept_runs.ts";
 import { describeTraceEvent } from "../chaos/report/describe_event.ts";
 import { mapClusters } from "../chaos/scenario/clusters.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
@@ -9,8 +9,6 @@ import { writeScenario } from "../chaos/scenario/write.ts";
 import type { TraceEvent } from "../chaos/trace/events.ts";
 import type { RunOptions } from "./run.ts";
 import { runOrCrash } from "./sweep.ts";
-
-export const SCENARIO_FILE = "scenario.yaml";
 
 /** For each end. The faults lie at the beginning, and a missed deadline can be far behind them. */
 const EVENTS_MAX = 25_000;

@@ -98,7 +98,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     counters: parts.load?.counters,
     sealedCounters: parts.sealed?.load.counters,
   });
-  if (parts.directory !== undefined) keepMeasuredRun(context, parts.directory, summary);
+  if (parts.directory !== undefined) await keepMeasuredRun(context, parts.directory, { ...summary, counterexample: parts.counterexample });
   if (!options.keep) parts.directory?.remove();
   announceEnd(context, { directory: parts.directory, validators: parts.cluster?.size ?? 0 });
   output.say(describeSummary(summary, parts.moduleReports));

@@ -46,6 +46,8 @@ export type KeptOutput = Pick<Output, "say" | "event">;
 
 export const KEPT_LIMITS: KeptLimits = { runBytes: 256 * MIB, allBytes: 1_024 * MIB, runs: 50 };
 
+export const SCENARIO_FILE = "scenario.yaml";
+
 const ABOUT_FILE = "run.json";
 /** The time in UTC, so that names sort by age. */
 const RUN_NAME = /^sealstone-\d{8}T\d{9}Z-\w{6}$/;

@@ -1,6 +1,7 @@
 /** The options by which `simulate` and `chaos` add a declared module or a builder to their scenarios. */
 
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
+import { runnable } from "../../node/command/runnable.ts";
 
 export interface ModuleOptions {
   /** As the user gave it. */
@@ -38,6 +39,12 @@ export function moduleArguments({ applicationFile, moduleName, builderFile }: Mo
     ...(moduleName === undefined ? [] : [`--module ${moduleName}`]),
     ...(builderFile === undefined ? [] : [`--builder ${quoted(builderFile)}`]),
   ];
+}
+
+/** DB2. Without a scenario it shrinks what the seeds find. */
+export function shrinkCommand(options: ModuleOptions, scenario: string | undefined): string {
+  const source = scenario === undefined ? [] : [`--scenario ${quoted(scenario)}`];
+  return [runnable("npm run simulate --"), ...moduleArguments(options), ...source, "--shrink"].join(" ");
 }
 
 /** For a shell. */

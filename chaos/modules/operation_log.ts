@@ -1,4 +1,4 @@
-/** DB1 Remembers the operations of an application that the kernel's model has executed, so that a violation can name them. */
+/** DB1 Remembers the operations of an application that the kernel's model or a real ledger has executed, so that a violation can name them. */
 
 import type { BlockChange } from "../../ledger/modules/chaos_definition.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -23,8 +23,10 @@ interface Block {
   readonly entries: Entry[];
 }
 
+type LoggedLedger = Pick<ModelContext, "genesis" | "onUndo">;
+
 export class OperationLog {
-  readonly #ledger: ModelContext;
+  readonly #ledger: LoggedLedger;
   #api: ModuleApi | undefined;
   /** Undefined once the chain has outgrown the limits of a counterexample. */
   #blocks: Block[] | undefined = [];
@@ -32,7 +34,7 @@ export class OperationLog {
   #count = 0;
   #inputBytes = 0;
 
-  constructor(ledger: ModelContext) {
+  constructor(ledger: LoggedLedger) {
     this.#ledger = ledger;
   }
 

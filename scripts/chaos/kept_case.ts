@@ -2,14 +2,13 @@
 
 import { mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { keepRun, type RunFiles } from "../../chaos/kept/kept_runs.ts";
-import { moduleArguments, quoted } from "../../chaos/modules/choice_options.ts";
+import { keepRun, type RunFiles, SCENARIO_FILE } from "../../chaos/kept/kept_runs.ts";
+import { shrinkCommand } from "../../chaos/modules/choice_options.ts";
 import { writeScenario } from "../../chaos/scenario/write.ts";
 import { failureOf, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
-import { runnable } from "../../node/command/runnable.ts";
 import { registryPath } from "../../node/command/testnet_registry.ts";
-import { SCENARIO_FILE, simulatedFilesOf, withCounterexample } from "../../simulator/kept_files.ts";
+import { simulatedFilesOf, withCounterexample } from "../../simulator/kept_files.ts";
 import { networkFilesOf } from "../../testnet/network/kept_files.ts";
 import type { Case } from "./cases.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -85,7 +84,9 @@ function keep(kept: KeptCase, ending: Ending): void {
   const canShrink =
     ending.isViolated && options.suite === undefined && (options.driver === "simulated" || options.applicationFile !== undefined);
   output.say(`  replay: ${replayCommand}`);
-  const shrinkCommandOf = canShrink ? (directory: string | undefined) => shrinkCommand(kept, directory) : undefined;
+  const shrinkCommandOf = canShrink
+    ? (directory: string | undefined) => shrinkCommand(options, scenarioToShrink(kept, directory))
+    : undefined;
   const files = (): RunFiles => filesOf(kept, ending);
   const { isFailed, result } = ending;
   keepRun({ name, replayCommand, isFailed, verdict: result?.verdict, keep: options.keep === true, files, shrinkCommandOf }, output);
@@ -107,9 +108,7 @@ function filesOf({ each, options }: KeptCase, { result, history, waiting, lost }
 }
 
 /** The kept scenario has all that the options changed. A script or a soak test has no other form that the simulator can run. */
-function shrinkCommand({ each, options }: KeptCase, directory: string | undefined): string {
+function scenarioToShrink({ each, options }: KeptCase, directory: string | undefined): string | undefined {
   const named = options.soak === undefined ? each.name : undefined;
-  const scenario = each.type === "story" ? undefined : directory === undefined ? named : join(directory, SCENARIO_FILE);
-  const source = scenario === undefined ? [] : [`--scenario ${quoted(scenario)}`];
-  return [runnable("npm run simulate --"), ...moduleArguments(options), ...source, "--shrink"].join(" ");
+  return each.type === "story" ? undefined : directory === undefined ? named : join(directory, SCENARIO_FILE);
 }

@@ -1,7 +1,14 @@
 /** Measured runs on one real validator whose verdict must not be OK. */
 
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { loadChoice, withChosen } from "../../chaos/modules/choice.ts";
+import { operationsOf } from "../../chaos/modules/counterexample.ts";
+import { readScenario } from "../../chaos/scenario/read.ts";
+import { runScenario } from "../../simulator/run.ts";
+import { shrinkOperations } from "../../simulator/shrink_operations.ts";
 import { createFolder } from "../applications/folder.ts";
 import { runTestnet } from "./run_testnet.ts";
 
@@ -39,6 +46,36 @@ for (const [what, body, name, exitCode, message] of BUGS) {
     const violated = outcome.summary.verdict.checks.filter((check) => check.outcome === "violated").map((check) => check.name);
     t.same([outcome.exitCode, violated.toSorted()], [exitCode, name.split(",")], outcome.stderr);
     t.match(outcome.summary, { ok: false, failure: { message } });
+  });
+}
+
+// The senders of the search are two hex digits, repeated, and only its blocks have such an early time.
+const FINDERS = [
+  ["audit", "owner.slice(0, 8) !== owner.slice(8, 16)", [], ["network", "run.json", "scenario.yaml"]],
+  ["search", "timeMs < 1.71e12", ["--keep"], ["run.json", "scenario.yaml"]],
+] as const;
+
+for (const [finder, condition, flags, files] of FINDERS) {
+  t.test(`TV5, DB2: what the ${finder} finds is kept as a scenario, which repeats it and shrinks to two deposits`, async (t) => {
+    const folder = createFolder(t);
+    const before = process.env.SEALSTONE_KEPT ?? "";
+    process.env.SEALSTONE_KEPT = join(folder.path, "kept");
+    t.teardown(() => void Object.assign(process.env, { SEALSTONE_KEPT: before }));
+    const applicationFile = folder.write("purse.mts", sourceOf(`credit((${condition} && held.count > 0 ? 2n : 1n) + BigInt(amount))`));
+    const data = flags.length === 0 ? [] : ["--data", join(folder.path, "data")];
+    const outcome = await runTestnet(["--validators", "1", "--duration", "1", "--application", applicationFile, ...flags, ...data]);
+    t.equal(outcome.exitCode, 129, outcome.stderr);
+    const { directory } = outcome.events.find(({ type }) => type === "keptRun");
+    t.same(readdirSync(directory).sort(), files);
+    const file = join(directory, "scenario.yaml");
+    t.match(outcome.stderr, `  shrink: npm run simulate -- --application ${applicationFile} --scenario ${file} --shrink\n`);
+    const choice = await loadChoice([], { applicationFile });
+    const { scenario } = readScenario(readFileSync(file, "utf8"), { format: "yaml", readText: () => undefined });
+    const { violation, finalHeight } = runScenario(withChosen(scenario, choice), choice);
+    t.match(violation, { invariant: "application", detail: /purse holds/ });
+    t.equal(finalHeight, 0, "no cluster ran");
+    t.same(operationsOf(violation.counterexample), operationsOf(scenario.modules.counterexample), "the kept operations repeat it");
+    t.equal(operationsOf(shrinkOperations(violation, { ...choice, isTimeOver: () => false }).counterexample).length, 2);
   });
 }
 

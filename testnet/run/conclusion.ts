@@ -60,7 +60,9 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   const { applicationFile } = context.options;
   if (applicationFile !== undefined && parts.failure === undefined) {
     const { probeDeterminism } = await import("../verdict/application_probe.ts");
-    evidence.checks.push(...(await probeDeterminism(applicationFile, context.modules, parts.audit?.tally)));
+    const { checks, counterexample } = await probeDeterminism(applicationFile, context.modules, parts.audit?.tally);
+    evidence.checks.push(...checks);
+    parts.counterexample = counterexample;
   }
   await finishAudit(parts, finalHeight);
   evidence.isConcluded = true;
@@ -71,9 +73,10 @@ export async function finishAudit(parts: Parts, height?: number): Promise<void> 
   const { audit } = parts;
   delete parts.audit;
   if (audit === undefined) return;
-  const { checks, operations } = await audit.finish(height);
+  const { checks, operations, counterexample } = await audit.finish(height);
   parts.evidence.checks.push(...checks);
   parts.operations = operations;
+  parts.counterexample ??= counterexample;
 }
 
 /** TN6: the counts show a transaction that is in two blocks, unless a lost one makes up for it. */

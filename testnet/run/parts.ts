@@ -1,5 +1,6 @@
 /** The state of one measured run, which its start, its schedule and its conclusion share. */
 
+import type { Counterexample } from "../../chaos/modules/counterexample.ts";
 import type { TallySummary } from "../../chaos/modules/tally.ts";
 import type { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
@@ -56,6 +57,8 @@ export interface Parts {
   readonly modulesEnding: AbortController;
   audit?: ApplicationAudit;
   operations?: TallySummary;
+  /** TV5: the operations that led to the application's violation. */
+  counterexample?: Counterexample | undefined;
   readonly evidence: Evidence;
   keyReadyMs: number | undefined;
   killOne: KillOneReport | undefined;

@@ -5,6 +5,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { operationsOf } from "../../chaos/combined/operations.ts";
 import { loadMonitored } from "../../chaos/modules/application/chaos_file.ts";
 import { LedgerMonitor } from "../../chaos/modules/application/ledger_monitor.ts";
+import type { Counterexample } from "../../chaos/modules/counterexample.ts";
 import { declaresChecks } from "../../chaos/modules/declared.ts";
 import { createTally, type Tally, type TallySummary } from "../../chaos/modules/tally.ts";
 import { checkOperations } from "../../chaos/verdict/operations.ts";
@@ -47,6 +48,8 @@ export interface AuditOptions extends Pick<RunningChain, "files" | "targets"> {
 export interface AuditResult {
   readonly checks: readonly Check[];
   readonly operations: TallySummary;
+  /** DB1: the chain's operations, if they have violated `application`. */
+  readonly counterexample: Counterexample | undefined;
 }
 
 export interface ApplicationAudit {
@@ -147,7 +150,7 @@ class Follower {
   }
 
   result(): AuditResult {
-    const { replayer, application, chaos, violations } = this.#parts;
+    const { replayer, application, chaos, monitor, violations } = this.#parts;
     const [{ height }, goal] = [replayer.ledger, this.#goal?.height];
     const why = goal === undefined || violations.length > 0 ? "the run ended early" : this.#lastError;
     const incomplete = height >= (goal ?? Infinity) ? undefined : `only the blocks up to height ${height} were audited: ${why}`;
@@ -161,7 +164,8 @@ class Follower {
       ...(handlers === undefined || this.#options.moduleName !== undefined ? [checkOf({ name: "conservation", ...audited })] : []),
       ...this.#checkOperations(operations),
     ];
-    return { checks: withViolations(checks, violations), operations };
+    const counterexample = violations.some(({ invariant }) => invariant === "application") ? monitor.log.counterexample() : undefined;
+    return { checks: withViolations(checks, violations), operations, counterexample };
   }
 
   #checkOperations(operations: TallySummary): readonly Check[] {

@@ -5,18 +5,18 @@ import { loadChoice, withChosen } from "../../chaos/modules/choice.ts";
 import { runProbe } from "../../chaos/modules/probe.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
 import { scenario } from "../../chaos/scenario/build.ts";
-import type { Check } from "../../chaos/verdict/verdict.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
-import { entriesOf } from "./application_audit.ts";
+import { type AuditResult, entriesOf } from "./application_audit.ts";
 
 /** Call it after the measurement: it blocks the thread, and wraps the clocks of this process. */
 export async function probeDeterminism(
   applicationFile: string,
   modules: readonly TestnetModule[],
   tally?: Tally,
-): Promise<readonly Check[]> {
+): Promise<Omit<AuditResult, "operations">> {
   const choice = await loadChoice(entriesOf(modules), { applicationFile, moduleName: undefined });
-  const { checks } = runProbe(withChosen(scenario("probe", {}).build(), choice), choice.modules, tally);
+  const { checks, violation } = runProbe(withChosen(scenario("probe", {}).build(), choice), choice.modules, tally);
   // Only the audit of the real blocks can show that `application` is held.
-  return checks.filter(({ name, outcome }) => name === "determinism" || outcome === "violated");
+  const decided = checks.filter(({ name, outcome }) => name === "determinism" || outcome === "violated");
+  return { checks: decided, counterexample: violation?.counterexample };
 }

@@ -3,10 +3,12 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { BlockChange } from "../../../ledger/modules/chaos_definition.ts";
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
-import type { Layout, Values } from "../../../types/modules/declaration.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { decodePayload } from "../../../types/modules/layout.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { type ExecutedBlock, operationsOf } from "../../combined/operations.ts";
+import { OperationLog } from "../operation_log.ts";
 import { addSometimes, describeStack, type Tally } from "../tally.ts";
 import { ApplicationMonitor, describeHandlerThrow, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
 import { rowsOfLedger } from "./state.ts";
@@ -17,11 +19,15 @@ const UNDONE = "linkedOperationFailed";
 export class LedgerMonitor {
   /** The first violation, as a message. */
   finding: string | undefined;
+  readonly log: OperationLog;
   readonly #ledger: Ledger;
   readonly #monitors: readonly ApplicationMonitor[];
+  #logged: ModuleApi | undefined;
 
   /** `ledger` is at its genesis. `applications` has an entry for each version. */
-  constructor(ledger: Ledger, applications: readonly MonitoredApplication[], genesis: { readonly timeMs: number }) {
+  constructor(ledger: Ledger, applications: readonly MonitoredApplication[], genesis: Genesis) {
+    // The receipts already say what was rolled back.
+    this.log = new OperationLog({ genesis, onUndo: () => undefined });
     this.#ledger = ledger;
     this.#monitors = applications.map((application) => new ApplicationMonitor(application));
     for (const [monitor, active] of this.#active()) this.#note(monitor.follow(this.#blockOf(active, genesis.timeMs)).finding);
@@ -29,12 +35,14 @@ export class LedgerMonitor {
 
   /** Call after each block. */
   follow({ block, result }: Omit<ExecutedBlock, "ledger">, tally: Tally | undefined): void {
+    this.log.beginBlock(block.timeMs);
     const blocks = this.#active().map(([monitor, active]) => {
       const layouts = Object.values(active.api.events);
       const events = (result.moduleEvents ?? [])
         .filter(({ module }) => module === active.api.id)
         .map(({ event, payload }) => ({ name: layouts[event]?.name as string, fields: layouts[event]?.decode(payload, 0) as Values }));
       const operations = ownOperationsOf(active, { ledger: this.#ledger, block, result });
+      this.#record(active.api, operations);
       return { monitor, own: { ...this.#blockOf(active, block.timeMs), operations, events } };
     });
     for (const { module, handler, message } of result.moduleFailures ?? []) {
@@ -47,6 +55,12 @@ export class LedgerMonitor {
       addSometimes(tally, monitor.application, reached);
       this.#note(finding);
     }
+  }
+
+  #record(api: ModuleApi, operations: BlockChange["operations"]): void {
+    if (api !== this.#logged) this.log.follow(api);
+    this.#logged = api;
+    for (const { operation, ...sent } of operations) this.log.add({ ...sent, api, layout: api.operations[operation] as Layout });
   }
 
   #note(finding: string | undefined): void {
