@@ -9,6 +9,8 @@ export interface Counterexample {
   readonly name: string;
   /** Left out: the newest. */
   readonly version?: number;
+  /** Of the chain. Left out: 0. */
+  readonly revision?: number;
   /** They are funded at genesis, and so is every sender. */
   readonly accounts: readonly string[];
   /** From height 1 on. */

@@ -17,7 +17,7 @@ import { rowsOfModel, WORKLOAD_ROWS_MAX } from "./application/state.ts";
 import type { ModelCalls } from "./model_calls.ts";
 import type { ModelModule } from "./model_module.ts";
 import type { OperationLog } from "./operation_log.ts";
-import { addSometimes, describeThrow } from "./tally.ts";
+import { addReached, describeThrow } from "./tally.ts";
 
 export interface AuditParts {
   readonly ledger: ModelContext;
@@ -93,7 +93,7 @@ export class ModelAudit {
         rows: (rowsMax) => rowsOfModel(module.tables, Math.max(rowsMax, WORKLOAD_ROWS_MAX)),
         query: (query, input) => calls.query(`${name}.${query}`, () => module.handlers.queries?.[query]?.(input)),
       });
-      addSometimes(ledger.run?.tally, monitor.application, this.followed.reached);
+      addReached(ledger.run?.tally, monitor.application, this.followed);
       finding ??= this.followed.finding;
     }
     if (finding !== undefined) this.finding ??= `At height ${block.height}, ${finding}`;

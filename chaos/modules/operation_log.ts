@@ -1,5 +1,6 @@
 /** DB1 Remembers the operations of an application that the kernel's model or a real ledger has executed, so that a violation can name them. */
 
+import { revisionOf } from "../../crypto/planned_revision.ts";
 import type { BlockChange } from "../../ledger/modules/chaos_definition.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
@@ -79,6 +80,6 @@ export class OperationLog {
     }));
     const named = new Set(JSON.stringify(blocks).match(/\b[0-9a-f]{64}\b/g));
     const accounts = [...new Set(this.#ledger.genesis.balances.map(({ account }) => account))].filter((account) => named.has(account));
-    return { name: this.#api.name, version: this.#api.version, accounts, blocks };
+    return { name: this.#api.name, version: this.#api.version, revision: revisionOf(this.#ledger.genesis), accounts, blocks };
   }
 }

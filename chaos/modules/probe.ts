@@ -6,6 +6,7 @@ import type { Violation } from "../checks/checker.ts";
 import { replayInFreshProcess } from "../replay/fresh_replay.ts";
 import { DEFAULT_SEED } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { firstRevisionOf } from "../scenario/revision.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
@@ -13,7 +14,7 @@ import { searchApplication } from "./application/search.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
 import type { ModuleFinding } from "./model_kernel.ts";
-import { runDrawnChain, runListedChain } from "./probe_chain.ts";
+import { type ProbeTerms, runDrawnChain, runListedChain } from "./probe_chain.ts";
 import type { Tally, TallySummary } from "./tally.ts";
 
 export interface ProbeResult {
@@ -46,10 +47,10 @@ const CHAINS = 4;
 /** The chains that the search has kept are run again with their calls recorded, the last ones first, until so many are. */
 const KEPT_CALLS = 800;
 
-/** By an application's handlers. The fresh process is slow, so it replays only the default seed, whichever seeds have run before. */
-const ofDefaultSeed = new WeakMap<object, Examination>();
+/** By an application's handlers, and then by revision. The fresh process is slow, so it replays only the default seed, whichever seeds have run before. */
+const ofDefaultSeed = new WeakMap<object, Examination[]>();
 /** The same for the last other seed, which a shrinker runs again and again. */
-const ofLastSeed = new WeakMap<object, { readonly seed: number; readonly examination: Examination }>();
+const ofLastSeed = new WeakMap<object, ProbeTerms & { readonly examination: Examination }>();
 
 /** Throws WorkloadError. */
 export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], tally?: Tally): ProbeResult {
@@ -69,37 +70,45 @@ export function examineCounterexample(application: DeclaredModule, counterexampl
   return withFreshReplay(application, examinedOf(application, [runListedChain(application, counterexample)]));
 }
 
-function* examine({ modules: plan, seed }: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
+function* examine(scenario: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
+  const { modules: plan, seed } = scenario;
+  const revision = firstRevisionOf(scenario, modules);
   const counterexample = plan?.counterexample;
   // It comes first, so that it meets the application's variables as they are at a start.
   if (counterexample !== undefined) yield examineCounterexample(findChosen(modules, counterexample) as DeclaredModule, counterexample);
   for (const choice of choicesOf(plan)) {
     const application = findChosen(modules, choice);
-    if (application?.handlers !== undefined) yield examineSeed(application, application.handlers, seed);
+    if (application?.handlers !== undefined) yield examineSeed(application, application.handlers, { seed, revision });
   }
 }
 
-function examineSeed(application: DeclaredModule, key: object, seed: number): Examination {
+function examineSeed(application: DeclaredModule, key: object, terms: ProbeTerms): Examination {
+  const { seed, revision } = terms;
   if (seed === DEFAULT_SEED) {
-    if (!ofDefaultSeed.has(key)) ofDefaultSeed.set(key, withFreshReplay(application, runChains(application, seed)));
-    return ofDefaultSeed.get(key) as Examination;
+    const byRevision = ofDefaultSeed.get(key) ?? [];
+    ofDefaultSeed.set(key, byRevision);
+    byRevision[revision] ??= withFreshReplay(application, runChains(application, terms));
+    return byRevision[revision];
   }
   const last = ofLastSeed.get(key);
-  if (last?.seed === seed) return last.examination;
-  const { chains, ...own } = runChains(application, seed);
+  if (last?.seed === seed && last.revision === revision) return last.examination;
+  const { chains, ...own } = runChains(application, terms);
   const { finding, incomplete } =
-    own.finding === undefined ? examineSeed(application, key, DEFAULT_SEED) : withFreshReplay(application, { ...own, chains });
+    own.finding === undefined
+      ? examineSeed(application, key, { seed: DEFAULT_SEED, revision })
+      : withFreshReplay(application, { ...own, chains });
   const examination = { ...own, finding, incomplete };
-  ofLastSeed.set(key, { seed, examination });
+  ofLastSeed.set(key, { ...terms, examination });
   return examination;
 }
 
-function runChains(application: DeclaredModule, seed: number): Examined {
+function runChains(application: DeclaredModule, terms: ProbeTerms): Examined {
   const chains: LedgerModel[] = [];
   const isClean = (): boolean => chains.at(-1)?.kernel.finding === undefined;
-  while (chains.length < CHAINS && isClean()) chains.push(runDrawnChain(application, createStream(seed, `probe/${chains.length}`)));
+  while (chains.length < CHAINS && isClean())
+    chains.push(runDrawnChain(application, createStream(terms.seed, `probe/${chains.length}`), terms.revision));
   if (!isClean()) return examinedOf(application, chains);
-  const { finding, kept, blocks, tally } = searchApplication(application, seed);
+  const { finding, kept, blocks, tally } = searchApplication(application, terms);
   const callsMax = callsOf(chains) + KEPT_CALLS;
   for (const each of finding?.counterexample === undefined ? kept.toReversed() : [finding.counterexample])
     if (isClean() && callsOf(chains) < callsMax) chains.push(runListedChain(application, each));

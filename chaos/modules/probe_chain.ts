@@ -1,12 +1,15 @@
 /** One chain of the probe: an application alone on the ledger model, with drawn operations, those of the search, or those of a
  *  counterexample (DM5, DM10, DB1). */
 
+import { withRevision } from "../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
+import { implement } from "../../ledger/modules/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { DEFAULT_PROTOCOL } from "../scenario/defaults.ts";
 import type { Stream } from "../trace/streams.ts";
 import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
@@ -22,6 +25,12 @@ export interface ProbeBlock {
   readonly operations: readonly WorkloadOperation[];
 }
 
+/** What a run's probe follows from. `revision` is that of the run's chain, which decides whether work is priced (GW1). */
+export interface ProbeTerms {
+  readonly seed: number;
+  readonly revision: number;
+}
+
 export const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32) as AccountId);
 
 const CHAIN_ID = "c".repeat(64) as ChainId;
@@ -30,15 +39,17 @@ const BLOCKS = 50;
 const OPERATIONS_PER_BLOCK = 8;
 /** Mostly short, and sometimes long enough for any deadline that was drawn. */
 const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
+/** The kernel's model needs only their declarations. */
+const REVISIONS = REVISION_MODULES.map((api) => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }));
 
 export class ProbeChain {
   readonly model: LedgerModel;
   readonly #api: ModuleApi;
   readonly #nonces = new Map<string, number>();
 
-  constructor(application: DeclaredModule, accounts: readonly string[]) {
+  constructor(application: DeclaredModule, accounts: readonly string[], revision: number) {
     this.#api = application.state.api;
-    this.model = createModel(application, accounts);
+    this.model = createModel(application, accounts, revision);
   }
 
   execute({ timeMs, operations }: ProbeBlock): void {
@@ -65,8 +76,8 @@ export class ProbeChain {
 export const unwatched = (application: DeclaredModule): DeclaredModule => ({ ...application, model: application.state });
 
 /** DM1: its inputs come from the field types alone. */
-export function runDrawnChain(application: DeclaredModule, stream: Stream): LedgerModel {
-  const chain = new ProbeChain(application, SENDERS);
+export function runDrawnChain(application: DeclaredModule, stream: Stream, revision: number): LedgerModel {
+  const chain = new ProbeChain(application, SENDERS, revision);
   const layouts = Object.values(application.state.api.operations);
   const sampleValues = createValueSampler({ stream, accounts: SENDERS, now: () => chain.model });
   const draw = (): WorkloadOperation => {
@@ -88,10 +99,11 @@ export function runListedChain(application: DeclaredModule, counterexample: Coun
       return { sender: sender as AccountId, operation, input: (api.operations[operation] as Layout).schema.read(input) as Values };
     }),
   }));
-  return new ProbeChain(application, fundedIn(counterexample)).run(blocks.length, (height) => blocks[height - 1] as ProbeBlock);
+  const chain = new ProbeChain(application, fundedIn(counterexample), counterexample.revision ?? 0);
+  return chain.run(blocks.length, (height) => blocks[height - 1] as ProbeBlock);
 }
 
-function createModel(application: DeclaredModule, accounts: readonly string[]): LedgerModel {
+function createModel(application: DeclaredModule, accounts: readonly string[], revision: number): LedgerModel {
   const assets = [FEE_ASSET, SECOND_ASSET];
   const genesis = {
     name: "probe",
@@ -104,5 +116,6 @@ function createModel(application: DeclaredModule, accounts: readonly string[]): 
     balances: assets.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),
     plan: { name: "probe", sequence: 0, height: 0, modules: [plannedModuleOf(application.state.api)] },
   } as unknown as Genesis;
-  return new LedgerModel({ genesis, chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules: [application] });
+  const modules = [...REVISIONS, application];
+  return new LedgerModel({ genesis: withRevision(genesis, revision), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules });
 }

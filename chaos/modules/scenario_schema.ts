@@ -1,6 +1,7 @@
 /** The key `modules` of a scenario file. */
 
 import * as z from "zod";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { flag, integer, listOf, oneOf, renamed, strict, text, validatorIndex } from "../scenario/fields.ts";
 import { type ModulesPlan, PLAN_DEFECTS } from "../scenario/manifest.ts";
 import { duration } from "../scenario/quantities.ts";
@@ -43,6 +44,7 @@ const block = strict({
 });
 const counterexample = strict({
   ...named,
+  revision: integer(0, LATEST_REVISION).exactOptional().describe("Of the chain on which they run. Left out: 0."),
   accounts: listOf(account, { what: "accounts", max: COUNTEREXAMPLE_LIMITS.operations })
     .default([])
     .describe("They are funded at genesis, and so is every sender."),

@@ -8,7 +8,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 
 export interface TallySummary {
   /** By operation, then by result. A name that begins with `SEARCH` has the results in the search (DM10). One that begins with
-   *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12). */
+   *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12), and one with `QUERY` those after which it answered. */
   readonly results: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** One entry for each handler and place in the code, with the first message from there. */
   readonly thrown: readonly { readonly handler: string; readonly count: number; readonly stack: string }[];
@@ -29,6 +29,7 @@ export interface Tally {
 
 export const SEARCH = "(search) ";
 export const SOMETIMES = "(sometimes) ";
+export const QUERY = "(query) ";
 
 const THROWN_MAX = 32;
 const MESSAGE_LENGTH_MAX = 500;
@@ -79,27 +80,30 @@ export function createTally(): Tally {
 }
 
 interface Counted {
-  readonly api: Pick<ModuleApi, "name">;
+  readonly api: Pick<ModuleApi, "name" | "queries">;
   readonly chaos: DefinedChaos | undefined;
 }
 
-/** For each block of an application. It also lists the `sometimes` that the block has not reached. */
-export function addSometimes(tally: Tally | undefined, { api, chaos }: Counted, reached: readonly string[], where = "cluster"): void {
-  for (const name of Object.keys(chaos?.sometimes ?? {})) {
-    const row = `${SOMETIMES}${api.name}.${name}`;
-    if (reached.includes(name)) tally?.addResult(row, where);
-    else tally?.expectOperation(row);
-  }
+/** The names of a block's `sometimes` and queries. */
+type Reached = Readonly<Record<"reached" | "answered", readonly string[]>>;
+
+/** For each block of an application. It also lists the `sometimes` that the block has not reached, and the queries that have not answered. */
+export function addReached(tally: Tally | undefined, { api, chaos }: Counted, { reached, answered }: Reached, where = "cluster"): void {
+  const add = (prefix: string, declared: object, found: readonly string[]): void => {
+    for (const name of Object.keys(declared)) {
+      const row = `${prefix}${api.name}.${name}`;
+      if (found.includes(name)) tally?.addResult(row, where);
+      else tally?.expectOperation(row);
+    }
+  };
+  add(SOMETIMES, chaos?.sometimes ?? {}, reached);
+  add(QUERY, api.queries, answered);
 }
 
 /** For each block of the search. */
-export function addSearched(
-  tally: Tally,
-  application: Counted,
-  { operations, reached }: Pick<BlockChange, "operations"> & { readonly reached: readonly string[] },
-): void {
-  for (const { operation, result } of operations) tally.addResult(`${SEARCH}${application.api.name}.${operation}`, result);
-  addSometimes(tally, application, reached, "search");
+export function addSearched(tally: Tally, application: Counted, block: Pick<BlockChange, "operations"> & Reached): void {
+  for (const { operation, result } of block.operations) tally.addResult(`${SEARCH}${application.api.name}.${operation}`, result);
+  addReached(tally, application, block, "search");
 }
 
 /** The message with the place in the user's code, and then that code's further frames. */
@@ -114,12 +118,12 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
   const names = Object.keys(results);
   if (names.length === 0) return [];
   const width = Math.max(...names.map((name) => name.length));
-  const rankOf = (name: string): number => [SEARCH, SOMETIMES].findIndex((prefix) => name.startsWith(prefix));
+  const rankOf = (name: string): number => [SEARCH, SOMETIMES, QUERY].findIndex((prefix) => name.startsWith(prefix));
   const sorted = Object.entries(results).toSorted(([left], [right]) => rankOf(left) - rankOf(right));
   const rows = sorted.map(([name, counts]) => {
     const listed = Object.entries(counts).map(([result, count]) => `${result} ${count}`);
     const isUntested = (!name.startsWith("(") || name.startsWith(SEARCH)) && listed.length > 0 && counts.ok === undefined;
-    const none = name.startsWith(SOMETIMES) ? "never reached" : "never ran";
+    const none = name.startsWith(SOMETIMES) ? "never reached" : name.startsWith(QUERY) ? "never answered" : "never ran";
     return `  ${name.padEnd(width)}  ${listed.join(", ") || none}${isUntested ? " (never ok)" : ""}`;
   });
   const failures = thrown.map(

@@ -2,7 +2,7 @@
 
 import { revision } from "../../types/modules/revision.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { choicesOf, type DeclaredHooks } from "../modules/declared.ts";
+import { applicationsAmong, choicesOf, type DeclaredHooks } from "../modules/declared.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Scenario } from "./manifest.ts";
 
@@ -22,7 +22,9 @@ export function seedWithRevision(scenario: Scenario, modules: readonly DeclaredH
   const stream = createStream(seed, "expand/revision");
   const isNamed = choicesOf(scenario.modules).some(({ name }) => name === revision.name);
   if (!stream.chance(OLDER_CHANCE) || !hasRevisions(modules) || isNamed) return scenario;
-  const older = { ...scenario, revision: createStream(seed, "expand/revision/first").below(LATEST_REVISION) };
+  // At revision 0 `work.charge` does nothing, so one such seed would excuse an operation that no new chain can pay for (DM10).
+  const least = applicationsAmong(modules).length > 0 ? 1 : 0;
+  const older = { ...scenario, revision: Math.max(least, createStream(seed, "expand/revision/first").below(LATEST_REVISION)) };
   // Plans are numbered, so only one operator may submit them.
   const canPlan = application === "ledger" && markets?.upgradeAtMs === undefined && workload.clients > 0;
   if (!stream.chance(RAISE_CHANCE) || !canPlan) return older;

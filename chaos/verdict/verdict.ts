@@ -86,10 +86,12 @@ export function withViolations(
   return mergeChecks([...checks, ...violated.map((check) => (check.unit === "violations" ? { ...check, count: 1 } : check))]);
 }
 
-/** VD2: a seed draws its faults and its length, so what it missed is only reported. */
+/** VD2: a seed draws its faults and its length, so what it missed is only reported. The replay for `determinism` is not drawn (DB4). */
 export const asOptional = ({ checks, faults }: Omit<Verdict, "outcome">): Verdict =>
   verdictOf({
-    checks: checks.map((check) => (check.outcome === "unchecked" ? { ...check, isRequired: false } : check)),
+    checks: checks.map((check) =>
+      check.outcome === "unchecked" && check.name !== "determinism" ? { ...check, isRequired: false } : check,
+    ),
     faults: faults.map((fault) => ({ ...fault, isOptional: true })),
   });
 

@@ -134,12 +134,17 @@ function compareToKey(leaf: ProvenRecord, key: { readonly account: AccountId; re
   return order !== 0 ? order : field(leaf.record, ACCOUNT.asset) - key.asset;
 }
 
-function stateRootFrom(leaf: ProvenRecord, proof: AccountProof): Uint8Array {
+/** The root of the account table, which stays the same from height to height while no account changes. */
+export function accountTableRootFrom(leaf: ProvenRecord, proof: AccountProof): Uint8Array {
   let root = recordRoot(leaf.record, hashPair);
   for (const [level, sibling] of leaf.siblings.entries()) {
     root = (leaf.slot >>> level) & 1 ? hashPair(sibling, root) : hashPair(root, sibling);
   }
-  root = listRoot(root, { fromDepth: leaf.siblings.length, depth: TABLE_DEPTHS.accounts, count: proof.count }, hashPair);
+  return listRoot(root, { fromDepth: leaf.siblings.length, depth: TABLE_DEPTHS.accounts, count: proof.count }, hashPair);
+}
+
+function stateRootFrom(leaf: ProvenRecord, proof: AccountProof): Uint8Array {
+  let root = accountTableRootFrom(leaf, proof);
   for (const sibling of proof.stateSiblings) root = hashPair(root, sibling);
   return root;
 }

@@ -27,7 +27,8 @@ export async function runScripted(
   const { chaos, tell } = scripted.prepare(checkout);
   const common = { onLook: undefined, ...run, validators: scripted.validators, chaos, tell, finality, revision, regions, seed };
   if (!hasOwnLoad(scripted)) return runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell });
-  const { violation, checks } = runProbe(withChosen(scenario(scripted.name, { seed: seed ?? 1 }).build(), run), run.modules, run.tally);
+  const probed = scenario(scripted.name, { seed: seed ?? 1, ...(revision !== undefined && { revision }) }).build();
+  const { violation, checks } = runProbe(withChosen(probed, run), run.modules, run.tally);
   if (violation !== undefined) return { findings: [violation], checks, faults: [] };
   const result = await runMixedReleases(await withOwnLoad(scripted, common, options));
   return { ...result, checks: [...result.checks, ...checks] };

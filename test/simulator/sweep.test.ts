@@ -44,6 +44,13 @@ t.test("VD2: one scenario does not test the fault or the check of another", asyn
   }
 });
 
+t.test("DB4: drawn seeds are inconclusive if one of them has left determinism unchecked", async (t) => {
+  const replayed = [{ ...held, name: "determinism" }, fired];
+  const failed = [{ ...unchecked, name: "determinism" }, fired];
+  const exitCodeOf = (...runs) => exitCodeOfSweeps([sweepOf(undefined, ...runs)], {});
+  t.same([exitCodeOf(failed), exitCodeOf(replayed, failed), exitCodeOf(replayed, [unchecked, idle])], [125, 125, 0]);
+});
+
 t.test("Tally.add: the tallies of two runs give what one tally of both has", async (t) => {
   const [whole, sum] = [createTally(), createTally()];
   for (const result of ["ok", "occupied"]) {

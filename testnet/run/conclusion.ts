@@ -60,7 +60,7 @@ export async function conclude(context: RunContext, parts: Parts, { cluster, mon
   const { applicationFile } = context.options;
   if (applicationFile !== undefined && parts.failure === undefined) {
     const { probeDeterminism } = await import("../verdict/application_probe.ts");
-    const { checks, counterexample } = await probeDeterminism(applicationFile, context.modules, parts.audit?.tally);
+    const { checks, counterexample } = await probeDeterminism(applicationFile, context.modules, parts.audit);
     evidence.checks.push(...checks);
     parts.counterexample = counterexample;
   }

@@ -11,6 +11,7 @@ import { createTally, type Tally, type TallySummary } from "../../chaos/modules/
 import { checkOperations } from "../../chaos/verdict/operations.ts";
 import { type Check, checkOf, withViolations } from "../../chaos/verdict/verdict.ts";
 import { createRpc } from "../../client/rpc.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
 import type { DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import { auditWith } from "../../ledger/modules/ledger_audit.ts";
 import { readConfig } from "../../node/config/config.ts";
@@ -55,6 +56,8 @@ export interface AuditResult {
 export interface ApplicationAudit {
   /** The search adds the `sometimes` that it has reached. */
   readonly tally: Tally;
+  /** Of the chain's genesis, for the search. */
+  readonly revision: number;
   /** Executes the blocks up to this height, and ends. Without a height it ends at once, and the checks are incomplete. */
   finish(height?: number): Promise<AuditResult>;
 }
@@ -88,6 +91,7 @@ export async function startApplicationAudit(options: AuditOptions): Promise<Appl
   void Promise.allSettled([following]);
   return {
     tally,
+    revision: revisionOf(files.genesis),
     async finish(height) {
       follower.end(height);
       await following.finally(() => proofVerifiers.stop());

@@ -12,10 +12,14 @@ import { type AuditResult, entriesOf } from "./application_audit.ts";
 export async function probeDeterminism(
   applicationFile: string,
   modules: readonly TestnetModule[],
-  tally?: Tally,
+  { tally, revision }: { readonly tally?: Tally; readonly revision?: number } = {},
 ): Promise<Omit<AuditResult, "operations">> {
   const choice = await loadChoice(entriesOf(modules), { applicationFile, moduleName: undefined });
-  const { checks, violation } = runProbe(withChosen(scenario("probe", {}).build(), choice), choice.modules, tally);
+  const { checks, violation } = runProbe(
+    withChosen(scenario("probe", revision === undefined ? {} : { revision }).build(), choice),
+    choice.modules,
+    tally,
+  );
   // Only the audit of the real blocks can show that `application` is held.
   const decided = checks.filter(({ name, outcome }) => name === "determinism" || outcome === "violated");
   return { checks: decided, counterexample: violation?.counterexample };

@@ -13,13 +13,17 @@ const EXPECTED = "write: export const chaos = defineChaos(application, { … })"
 
 /** One entry for each version, oldest first. None for a file that exports `states`. Throws CommandFailure "usage". */
 export async function loadMonitored(loaded: LoadedApplication): Promise<readonly MonitoredApplication[]> {
-  if (loaded.application === undefined) return [];
+  if (loaded.application === undefined) {
+    const beside = besideOf(loaded.file);
+    if (!isFile(beside)) return [];
+    throw new CommandFailure("usage", `${beside}: it needs defineApplication, and ${loaded.file} exports states; remove or rename it`);
+  }
   const chaos = await loadChaos(loaded);
   return loaded.versions.map(({ api }) => ({ api, chaos: api.version === chaos?.application.version ? chaos : undefined }));
 }
 
 async function loadChaos({ file, api, exports }: LoadedApplication): Promise<DefinedChaos | undefined> {
-  const beside = file.replace(/\.m?[tj]s$/, ".chaos$&");
+  const beside = besideOf(file);
   const source = isFile(beside) ? beside : file;
   const fail = (message: string, cause?: unknown) => new CommandFailure("usage", `${source}: ${message}`, { cause });
   const own = Object.keys(exports).filter((name) => isChaos(exports[name]));
@@ -35,6 +39,8 @@ async function loadChaos({ file, api, exports }: LoadedApplication): Promise<Def
     throw fail(`chaos is defined for version ${version} of "${name}", and not for version ${api.version} of "${api.name}"`);
   return chaos;
 }
+
+const besideOf = (file: string): string => file.replace(/\.m?[tj]s$/, ".chaos$&");
 
 /** By its shape, since it may come from another copy of this package. */
 const isChaos = (value: unknown): value is DefinedChaos =>

@@ -9,7 +9,7 @@ import { decodePayload } from "../../../types/modules/layout.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { type ExecutedBlock, operationsOf } from "../../combined/operations.ts";
 import { OperationLog } from "../operation_log.ts";
-import { addSometimes, describeStack, type Tally } from "../tally.ts";
+import { addReached, describeStack, type Tally } from "../tally.ts";
 import { ApplicationMonitor, describeHandlerThrow, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
 import { rowsOfLedger } from "./state.ts";
 
@@ -51,9 +51,9 @@ export class LedgerMonitor {
       this.#note(describeHandlerThrow(api, { handler, stack: describeStack(message) }, blocks[0]?.own.operations ?? []));
     }
     for (const { monitor, own } of blocks) {
-      const { finding, reached } = monitor.follow(own);
-      addSometimes(tally, monitor.application, reached);
-      this.#note(finding);
+      const followed = monitor.follow(own);
+      addReached(tally, monitor.application, followed);
+      this.#note(followed.finding);
     }
   }
 

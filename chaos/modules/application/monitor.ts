@@ -27,6 +27,8 @@ export interface FollowedBlock extends Pick<BlockChange, "operations" | "events"
   readonly after: CopiedState;
   /** The names of the `sometimes` that it has reached. */
   readonly reached: readonly string[];
+  /** The names of the queries that have answered one of their inputs. */
+  readonly answered: readonly string[];
   /** The first query that failed or property that does not hold, as a message. */
   readonly finding: string | undefined;
 }
@@ -52,9 +54,10 @@ export class ApplicationMonitor {
     const before = this.#before;
     const after = copyOf(api, { ...block, rows: block.rows(needsAll ? Number.POSITIVE_INFINITY : QUERY_INPUTS_MAX) });
     this.#before = after;
-    let finding = this.#findFailingQuery(block, after);
+    const { answered, failure } = this.#callQueries(block, after);
+    let finding = failure;
     const reached: string[] = [];
-    if (before === undefined) return { operations, events, after, reached, finding };
+    if (before === undefined) return { operations, events, after, reached, answered, finding };
     const change = { before, after, operations, events };
     for (const [name, holds] of Object.entries(properties)) {
       const outcome = evaluate(holds, change);
@@ -65,11 +68,12 @@ export class ApplicationMonitor {
       if (outcome === true) reached.push(name);
       else if (outcome !== false) finding ??= `sometimes.${name} of ${api.name} failed: ${describeOutcome(outcome, "true or false")}`;
     }
-    return { operations, events, after, reached, finding: finding && `${finding}${describeSucceeded(api, operations)}` };
+    return { operations, events, after, reached, answered, finding: finding && `${finding}${describeSucceeded(api, operations)}` };
   }
 
-  #findFailingQuery(block: MonitoredBlock, { rows }: CopiedState): string | undefined {
-    if (this.#queries.length === 0) return undefined;
+  #callQueries(block: MonitoredBlock, { rows }: CopiedState): Pick<FollowedBlock, "answered"> & { readonly failure?: string } {
+    const answered: string[] = [];
+    if (this.#queries.length === 0) return { answered };
     const { api } = this.application;
     const inputs = block.operations.map(({ operation, input }): Example => {
       return { fields: (api.operations[operation] as Layout).fields, values: input };
@@ -77,11 +81,13 @@ export class ApplicationMonitor {
     const examples = examplesOf(api, inputs, rows);
     for (const { query, inputsOf } of this.#queries) {
       for (const input of inputsOf(examples)) {
-        const error = describeFailure(query, block.query(query.name, input));
-        if (error !== undefined) return `the query ${api.name}.${query.name} ${describeInput(input)} ${error}`;
+        const result = block.query(query.name, input);
+        const error = describeFailure(query, result);
+        if (error !== undefined) return { answered, failure: `the query ${api.name}.${query.name} ${describeInput(input)} ${error}` };
+        if (result.ok && !answered.includes(query.name)) answered.push(query.name);
       }
     }
-    return undefined;
+    return { answered };
   }
 }
 

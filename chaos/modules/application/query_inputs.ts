@@ -16,12 +16,13 @@ export const QUERY_INPUTS_MAX = 12;
 
 const NOBODY = "1".repeat(64);
 
-/** The block's inputs first, and then the first rows of each table. */
+/** The block's inputs and the first rows of each table take turns, since only the first examples are used. */
 export function examplesOf(api: ModuleApi, inputs: readonly Example[], rows: Rows): readonly Example[] {
-  const ofRows = Object.values(api.tables).flatMap(({ name, key }) =>
+  const ofRows = Object.values(api.tables).map(({ name, key }) =>
     (rows[name] ?? []).slice(0, QUERY_INPUTS_MAX).map((row) => ({ fields: key.fields, values: { ...row.value, ...row.key } })),
   );
-  return [...inputs.slice(0, QUERY_INPUTS_MAX / 2), ...ofRows];
+  const sources = [inputs.slice(0, QUERY_INPUTS_MAX / 2), ...ofRows];
+  return Array.from({ length: QUERY_INPUTS_MAX }, (_, turn) => sources.flatMap((source) => source[turn] ?? [])).flat();
 }
 
 /** A field takes an example's value of its name, or else of its type, or else one of a fixed list of drawn values. */

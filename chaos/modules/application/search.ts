@@ -9,7 +9,7 @@ import type { Counterexample } from "../counterexample.ts";
 import type { DeclaredModule } from "../declared.ts";
 import { withHostReads } from "../host_reads.ts";
 import type { ModuleFinding } from "../model_kernel.ts";
-import { ProbeChain, SENDERS, unwatched } from "../probe_chain.ts";
+import { ProbeChain, type ProbeTerms, SENDERS, unwatched } from "../probe_chain.ts";
 import { addSearched, createTally, type TallySummary } from "../tally.ts";
 import { followPoints } from "./coverage.ts";
 import { deadlinesOf, numbersOf } from "./draws.ts";
@@ -52,7 +52,7 @@ const HEIGHTS_AHEAD_MAX = 32;
 const GAPS_MS = [10, 10, 100, 100, 1_000, 1_000, 60_000, 3_600_000, 86_400_000, 31 * 86_400_000];
 
 /** The application must have started on the model without a finding. Throws WorkloadError. */
-export function searchApplication(application: DeclaredModule, seed: number): SearchResult {
+export function searchApplication(application: DeclaredModule, { seed, revision }: ProbeTerms): SearchResult {
   const stream = createStream(seed, "search");
   const tally = createTally();
   const corpus = new Map<string, Point>();
@@ -62,7 +62,7 @@ export function searchApplication(application: DeclaredModule, seed: number): Se
   while (finding === undefined && blocks < BLOCKS_MAX && blocks - newAt < QUIET_BLOCKS_MAX) {
     const sequence =
       corpus.size === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary([...corpus.values()], stream);
-    const chain = new ProbeChain(unwatched(application), SENDERS);
+    const chain = new ProbeChain(unwatched(application), SENDERS, revision);
     const pointsOf = followPoints();
     const reached = new Map<string, number>();
     for (const [step, block] of runSteps(application, chain, sequence)) {

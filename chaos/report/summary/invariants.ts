@@ -82,6 +82,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "An application throws nothing, and its invariants and properties hold after every block.",
     broken: "A handler, hook or query threw, or an invariant or a property does not hold",
   },
+  queries: { holds: "Each query of the application answered at least once.", broken: "A query never answered" },
   sometimes: { holds: "Each state that the application names under `sometimes` was reached.", broken: "A named state was not reached" },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {

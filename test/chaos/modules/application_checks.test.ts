@@ -14,6 +14,7 @@ import { loadApplication } from "../../../node/modules/application_file.ts";
 import { defineChaos } from "../../../scripts/entries/engine.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { Sweep } from "../../../simulator/sweep.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MODULES } from "../../support/modules.ts";
 import { writeApplication } from "./applications.ts";
 
@@ -33,7 +34,7 @@ async function load(t, { chaos, moduleName, ...source }) {
   const calm = (seed = 1) =>
     withChosen(scenario("calm", { seed, phases: { faultsMs: 1_500 }, workload: { perSecond: 1 } }).build(), choice);
   const application = choice.modules.find(({ handlers }) => handlers !== undefined);
-  return { choice, calm, search: () => searchApplication(application, 1) };
+  return { choice, calm, search: () => searchApplication(application, { seed: 1, revision: LATEST_REVISION }) };
 }
 
 t.test("DM6: a throw in a handler, a hook or a query is a finding that names the call and its line", async (t) => {
@@ -145,7 +146,11 @@ t.test("VD3, DM12: seeds are inconclusive unless one of them has reached each op
     [[refused, { "a.close": { ok: 1 } }], [searched]].map((all) => outcomeOf(all)),
     ["held", "held"],
   );
-  t.equal(outcomeOf([searched], "halves"), "inconclusive", "a written scenario asks about its own cluster");
+  const inScenario = (results) => outcomeOf([results], "halves");
+  const unsent = { "a.close": {}, "(search) a.close": { tooEarly: 1 } };
+  t.same([refused, unsent, { "a.close": {} }].map(inScenario), ["inconclusive", "inconclusive", "inconclusive"]);
+  t.same([searched, { ...searched, "a.close": {} }].map(inScenario), ["held", "held"], "whether or not the cluster has drawn it");
+  t.equal(inScenario({ ...searched, "a.open": {}, "(search) a.open": { ok: 1 } }), "inconclusive", "nothing succeeded in the cluster");
   t.equal(outcomeOf([{ "(sometimes) a.full": {} }]), "inconclusive");
   t.equal(outcomeOf([{ "(sometimes) a.full": {} }, { "(sometimes) a.full": { cluster: 1 } }]), "held");
 });

@@ -7,6 +7,7 @@ import { operationsOf } from "../../../chaos/modules/counterexample.ts";
 import { runListedChain } from "../../../chaos/modules/probe_chain.ts";
 import { checkOperationsOfSeeds } from "../../../chaos/verdict/operations.ts";
 import { shrinkOperations } from "../../../simulator/shrink_operations.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { createFolder } from "../../applications/folder.ts";
 import { BUGS, writeExample } from "./example_bugs.ts";
 
@@ -15,7 +16,7 @@ t.setTimeout(600_000);
 async function search(t, variant) {
   const { modules } = await loadChoice([], { applicationFile: writeExample(createFolder(t).path, variant) });
   const application = modules.find(({ handlers }) => handlers !== undefined);
-  return { modules, application, ...searchApplication(application, 1) };
+  return { modules, application, ...searchApplication(application, { seed: 1, revision: LATEST_REVISION }) };
 }
 
 t.test("DM9, DM10: without a workload, the search finds each bug that needs no opened commitment", async (t) => {
@@ -34,9 +35,10 @@ t.test("DM11, DB2: with a workload it finds all twelve, and at most 8 operations
 
 t.test("DM12, VD3: the examples hold, and reach each operation and each sometimes", async (t) => {
   for (const example of ["locks", "jobs", "auction"]) {
-    const { finding, tally } = await search(t, { example, hasWorkload: true });
+    const { application, finding, tally } = await search(t, { example, hasWorkload: true });
+    const queries = Object.keys(application.state.api.queries).length > 0 ? ["queries held"] : [];
     const outcomes = checkOperationsOfSeeds(tally, [example]).map(({ name, outcome }) => `${name} ${outcome}`);
-    t.same([finding, outcomes], [undefined, ["operationsSucceed held", "sometimes held"]], example);
+    t.same([finding, outcomes], [undefined, ["operationsSucceed held", "sometimes held", ...queries]], example);
   }
 });
 

@@ -1,7 +1,7 @@
 /** TV10 on a real ledger, whose proofs take the place of a validator's. */
 
 import t from "tap";
-import { accountProofCodec } from "../../../ledger/proofs/account_proof.ts";
+import { accountProofCodec, decodeAccountRecord } from "../../../ledger/proofs/account_proof.ts";
 import { ACCOUNT } from "../../../ledger/tables/record_layout.ts";
 import { checkSupply } from "../../../testnet/verdict/supply.ts";
 import { ALICE, account, BOB, FEE_ASSET, LedgerFixture, operation, transfer } from "../../ledger/ledger_fixture.ts";
@@ -17,7 +17,7 @@ function ledgerAfterTransfers() {
     operation("registerAsset", { asset: 2 ** 32 - 1 }),
   ];
   fixture.ledger.execute(fixture.block({ payloads: [fixture.payload(ALICE, operations)] }));
-  return { ledger: fixture.ledger, prove: async (key) => ({ ...fixture.ledger.query("accountProof", key), height: 1 }) };
+  return { fixture, prove: async (key) => ({ ...fixture.ledger.query("accountProof", key), height: 1 }) };
 }
 
 t.test("TV10: the accounts hold what was issued, also those that only the chain knows", async (t) => {
@@ -44,4 +44,31 @@ t.test("TV10: a busy validator is asked again, and an old state leaves the check
     isRequired: true,
     detail: /height 1, and not of 2/,
   });
+});
+
+t.test("TV10: money that moves during each reading is no violation", async (t) => {
+  const { fixture, prove } = ledgerAfterTransfers();
+  // A block before each proof, so that every reading has the same difference.
+  async function paying(key) {
+    fixture.ledger.execute(fixture.block({ payloads: [fixture.payload(ALICE, [transfer(BOB, 2n)])] }));
+    return { ...(await prove(key)), height: fixture.ledger.height };
+  }
+  t.match(await checkSupply({ prove: paying, height: 1 }), { outcome: "unchecked", isRequired: true, detail: /money moved/ });
+});
+
+t.test("TV10: blocks that change no account leave the reading one of a single state", async (t) => {
+  const { fixture, prove } = ledgerAfterTransfers();
+  async function moving(key) {
+    fixture.ledger.execute(fixture.block({ payloads: [] }));
+    return { ...(await prove(key)), height: fixture.ledger.height };
+  }
+  t.match(await checkSupply({ prove: moving, height: 1 }), { outcome: "held" });
+  // The proofs keep their table root, and the walk ends before the stranger's money.
+  async function hiding(key) {
+    const { proof, height } = await moving(key);
+    const { value } = accountProofCodec.decode(proof);
+    const records = value.records.filter(({ record }) => decodeAccountRecord(record).account !== account("stranger"));
+    return { proof: accountProofCodec.encode({ ...value, records }), height };
+  }
+  t.match(await checkSupply({ prove: hiding, height: 1 }), { outcome: "violated" });
 });
