@@ -107,18 +107,21 @@ export async function steal({ link, route, thief, files, withinMs, withoutRelaye
   const claims = Array.from({ length }, (_, at) => ends[0].raw.operations.claim({ bridge, claim: nextClaim + at }));
   if (claims.length > 0) await senders[0].send(thief, claims);
   const loss = (await balancesOf(link, route, account))[0] - before;
-  const results = (await eventsSince(ends[0].raw.events.received, 0)).flatMap(({ fields }) =>
-    fields.to === account ? [fields.result] : [],
-  );
+  const payouts = (await eventsSince(ends[0].raw.events.received, 0)).filter(({ fields }) => fields.to === account);
+  const results = payouts.map(({ fields }) => fields.result);
   const counts = [...new Set(results)].map((name) => `${results.filter((each) => each === name).length} ${name}`);
   const text = `${wanted} were forged (${counts.join(", ")}), and the thief got ${loss}; the bucket holds ${route.size}`;
   const findings = [
-    ...(loss > route.size ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
+    ...(loss > lossMaxOf(route.size, payouts) ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
     ...(results.includes("claim") ? [] : [unfinished(`No forged payout reached the rate limit: ${text}.`)]),
     ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")]),
   ];
   return { text, findings, tested: { ...FORK, count: results.length } };
 }
+
+/** One bucket for each block with a forged payout. The thief forges again if its result is late, and the bucket refills meanwhile. */
+export const lossMaxOf = (bucket: bigint, payouts: readonly { readonly height: number }[]): bigint =>
+  bucket * BigInt(Math.max(1, new Set(payouts.map(({ height }) => height)).size));
 
 const noTheft = (incomplete: string): Outcome => ({ text: "no theft", findings: [], tested: { ...FORK, count: 0, incomplete } });
 
