@@ -98,7 +98,10 @@ async function eventsOf(response: Response, count: number): Promise<object[]> {
 
 /** Sealstone's own metrics, each with its type and the labels that its samples have. */
 export async function listMetrics(nodes: readonly LocalNode[]): Promise<Listing> {
-  const text = (await Promise.all(nodes.map(async ({ rpcUrl }) => (await fetch(`${rpcUrl}/metrics`)).text()))).join("\n");
+  const scrape = async ({ rpcUrl }: LocalNode): Promise<string> => (await fetch(`${rpcUrl}/metrics`)).text();
+  // A scrape waits at most a second for the scan of the data directory, and has no samples of the disk until that has ended.
+  for (const node of nodes) await until("the disk is measured", async () => /^sealstone_disk_size_bytes /m.test(await scrape(node)));
+  const text = (await Promise.all(nodes.map(scrape))).join("\n");
   const labelsOf = (name: string): string[] =>
     [...text.matchAll(new RegExp(`^${name}(?:_bucket)?\\{.*\\}`, "gm"))].flatMap(([sample]) => sample.match(/\w+=(?=")/g) ?? []);
   const types = [...text.matchAll(/^# TYPE (sealstone_\w+) (\w+)$/gm)];
