@@ -83,7 +83,9 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
     only,
     filters: words,
     runtime:
-      values.runtime === undefined ? undefined : choiceOf(values.runtime, { name: "--runtime", allowed: RUNTIMES, fallback: "node" }),
+      values.runtime === undefined
+        ? undefined
+        : choiceOf<RuntimeName>(values.runtime, { name: "--runtime", allowed: RUNTIMES, fallback: "node" }),
     workers: { count, spare: values.jobs === undefined ? Math.floor(count / 2) : 0 },
     budgetSeconds: optional("budget", BUDGET_SECONDS_MAX),
     turn: optional("turn", 2 ** 32),
