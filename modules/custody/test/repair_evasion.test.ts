@@ -104,7 +104,7 @@ t.test("CU25, MK51: a burn takes nothing from a customer or an empty fund, and t
   apply({ action: "burn", account: ANN });
   for (const number of [fund.subaccount, 999]) apply({ action: "burnFund", account: MARGIN_ACCOUNT, fund: number });
   t.equal(exchange.state.burnt, 0n);
-  t.throws(() => apply({ action: "burn", account: MARGIN_ACCOUNT }), /MK51/);
+  t.throws(() => apply({ action: "burn", account: MARGIN_ACCOUNT }), /margin holds .* more than its tables allow/);
 });
 
 t.test("CU27: what the venue has covered on this chain forgives no debt in the next list", async (t) => {
