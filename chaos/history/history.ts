@@ -1,7 +1,7 @@
 /** HC1 What clients have asked and were told, in the order of real time. */
 
-import { inspect } from "node:util";
 import { escapeControls } from "../../node/command/failure.ts";
+import { nodeUtil } from "./node_util.ts";
 
 export interface Call<Input = unknown, Output = unknown> {
   /** The index of the client that made it. */
@@ -41,7 +41,7 @@ export const describeSpan = ({ invokedMs, endedMs }: Call): string =>
   `${(invokedMs / 1_000).toFixed(3)} to ${(endedMs / 1_000).toFixed(3)} s`;
 
 export const describeValue = (value: unknown): string =>
-  shortened(inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true }));
+  shortened(nodeUtil().inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true }));
 
 function shortened(text: string): string {
   const line = escapeControls(text.slice(0, 2 * VALUE_LENGTH_MAX).replaceAll(/\s+/g, " "));

@@ -1,10 +1,10 @@
 /** HC4 Checks a history against a user's sequential model. HC5 If no order fits, it finds the few calls that show it. */
 
-import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../node/command/failure.ts";
 import type { CheckerResult } from "./checker.ts";
 import { ednOf } from "./edn.ts";
 import type { Call, History } from "./history.ts";
+import { nodeUtil } from "./node_util.ts";
 import { type KeyedState, type Moment, momentsOf, type SearchOptions, search } from "./search.ts";
 
 /** The state after a call, and the output that the call then has. */
@@ -96,7 +96,7 @@ function engineOf(model: Model<unknown>, stepsMax: number): Engine {
     const states: KeyedState[] = [];
     for (const next of alternatives) {
       if (!("state" in Object(next))) throw new TypeError("step must return { state, output }, a list of those, or undefined");
-      if (call.outcome === "ok" && !isDeepStrictEqual(next.output, call.output)) continue;
+      if (call.outcome === "ok" && !nodeUtil().isDeepStrictEqual(next.output, call.output)) continue;
       states.push(next.state === state.value ? state : keyed(next.state));
     }
     return states;
