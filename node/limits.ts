@@ -180,3 +180,6 @@ export interface TransactionIngressLimits {
   /** The total size of duplicate transactions that wait for a running check. */
   readonly repeatedBytesMax: number;
 }
+
+/** V8's default would let each busy thread keep about 100 MB of garbage. */
+export const THREAD_RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 24 } as const;

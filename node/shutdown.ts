@@ -32,6 +32,8 @@ export interface Shutdown {
   readonly ended: Promise<NodeExit>;
   /** Stops everything in order; resolves when done, or when the deadline is over. */
   stop(): Promise<void>;
+  /** As `stop`, but the node signs nothing from now on. */
+  halt(): Promise<void>;
 }
 
 export function createShutdown(parts: {
@@ -71,6 +73,11 @@ export function createShutdown(parts: {
     ended: ended.promise,
     stop() {
       isShuttingDown = true;
+      return runCleanups(cleanups, log);
+    },
+    halt() {
+      isShuttingDown = true;
+      signer?.stop();
       return runCleanups(cleanups, log);
     },
   };

@@ -174,6 +174,10 @@ export function prebuiltWorker(program: PrebuiltProgram): URL | undefined {
   return file === undefined ? undefined : pathToFileURL(file);
 }
 
+/** The file of a running node, for the thread of an embedded one. */
+export const nodeProgramFile = (): URL =>
+  pathToFileURL(findPrebuilt(NODE_PROGRAM, nodePrebuildDirectory()) ?? join(PROJECT_ROOT, moduleFile(NODE_PROGRAM)));
+
 /** Runs a program from the prebuild, or else by `fromSources`. */
 export async function runProgram(
   program: PrebuiltProgram,

@@ -17,7 +17,7 @@ import { addresses, addressMistakeOf, hostPort, ownAddress, TLS_ADDRESS, TLS_HIN
 import { type BuilderConfig, builderSchema } from "./builder_config.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
-import { readJsonFile, type Warn } from "./json_file.ts";
+import { checkJson, readJsonFile, type Warn } from "./json_file.ts";
 import { integer, strict } from "./schema_parts.ts";
 
 export const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
@@ -335,7 +335,15 @@ export type ConfigFile = z.input<typeof configSchema>;
 /** Reads and validates a configuration file. Throws CommandFailure "usage" naming every mistake by its path. Non-fatal problems go to
  *  `warn`. */
 export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig> {
-  const parsed = await readJsonFile(file, "configuration", configSchema, warn);
+  return completeConfig(await readJsonFile(file, "configuration", configSchema, warn), file, warn);
+}
+
+/** The same for a file's content as an object. Its paths are relative to the working directory. */
+export function configOfObject(value: unknown, warn?: Warn): NodeConfig {
+  return completeConfig(checkJson(value, "configuration object", configSchema), "object", warn);
+}
+
+function completeConfig(parsed: z.output<typeof configSchema>, file: string, warn: Warn | undefined): NodeConfig {
   if (parsed.signer !== undefined && (parsed.observer || parsed.builder !== undefined))
     throw usageFailure(
       `configuration ${file}: "signer" is for a validator; leave it out, or leave out "${parsed.observer ? "observer" : "builder"}"`,

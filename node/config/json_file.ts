@@ -18,7 +18,12 @@ export async function readJsonFile<T>(path: string, what: string, schema: z.ZodT
   const json = readJson(await readTextFile(path, what));
   if (!json.ok) throw new CommandFailure("usage", `${where} is not JSON: ${json.message}`);
   for (const summary of json.repeated) warn?.(`${where}: ${summary}`);
-  const result = schema.safeParse(json.value);
+  return checkJson(json.value, where, schema);
+}
+
+/** Throws CommandFailure "usage" with every mistake. `where` names the value's source in that message. */
+export function checkJson<T>(value: unknown, where: string, schema: z.ZodType<T>): T {
+  const result = schema.safeParse(value);
   if (!result.success) throw new CommandFailure("usage", `${where} has mistakes:\n${describeIssues(result.error).join("\n")}`);
   return result.data;
 }

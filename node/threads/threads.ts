@@ -8,7 +8,7 @@ import { CommandFailure, messageOf } from "../command/failure.ts";
 import { moduleFile } from "../command/module_file.ts";
 import { PROJECT_ROOT } from "../command/paths.ts";
 import { prebuiltWorker, THREAD_PROGRAM } from "../command/prebuild.ts";
-import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS } from "../limits.ts";
+import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import { BUSY_NOTE_MS, type BusyTimes, busySecondsOf, createBusyCell, noteBusyTime } from "./busy_time.ts";
@@ -58,9 +58,6 @@ export interface ThreadsOptions {
   /** For a thread that starts threads: the `busyCells` of the main thread, so that both report all. */
   readonly busyCells?: Threads["busyCells"] | undefined;
 }
-
-/** V8's default would let each busy thread keep about 100 MB of garbage. */
-const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
 export function createThreads(options: ThreadsOptions): Threads {
   const { count = defaultThreads(ownCores()), modules, log } = options;
@@ -129,7 +126,7 @@ async function startWorker(
   const [linesEnd, logEnd] = createChannel<never, string>({ name: "log", bytesMax: LOG_WAITING_BYTES_MAX, isLocal: false });
   const workerData: ThreadData = { ...data, logEnd, logLevel: log.level, modules };
   const transferList = [...transferOf(data.end), ...transferOf(logEnd), ...options.transfer];
-  const worker = new Worker(program, { name, workerData, transferList, resourceLimits: RESOURCE_LIMITS });
+  const worker = new Worker(program, { name, workerData, transferList, resourceLimits: THREAD_RESOURCE_LIMITS });
   const lines = openPort(linesEnd, onFailure);
   const started = Promise.withResolvers<void>();
   const ended = Promise.withResolvers<void>();

@@ -2,7 +2,6 @@
 
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
-import { pino } from "pino";
 import { assert } from "../../types/assert.ts";
 import { saveCompileCache } from "../command/compile_cache.ts";
 import { useResolver } from "../command/names/resolver.ts";
@@ -14,13 +13,13 @@ import { errorToData } from "./errors.ts";
 import type { Part, RunningPart, ThreadData, ThreadReport } from "./interface.ts";
 import { reloadModules } from "./module_list.ts";
 import { openPort } from "./port.ts";
+import { createThreadLog } from "./thread_log.ts";
 
 export interface ThreadProgram {
   readonly parts: Partial<Record<ThreadName, () => Promise<(context: never) => RunningPart | Promise<RunningPart>>>>;
   readonly modules: () => Promise<readonly NodeModuleEntry[]>;
 }
 
-const LOST_LINES_MS = 1_000;
 /** A part imports code also after it has started. Saving costs nothing if there is no new code. */
 const COMPILE_CACHE_MS = 1_000;
 
@@ -30,19 +29,8 @@ export function runThread(program: ThreadProgram): void {
   const data = workerData as ThreadData;
   const port = openPort(data.end, fail);
   const lines = openPort(data.logEnd, fail);
-  const log = pino({ level: data.logLevel, base: null, timestamp: false }, { write });
+  const { log, reportLostLines } = createThreadLog(lines, { thread: data.name, level: data.logLevel, base: null, timestamp: false });
   let hasFailed = false;
-  let lostLines = 0;
-
-  function write(line: string): void {
-    if (!lines.trySend(line, { bytes: line.length })) lostLines++;
-  }
-
-  function reportLostLines(): void {
-    if (lostLines === 0 || !lines.hasRoom) return;
-    log.warn({ thread: data.name, lostLines }, "log lines were lost: a thread wrote them faster than the main thread took them");
-    lostLines = 0;
-  }
 
   function fail(error: unknown): void {
     if (!hasFailed) report({ type: "failed", error: errorToData(error) });
@@ -72,7 +60,6 @@ export function runThread(program: ThreadProgram): void {
   useResolver();
   process.on("uncaughtException", crash).on("unhandledRejection", crash);
   setInterval(() => noteBusyTime(data.busyUs), BUSY_NOTE_MS);
-  setInterval(reportLostLines, LOST_LINES_MS);
   setInterval(saveCompileCache, COMPILE_CACHE_MS);
   void run()
     .catch(crash)

@@ -5,6 +5,7 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { isMainThread } from "node:worker_threads";
 
 type Collect = (options: { readonly type: "minor" }) => void;
 
@@ -33,6 +34,8 @@ function collectYoung(): void {
 /** The flag is reset afterwards, because cached compiled code is valid only for the flags it was made with. A runtime that ignores the
  *  flag collects on its own schedule. */
 function exposedCollector(): Collect {
+  // Flags hold for the whole process, and on another thread that process is the user's (EN1).
+  if (!isMainThread) return () => undefined;
   setFlagsFromString("--expose-gc");
   const found = runInNewContext("globalThis.gc") as Collect | undefined;
   setFlagsFromString("--no-expose-gc");

@@ -35,6 +35,7 @@ export const ON_DENO: readonly string[] = [
   "test/crypto/",
   "test/ledger/state_root.test.ts",
   "test/node/command/",
+  "test/node/embedded/",
   "test/node/history/thread.test.ts",
   "test/node/ingress/",
   "test/node/ledger/thread.test.ts",

@@ -42,7 +42,7 @@ const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const
 
 /** Every node imports these as it starts. As lazy imports they would be some 50 more files to find and link. */
 const ALWAYS_IMPORTED =
-  /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process)\.ts")\)/g;
+  /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process|node\/embedded\/thread)\.ts")\)/g;
 /** The bundler makes a chunk for each set of lazy imports that share code. If all of them import the node, that is one chunk. */
 const NODE_BASE = ["node/operator/command_line.ts", "modules/index.ts"];
 const LAZY_PARTS = [

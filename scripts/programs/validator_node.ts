@@ -1,7 +1,10 @@
-/** The validator without its subcommands. Its prebuild leaves out their code and the SDK, which a running node would keep in memory. */
+/** A running node: the validator without its subcommands, or the thread that `startNode` starts. Its prebuild leaves out the subcommands'
+ *  code and the SDK, which the node would keep in memory. */
 
+import { isMainThread } from "node:worker_threads";
 import { MODULES } from "../../modules/index.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 
-await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: MODULES }) });
+if (isMainThread) await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: MODULES }) });
+else void (await import("../../node/embedded/thread.ts")).runNodeThread(MODULES);

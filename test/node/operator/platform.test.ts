@@ -60,7 +60,13 @@ function staticImportsOf(entry: string): readonly string[] {
   return [...found];
 }
 
-const ENTRIES = ["scripts/sealstone.ts", "scripts/validator.ts", "scripts/builder.ts", "scripts/entries/testnet.ts"];
+const ENTRIES = [
+  "scripts/sealstone.ts",
+  "scripts/validator.ts",
+  "scripts/builder.ts",
+  "scripts/entries/testnet.ts",
+  "scripts/entries/node.ts",
+];
 
 t.test("entry points: load no package and no new part of Node before the check", async (t) => {
   for (const entry of ENTRIES) {

@@ -1,0 +1,64 @@
+/** The inside of an embedded node's thread. It runs the node as the `validator` command does on its main thread, and reports to host.ts. */
+
+import process from "node:process";
+import { parentPort, workerData } from "node:worker_threads";
+import { failureOf } from "../command/failure.ts";
+import { useResolver } from "../command/names/resolver.ts";
+import { configOfObject, readConfig } from "../config/config.ts";
+import { withReadFailure } from "../driver/store_errors.ts";
+import { withApplication } from "../modules/application_file.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
+import { PRODUCTION_PARTS, type RunningNode } from "../node.ts";
+import type { Logger } from "../operator/logger.ts";
+import { socketBudget } from "../operator/open_files.ts";
+import { runNode } from "../operator/run_node.ts";
+import { errorToData } from "../threads/errors.ts";
+import { openPort } from "../threads/port.ts";
+import { createThreadLog } from "../threads/thread_log.ts";
+import type { NodeEnd, NodeFacts, NodeReport, NodeSetup, NodeThreadData } from "./interface.ts";
+
+const report = (message: NodeReport): void => parentPort?.postMessage(message);
+
+/** Never rejects. The program terminates the thread after its last report. */
+export async function runNodeThread(builtIn: readonly NodeModuleEntry[]): Promise<void> {
+  const { sealstoneNode: setup, logEnd } = workerData as NodeThreadData;
+  const lines = openPort(logEnd, () => undefined);
+  const { log, reportLostLines } = createThreadLog(lines, { thread: "main", base: null });
+  useResolver();
+  const last = await run(setup, builtIn, log).then(
+    (end): NodeReport => ({ type: "ended", end }),
+    (error: unknown): NodeReport => ({ type: "failed", error: errorToData(failureOf(withReadFailure(error))) }),
+  );
+  reportLostLines();
+  report(last);
+}
+
+async function run(setup: NodeSetup, builtIn: readonly NodeModuleEntry[], threadLog: Logger): Promise<NodeEnd> {
+  const asked = new Promise<object>((resolve) => parentPort?.on("message", () => resolve({})));
+  const modules = await withApplication(builtIn, setup.application);
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
+  const config = "file" in setup.config ? await readConfig(setup.config.file, warn) : configOfObject(JSON.parse(setup.config.json), warn);
+  threadLog.level = config.log.level;
+  const log = threadLog.child({ node: config.keyFile });
+  for (const warning of warnings.concat(socketBudget(config.listen).warning ?? [])) log.warn(warning);
+  let latest: RunningNode | undefined;
+
+  function onReady(node: RunningNode, { isFirst }: { readonly isFirst: boolean }): void {
+    latest = node;
+    if (isFirst) report({ type: "ready", facts: factsOf(node) });
+  }
+
+  // `runNode` reports the first unhandled error. A second must not end this thread before the node's parts have stopped.
+  process.on("uncaughtException", () => undefined).on("unhandledRejection", () => undefined);
+  try {
+    return await runNode(config, { ...setup, modules, parts: PRODUCTION_PARTS }, { log, asked, onReady });
+  } finally {
+    await latest?.halt();
+  }
+}
+
+/** A client cannot connect to the address that stands for all interfaces on every system. */
+function factsOf({ rpcUrl, chainId, addresses }: RunningNode): NodeFacts {
+  return { url: rpcUrl.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:"), chainId, addresses };
+}

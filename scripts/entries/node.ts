@@ -1,0 +1,33 @@
+/** `sealstone/node`: runs a validator or a full node inside your program. */
+
+import type { Client } from "../../client/modules/client.ts";
+import type { ClientOptions } from "../../client/modules/session.ts";
+import type { HostedNode } from "../../node/embedded/host.ts";
+import type { EmbeddedOptions } from "../../node/embedded/interface.ts";
+import { requireSupportedPlatform } from "../../node/operator/platform.ts";
+
+export type { ConfigFile as NodeConfig } from "../../node/config/config.ts";
+export type { NodeEnd, NodeLogger } from "../../node/embedded/interface.ts";
+
+export interface NodeOptions extends EmbeddedOptions {
+  /** Signs and pays for `client`, as in `createClient`. Without it the client only reads. */
+  readonly account?: ClientOptions["account"];
+}
+
+export interface EmbeddedNode extends HostedNode, AsyncDisposable {
+  /** The SDK's client of this node and its chain. */
+  readonly client: Client;
+}
+
+/** Starts a validator or a full node on a thread of this process, and resolves when it serves. If it cannot, it throws an error with the
+ *  `exitCode` of `sealstone validator`, and nothing is left running. */
+export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
+  // The rest does not load on an unsupported platform.
+  await requireSupportedPlatform();
+  const [{ hostNode }, { createClient }] = await Promise.all([import("../../node/embedded/host.ts"), import("../../client/index.ts")]);
+  const { account, ...ofNode } = { ...options };
+  // A wrong account is refused before the node starts. Creating a client makes no request.
+  createClient({ account });
+  const node = await hostNode(ofNode);
+  return { ...node, client: createClient({ url: node.url, chainId: node.chainId, account }), [Symbol.asyncDispose]: node.stop };
+}

@@ -1,0 +1,34 @@
+/** What `startNode` says about wrong options and files. */
+
+import t from "tap";
+import { type NodeOptions, startNode } from "../../../scripts/entries/node.ts";
+import { createFolder } from "../../applications/folder.ts";
+
+t.setTimeout(300_000);
+
+t.test("startNode: a wrong option is named before a thread starts", async (t) => {
+  const cases: readonly (readonly [options: unknown, message: RegExp])[] = [
+    [undefined, /"config" must be the path of a configuration file, or its content/],
+    [{ config: new URL("https://example.org/config.json") }, /"config" must be/],
+    [{ config: { history: 1n } }, /only what a JSON file can/],
+    [{ config: "c.json", threads: 2 }, /no option "threads"; the node's settings go into "config"/],
+    [{ config: "c.json", application: { name: "names" } }, /"application" must be the path of the file that exports/],
+    [{ config: "c.json", logger: { info() {} } }, /"logger" must be an object with the methods error, warn, info, debug/],
+    [{ config: "c.json", resumeSigning: "false" }, /"resumeSigning" must be true or false/],
+    [{ config: "c.json", passphrase: "" }, /"passphrase" must be/],
+  ];
+  for (const [options, message] of cases) await t.rejects(startNode(options as NodeOptions), { exitCode: 1, message });
+  await t.rejects(startNode({ config: "c.json", account: "no seed" }), { code: "badInput" });
+});
+
+t.test("startNode: a mistake in a configuration object is named by its path", async (t) => {
+  const config = { genesis: "g.json", keyFile: "k.json", dataDirectory: "d", listen: ["/ip4/127.0.0.1/tcp/0"], rpc: { port: -1 } };
+  await t.rejects(startNode({ config }), { exitCode: 1, message: /^configuration object has mistakes:\n {2}rpc.port: / });
+});
+
+t.test("startNode: an application that starts a node when it is imported is refused", async (t) => {
+  const entry = JSON.stringify(import.meta.resolve("../../../scripts/entries/node.ts"));
+  const source = `import { startNode } from ${entry};\nawait startNode({ config: "c.json", application: import.meta.url });`;
+  const application = createFolder(t).write("main.mjs", source);
+  await t.rejects(startNode({ config: "c.json", application }), { exitCode: 1, message: /give the application a file of its own/ });
+});

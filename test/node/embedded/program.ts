@@ -1,0 +1,96 @@
+/** A user's program with nodes inside: `program.ts PLAN`. It prints what it observes as JSON lines, and must end by itself. */
+
+import { readFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import process from "node:process";
+import { BroadcastChannel } from "node:worker_threads";
+import type { EmbeddedNode, NodeConfig, NodeOptions } from "../../../scripts/entries/node.ts";
+import type { Fault } from "./counter.ts";
+import { changedSince, recordGlobals } from "./globals.ts";
+
+export interface Plan {
+  /** The file of a validator without threads. */
+  readonly validator: string;
+  readonly fullNode: NodeConfig;
+  readonly passphrase: string;
+  readonly account: string;
+}
+
+const plan = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Plan;
+const say = (name: string, value: unknown): void => console.log(JSON.stringify([name, value]));
+const before = recordGlobals();
+const { startNode } = await import("../../../scripts/entries/node.ts");
+const { application } = await import("./counter.ts");
+
+const lines: unknown[] = [];
+const record = (method: string) => (fields: object, message: string) => {
+  lines.push({ method, message, fields });
+  throw new Error("a logger that throws");
+};
+const logger = { error: record("error"), warn: record("warn"), info: record("info"), debug: record("debug") };
+const start = (config: NodeOptions["config"], more: Partial<NodeOptions> = {}): Promise<EmbeddedNode> =>
+  startNode({ config, application: new URL("./counter.ts", import.meta.url), passphrase: plan.passphrase, logger, ...more });
+const startValidator = (): Promise<EmbeddedNode> => start(plan.validator, { account: plan.account });
+const failureOf = (starting: Promise<unknown>): Promise<unknown> => starting.catch(({ exitCode, message }) => ({ exitCode, message }));
+const add = (node: EmbeddedNode) => node.client.use(application).counter.add({});
+const channel = new BroadcastChannel("faults");
+const inject = (fault: Fault): void => channel.postMessage(fault);
+
+/** Waits until the node has the count, with a proof. */
+async function countOf(node: EmbeddedNode, least: number): Promise<number> {
+  for (;;) {
+    const count = (await node.client.use(application).counter.counts.prove({ id: 0 })).value?.count ?? 0;
+    if (count >= least) return count;
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+
+async function threadsOf({ url }: EmbeddedNode): Promise<string[]> {
+  const metrics = await (await fetch(`${url}/metrics`)).text();
+  return ["ledger", "history", "admission"].filter((name) => metrics.includes(`thread="${name}"`));
+}
+
+async function runTwoNodes(): Promise<void> {
+  await using validator = await startValidator();
+  await add(validator);
+  say("same data", await failureOf(startValidator()));
+  const taken = createServer();
+  await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));
+  const config = { ...plan.fullNode, rpc: { port: (taken.address() as AddressInfo).port } };
+  say("port in use", await failureOf(start(config)));
+  await new Promise((resolve) => taken.close(resolve));
+  await using fullNode = await start(config, { logger: undefined });
+  say("count at the full node", await countOf(fullNode, 1));
+  say("threads", [await threadsOf(validator), await threadsOf(fullNode)]);
+  say("changed while they run", changedSince(before));
+  inject({ fault: "diverge", thread: "ledger" });
+  let hasEnded = false;
+  void fullNode.ended.then(() => {
+    hasEnded = true;
+  });
+  while (!hasEnded) await add(validator);
+  say("diverged", await fullNode.ended);
+  await Promise.all([validator.stop(), validator.stop()]);
+  say("stopped", await validator.ended);
+}
+
+async function breakAndStartAgain(): Promise<void> {
+  for (const fault of ["throw", "exit"] as const) {
+    const validator = await startValidator();
+    inject({ fault, thread: "main" });
+    say(fault, await validator.ended);
+  }
+  await using validator = await startValidator();
+  const count = await countOf(validator, 2);
+  await add(validator);
+  say("added after the restarts", (await countOf(validator, count + 1)) - count);
+  await using fullNode = await start(plan.fullNode);
+  inject({ fault: "exit", thread: "ledger" });
+  say("dead thread", await fullNode.ended);
+}
+
+await runTwoNodes();
+await breakAndStartAgain();
+channel.close();
+say("changed at the end", changedSince(before));
+say("log", lines);
