@@ -68,8 +68,8 @@ export function withLastGood(ask: Ask): Ask {
       lastGood.set(key, addresses);
       resolve(addresses);
     }
-    // The address of a name that no longer exists may be somebody else's by now.
-    const onError = (error: NodeJS.ErrnoException): void => (known && error.code !== "ENOTFOUND" ? resolve(known) : reject(error));
+    // "No such name" is no exception: the system also says so when it could not ask a name server.
+    const onError = (error: Error): void => (known === undefined ? reject(error) : resolve(known));
     void ask(question)
       .then(onAddresses, onError)
       .then(() => clearTimeout(timer));

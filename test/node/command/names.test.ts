@@ -33,12 +33,11 @@ t.test("NR4: a name is asked for again while its lookup is open, one lookup serv
   lookups[2].resolve(OLD);
 });
 
-t.test("NR5: a failed lookup gives the last good addresses, unless there are none or the name does not exist", async (t) => {
+t.test("NR5: a failed lookup gives the last good addresses, whatever its error, unless there are none", async (t) => {
   const { ask } = openResolver();
   t.equal(await ask(({ reject }) => reject(errorOf("EAI_AGAIN"))), "EAI_AGAIN");
   t.same(await ask(({ resolve }) => resolve(OLD)), OLD);
-  t.same(await ask(({ reject }) => reject(errorOf("EAI_AGAIN"))), OLD);
-  t.equal(await ask(({ reject }) => reject(errorOf("ENOTFOUND"))), "ENOTFOUND");
+  for (const code of ["EAI_AGAIN", "EAI_FAIL", "ENOTFOUND"]) t.same(await ask(({ reject }) => reject(errorOf(code))), OLD, code);
   t.same(await ask(({ resolve }) => resolve(NEW)), NEW, "a moved name is followed at once");
 });
 
