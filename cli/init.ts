@@ -21,6 +21,7 @@ import { HELP_GROUPS } from "../node/command/help_groups.ts";
 import { moduleFile } from "../node/command/module_file.ts";
 import { PROJECT_ROOT } from "../node/command/paths.ts";
 import { printResult } from "../node/command/result.ts";
+import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { APPLICATION, BOTS, BUILDER, type Project, ROLLUP } from "./init_projects.ts";
 
@@ -115,7 +116,7 @@ export function initProject(
 /** A repository's own .gitignore would let the project's secrets be committed. */
 function completeIgnored(file: string, { ignored = [] }: Project): void {
   if (!lstatSync(file).isFile()) return;
-  const lines = readFileSync(file, "utf8").split(/\r?\n/);
+  const lines = new TextDecoder().decode(readBytesSync(file, "the file")).split(/\r?\n/);
   const missing = ignored.filter((line) => !lines.includes(line));
   if (missing.length > 0) appendFileSync(file, `${lines.at(-1) === "" ? "" : "\n"}${missing.join("\n")}\n`);
 }
@@ -154,7 +155,7 @@ function exampleText(name: string): string {
 function readManifest(file: string, project: Project): Json {
   let manifest: unknown;
   try {
-    manifest = JSON.parse(readFileSync(file, "utf8"));
+    manifest = JSON.parse(readTextFileSync(file, "the file"));
   } catch (cause) {
     throw new CommandFailure("usage", `${file} cannot be read (${messageOf(cause)}); fix it or name another directory`, { cause });
   }

@@ -1,5 +1,6 @@
 /** House rules that neither the compiler nor the linter sees: import direction, purity, file and function size, names, headers,
- *  rule numbers, links, overridden limits. `npm run tidy [FOLDER]` prints one line per finding, `path:line rule message`, and fails on any. */
+ *  rule numbers, links, overridden limits, unbounded reads. `npm run tidy [FOLDER]` prints one line per finding, `path:line rule message`,
+ *  and fails on any. */
 
 import { runCommand } from "../node/command/run.ts";
 import { checkDocuments } from "./tidy/documents.ts";
@@ -8,11 +9,12 @@ import { checkImports } from "./tidy/imports.ts";
 import { checkOverrides } from "./tidy/overrides.ts";
 import { type Finding, readProject } from "./tidy/project.ts";
 import { checkPurity } from "./tidy/purity.ts";
+import { checkReads } from "./tidy/reads.ts";
 
 /** All findings of the project in `root`, sorted by path and line. */
 export function tidyProject(root: string): Finding[] {
   const project = readProject(root);
-  const findings = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides].flatMap((check) => check(project));
+  const findings = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides, checkReads].flatMap((check) => check(project));
   return findings.sort((a, b) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
 }
 

@@ -1,6 +1,5 @@
 /** Command line of Twins: `npm run twins`, see simulator/twins/MODEL.md. The only clock is the one that measures the speed. */
 
-import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { formatOf, mistakesText, readValue } from "../chaos/scenario/read.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
@@ -12,6 +11,8 @@ import { parseTwinsOptions, TWINS_USAGE, type TwinsOptions } from "../simulator/
 import { exitCodeOf, summaryOf, type TwinsReport, textOf } from "../simulator/twins/report.ts";
 import { parseTwinsScenario, type TwinsScenario } from "../simulator/twins/scenario.ts";
 import { replay, spaceOf, sweep } from "../simulator/twins/sweep.ts";
+import { FileTooLargeError, readWithin } from "../storage/files/read_within.ts";
+import { FILE_BYTES_MAX } from "../types/file_limits.ts";
 
 const LIVE_INTERVAL_MS = 500;
 
@@ -62,8 +63,9 @@ async function runFile(path: string): Promise<Run> {
 async function readScenario(path: string): Promise<TwinsScenario> {
   let bytes: Uint8Array;
   try {
-    bytes = await readFile(path);
+    bytes = await readWithin(path, FILE_BYTES_MAX);
   } catch (cause) {
+    if (cause instanceof FileTooLargeError) throw new CommandFailure("usage", `scenario ${cause.message}`);
     throw new CommandFailure("environment", `scenario ${path} cannot be read (${messageOf(cause)}); check the path`, { cause });
   }
   const decoded = decodeText(bytes);

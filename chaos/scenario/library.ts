@@ -1,9 +1,8 @@
 /** Scenarios that can be run by name: the corpus, and the chaos scenarios in `library/`, which are named after their fault and also run on
  *  real processes. */
 
-import { readFileSync } from "node:fs";
 import path from "node:path";
-import { decodeText } from "../../node/config/text_file.ts";
+import { decodeText, readBytesSync } from "../../node/config/text_file.ts";
 import { meantHint } from "../../types/near.ts";
 import { listScenarioFiles, type ScenarioHooks } from "./corpus.ts";
 import { readScenarioFile, type ScenarioFileResult } from "./read_file.ts";
@@ -53,7 +52,7 @@ export function purposeIn(nameOrFile: string, modules: readonly ScenarioHooks[])
 const NOT_PURPOSE = /^#\s*(yaml-language-server|Covers):/;
 
 function purposeOf(file: string): string {
-  const decoded = decodeText(readFileSync(file));
+  const decoded = decodeText(readBytesSync(file, "the scenario"));
   const lines = (decoded.ok ? decoded.text : "").split(/\r\n?|\n/).map((line) => line.trim());
   const end = lines.findIndex((line) => line !== "" && !line.startsWith("#"));
   return lines

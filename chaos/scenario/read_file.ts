@@ -1,8 +1,9 @@
 /** Scenario files on disk: `.yaml`, `.yml` or `.json`. Paths inside a file are relative to it. */
 
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { type DecodedText, decodeText } from "../../node/config/text_file.ts";
+import { FileTooLargeError, readWithinSync } from "../../storage/files/read_within.ts";
+import { FILE_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
 import { mapClusters } from "./clusters.ts";
 import type { ClusterPlan, Scenario } from "./manifest.ts";
 import { formatOf, mistakesText, readScenario } from "./read.ts";
@@ -18,12 +19,14 @@ export function readScenarioFile(file: string): ScenarioFileResult {
   const decoded = readText(file);
   if (decoded === undefined) return refuse("cannot be read; check the path");
   if (!decoded.ok) return refuse(decoded.message);
+  const matrixErrors: string[] = [];
   const readMatrix = (name: string): string | undefined => {
     const matrix = readText(path.resolve(path.dirname(file), name));
+    if (matrix?.ok === false) matrixErrors.push(`(file): ${name} ${matrix.message}`);
     return matrix?.ok === true ? matrix.text : undefined;
   };
   const read = readScenario(decoded.text, { format, readText: readMatrix });
-  if (!read.ok) return { ok: false, mistakes: mistakesText(read.mistakes).split("\n") };
+  if (!read.ok) return { ok: false, mistakes: [...matrixErrors, ...mistakesText(read.mistakes).split("\n")] };
   return { ok: true, scenario: mapClusters(read.scenario, (plan) => withFilesIn(path.dirname(file), plan)) };
 }
 
@@ -34,9 +37,10 @@ function withFilesIn(directory: string, plan: ClusterPlan): ClusterPlan {
 
 function readText(file: string): DecodedText | undefined {
   try {
-    return decodeText(readFileSync(file));
-  } catch {
-    // Whatever the reason, the caller names the file and says what to do.
+    return decodeText(readWithinSync(file, FILE_BYTES_MAX));
+  } catch (error) {
+    if (error instanceof FileTooLargeError) return { ok: false, message: `is larger than ${sizeText(FILE_BYTES_MAX)}` };
+    // Whatever the other reason, the caller names the file and says what to do.
     return undefined;
   }
 }

@@ -1,10 +1,11 @@
 /** Writes the site: the built scripts as they are, and the files that name the venue. */
 
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { objectOf } from "../../client/json.ts";
 import { VENUE_JSON, type VenueJson } from "../../client/venue_site.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../node/command/failure.ts";
+import { readTextFileSync } from "../../node/config/text_file.ts";
 import { builtSite } from "../../node/dashboard/files.ts";
 
 /** The comment in the built page that the policy replaces. It comes before every script. */
@@ -34,7 +35,7 @@ export async function writeSite(directory: string, venue: VenueJson): Promise<vo
   try {
     checkDirectory(directory, venue);
     const built = await builtSite();
-    const texts = textsOf(venue, readFileSync(join(built, "index.html"), "utf8"));
+    const texts = textsOf(venue, readTextFileSync(join(built, "index.html"), "the page"));
     cpSync(join(built, "assets"), join(directory, "assets"), { recursive: true, force: false });
     for (const [name, text] of Object.entries(texts)) {
       writeFileSync(join(directory, `.${name}.new`), text);
@@ -50,7 +51,7 @@ function checkDirectory(directory: string, { origin }: VenueJson): void {
   const names = existsSync(directory) ? readdirSync(directory).filter((name) => !name.startsWith(".")) : [];
   if (names.length === 0) return;
   if (!names.includes(VENUE_JSON)) throw usageFailure(`${directory} has other files, which would be published; name a new directory`);
-  const before = objectOf(JSON.parse(readFileSync(join(directory, VENUE_JSON), "utf8")))?.origin;
+  const before = objectOf(JSON.parse(readTextFileSync(join(directory, VENUE_JSON), "the file")))?.origin;
   if (before === origin) return;
   const why = "under another address every customer gets another, empty account";
   throw usageFailure(`${directory} is the site of ${String(before)}, and ${why}; keep that --url, or name a new directory`);

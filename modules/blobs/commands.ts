@@ -1,6 +1,6 @@
 /** `sealstone blob put`, `get` and `sample`. */
 
-import { readFile, stat, writeFile } from "node:fs/promises";
+import { stat, writeFile } from "node:fs/promises";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { fromOption, readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
@@ -8,6 +8,7 @@ import { messageOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { readWithin } from "../../storage/files/read_within.ts";
 import { blobs } from "./client/index.ts";
 import { loadErasureCode } from "./node/erasure_code.ts";
 import { BLOB_BYTES_MAX, SAMPLING_BITS } from "./wire/layout.ts";
@@ -51,7 +52,7 @@ async function put(name: string, file: string, choice: ReadChoice & SignerChoice
   };
   const { size: bytes } = await stat(file).catch(unreadable);
   if (bytes > BLOB_BYTES_MAX) throw usageFailure(`${JSON.stringify(file)} has ${bytes} bytes, and a blob has at most ${BLOB_BYTES_MAX}`);
-  const data = await readFile(file).catch(unreadable);
+  const data = await readWithin(file, BLOB_BYTES_MAX).catch(unreadable);
   const client = clientOf(choice, await readSigner(choice)).use(blobs(await loadErasureCode()));
   const { receipt, ...blob } = await sent(client.blobs.put(name, data));
   const text = `Block ${receipt.height}: blob ${blob.number} of ${blob.size} bytes is certified, and stands in ${name}`;

@@ -1,7 +1,7 @@
 /** `sealstone namespace open`, `send`, `follow` and `show`. */
 
 import { once } from "node:events";
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import process from "node:process";
 import { type Command, Option } from "commander";
 import type { Receipt } from "../../client/modules/interface.ts";
@@ -12,6 +12,7 @@ import { messageOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
+import { readWithin } from "../../storage/files/read_within.ts";
 import { toHex, tryFromHex } from "../../types/bytes.ts";
 import { decodeUtf8 } from "../../types/schema/utf8.ts";
 import { ANYBODY, namespaces } from "./api.ts";
@@ -104,7 +105,7 @@ async function dataOf(word: string, { hex, file }: SendChoice): Promise<Uint8Arr
   };
   const { size } = await stat(word).catch(unreadable);
   if (size > DATA_BYTES_MAX) throw usageFailure(`${JSON.stringify(word)} has ${size} bytes, and one operation carries ${DATA_BYTES_MAX}`);
-  return readFile(word).catch(unreadable);
+  return readWithin(word, DATA_BYTES_MAX).catch(unreadable);
 }
 
 async function follow(name: string, choice: FollowChoice): Promise<void> {

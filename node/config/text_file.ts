@@ -1,16 +1,14 @@
 /** Decodes text files as editors save them: UTF-8, with or without a byte-order mark, and UTF-16. Bytes of another encoding cause an
  *  error with their line number, and are never read as other characters. Every text file is decoded here. */
 
-import { readFile, stat } from "node:fs/promises";
+import { FileTooLargeError, readWithin, readWithinSync } from "../../storage/files/read_within.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 
 export type DecodedText =
   | { readonly ok: true; readonly text: string }
   /** `message` follows the file's name: "is not in UTF-8 …". */
   | { readonly ok: false; readonly message: string };
-
-/** Above the largest genesis: 65,536 balances take 12 MB. */
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The text of a whole file, without its byte-order mark. */
 export function decodeText(bytes: Uint8Array): DecodedText {
@@ -35,23 +33,42 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
   return "utf-8";
 }
 
-/** Reads a text file. Throws CommandFailure; a missing or undecodable file is a usage error. `what` names the file's role. */
+/** Reads a text file. Throws CommandFailure; a missing, oversized or undecodable file is a usage error. `what` names the file's role. */
 export async function readTextFile(path: string, what: string): Promise<string> {
-  const decoded = decodeText(await readBytes(path, what));
-  if (!decoded.ok) throw new CommandFailure("usage", `${what} ${path} ${decoded.message}`);
+  return textOf(await readBytes(path, what), `${what} ${path}`);
+}
+
+/** Like `readTextFile`, but blocks. */
+export const readTextFileSync = (path: string, what: string): string => textOf(readBytesSync(path, what), `${what} ${path}`);
+
+/** Like `readTextFile`, but returns the raw bytes. */
+export async function readBytes(path: string, what: string, bytesMax = FILE_BYTES_MAX): Promise<Uint8Array> {
+  try {
+    return await readWithin(path, bytesMax);
+  } catch (cause) {
+    throw readFailure(cause, { path, what });
+  }
+}
+
+/** Like `readBytes`, but blocks. */
+export function readBytesSync(path: string, what: string, bytesMax = FILE_BYTES_MAX): Uint8Array {
+  try {
+    return readWithinSync(path, bytesMax);
+  } catch (cause) {
+    throw readFailure(cause, { path, what });
+  }
+}
+
+function textOf(bytes: Uint8Array, name: string): string {
+  const decoded = decodeText(bytes);
+  if (!decoded.ok) throw new CommandFailure("usage", `${name} ${decoded.message}`);
   return decoded.text;
 }
 
-/** Like `readTextFile`, but returns the raw bytes. */
-export async function readBytes(path: string, what: string): Promise<Uint8Array> {
-  try {
-    if ((await stat(path)).size <= FILE_BYTES_MAX) return await readFile(path);
-  } catch (cause) {
-    const code = systemCodeOf(cause);
-    if (code === "ENOENT")
-      throw new CommandFailure("usage", `${what} ${path} does not exist; check the path or create the file`, { cause });
-    if (code === "EISDIR") throw new CommandFailure("usage", `${what} ${path} is a directory; name the file inside it`, { cause });
-    throw new CommandFailure("environment", `${what} ${path} cannot be read (${messageOf(cause)}); check its permissions`, { cause });
-  }
-  throw new CommandFailure("usage", `${what} ${path} is larger than ${FILE_BYTES_MAX / 1024 / 1024} MiB; is it the right file?`);
+function readFailure(cause: unknown, { path, what }: { readonly path: string; readonly what: string }): CommandFailure {
+  if (cause instanceof FileTooLargeError) return new CommandFailure("usage", `${what} ${cause.message}; is it the right file?`, { cause });
+  const code = systemCodeOf(cause);
+  if (code === "ENOENT") return new CommandFailure("usage", `${what} ${path} does not exist; check the path or create the file`, { cause });
+  if (code === "EISDIR") return new CommandFailure("usage", `${what} ${path} is a directory; name the file inside it`, { cause });
+  return new CommandFailure("environment", `${what} ${path} cannot be read (${messageOf(cause)}); check its permissions`, { cause });
 }

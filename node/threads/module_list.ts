@@ -1,9 +1,9 @@
 /** TH4: code cannot be sent to a thread, so the thread imports the release's modules and the operator's application again. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { PROJECT_ROOT } from "../command/paths.ts";
+import { readBytesSync } from "../config/text_file.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 
 export interface ModuleListData {
@@ -25,7 +25,7 @@ const firstTexts = new Map<string, string>();
  *  CommandFailure "environment" if the package or the application was replaced. */
 export function requireSameCode({ applicationFile }: ModuleListData): void {
   for (const file of [join(PROJECT_ROOT, "package.json"), applicationFile ?? []].flat()) {
-    const text = readFileSync(file, "utf8");
+    const text = new TextDecoder().decode(readBytesSync(file, "the file"));
     if (text !== (firstTexts.get(file) ?? text))
       throw new CommandFailure(
         "environment",

@@ -1,12 +1,13 @@
 /** `sealstone simulate --profit`: climbs once for each seed and goal, writes each violation into a file, and replays such a file. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { z } from "zod";
 import { moduleArguments } from "../../chaos/modules/choice_options.ts";
 import { INCONCLUSIVE_EXIT_CODE } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { runnable } from "../../node/command/runnable.ts";
+import { readTextFileSync } from "../../node/config/text_file.ts";
 import { meantHint } from "../../types/near.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SimulateOptions } from "../options.ts";
@@ -141,7 +142,7 @@ function describeTally(tally: Tally): string {
 
 function readPlan(file: string): z.infer<typeof planFile> {
   try {
-    return planFile.parse(JSON.parse(readFileSync(file, "utf8")));
+    return planFile.parse(JSON.parse(readTextFileSync(file, "the file")));
   } catch (error) {
     const why = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
     throw new CommandFailure("usage", `--replay ${file} is no file of steps: ${why}`, { cause: error });

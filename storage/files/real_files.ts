@@ -4,8 +4,11 @@
 import fs from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { promisify } from "node:util";
+import { LARGE_FILE_BYTES_MAX } from "../../types/file_limits.ts";
+import { corruptError } from "../errors.ts";
 import { type FileLock, type FileRange, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 import { isIoError } from "./io_errors.ts";
+import { FileTooLargeError, readWithinSync } from "./read_within.ts";
 
 /** `isReadOnly`: files are opened for reading, so that they need not be writable. */
 export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: boolean } = {}): Files {
@@ -15,7 +18,7 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     exists,
     open: (path) => new RealFile(path, fs.openSync(path, isReadOnly ? "r" : "r+")),
     create: (path) => new RealFile(path, fs.openSync(path, "wx+", 0o600)),
-    readAll: (path) => (exists(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
+    readAll: (path) => (exists(path) ? readWhole(path) : undefined),
     readRange,
     readRangeLater,
     rename: renameKeepingOwner,
@@ -111,9 +114,13 @@ class RealFile implements OpenFile {
 /** The system does not name a descriptor's file, and the operator needs to know which disk failed. */
 const withPath = (error: unknown, path: string): unknown => (error instanceof Error ? Object.assign(error, { path }) : error);
 
-/** Copies the bytes only if they share memory with other buffers, as small ones do. */
-function plainBytesOf(read: Uint8Array): Uint8Array {
-  return read.length === read.buffer.byteLength ? new Uint8Array(read.buffer) : new Uint8Array(read);
+/** A data directory may come from anybody's backup, and the counter file's path is the operator's choice. */
+function readWhole(path: string): Uint8Array {
+  try {
+    return readWithinSync(path, LARGE_FILE_BYTES_MAX);
+  } catch (error) {
+    throw error instanceof FileTooLargeError ? corruptError(`The file ${error.message}.`, error) : error;
+  }
 }
 
 function readRange(path: string, range: FileRange): Uint8Array {

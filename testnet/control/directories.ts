@@ -10,6 +10,7 @@ import process from "node:process";
 import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
+import { readTextFileSync } from "../../node/config/text_file.ts";
 import { CLUSTERS_MAX } from "../clusters/options.ts";
 import { runningMs } from "../processes/running_time.ts";
 
@@ -109,7 +110,7 @@ export function writeState(directory: TestnetDirectory, state: TestnetState): vo
 /** Undefined if the state file is missing or unreadable. */
 export function readState(directory: TestnetDirectory): TestnetState | undefined {
   try {
-    return stateSchema.safeParse(JSON.parse(readFileSync(join(directory.path, "state.json"), "utf8"))).data;
+    return stateSchema.safeParse(JSON.parse(readTextFileSync(join(directory.path, "state.json"), "the state"))).data;
   } catch {
     // The file is missing or truncated. The rest of the directory can still be removed.
     return undefined;

@@ -1,12 +1,12 @@
 /** The directory of one run, created at its start and emptied at its end. Only files that the run wrote are removed, so a network kept
  *  by an earlier run stays. TN17 A directory that is in use is refused before anything in it changes. */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { readJson } from "../../node/config/json_text.ts";
-import { decodeText } from "../../node/config/text_file.ts";
+import { decodeText, readBytesSync, readTextFileSync } from "../../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { FileLock } from "../../storage/files/files.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
@@ -51,7 +51,7 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   };
   const validators = count("v");
   if (validators === 0 || !has("genesis.json") || !has("accounts.json")) return undefined;
-  const genesis = decodeText(readFileSync(join(path, "genesis.json")));
+  const genesis = decodeText(readBytesSync(join(path, "genesis.json"), "genesis"));
   const json = readJson(genesis.ok ? genesis.text : "");
   // The validators report any other error in the file.
   const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
@@ -59,7 +59,7 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
     validators,
     builders: count("b"),
     application: application === "null" ? "null" : "ledger",
-    ...(has(APPLICATION_FILE) ? { applicationFile: readFileSync(join(path, APPLICATION_FILE), "utf8").trim() } : {}),
+    ...(has(APPLICATION_FILE) ? { applicationFile: readTextFileSync(join(path, APPLICATION_FILE), "the file").trim() } : {}),
     hasReceipts: markets !== undefined,
     extraAssets: Array.isArray(assets) ? Math.max(0, assets.length - 1) : 0,
     extraAssetOwners: Array.isArray(balances)

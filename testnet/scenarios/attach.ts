@@ -1,6 +1,5 @@
 /** Attaches a scenario's clients, its checkers and the readers of its trace to a testnet that has started. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
@@ -10,6 +9,7 @@ import { createSealedTruths } from "../../chaos/workload/sealed_truths.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Output } from "../../node/command/output.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
+import { readTextFileSync } from "../../node/config/text_file.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
@@ -98,7 +98,7 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
 /** From the configurations, since a node that starts late does not serve yet. */
 function urlsOf(directory: string, prefix: "v" | "b", count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => {
-    const text = readFileSync(join(directory, `${prefix}${index}`, "config.json"), "utf8");
+    const text = readTextFileSync(join(directory, `${prefix}${index}`, "config.json"), "configuration");
     const { host, port } = (JSON.parse(text) as { readonly rpc: { readonly host: string; readonly port: number } }).rpc;
     return `http://${host}:${port}`;
   });

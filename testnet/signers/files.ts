@@ -1,10 +1,11 @@
 /** Gives signers to validators of a new network that have never run, and writes the configurations of their second nodes. */
 
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import type { ConfigFile } from "../../node/config/config.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
+import { readTextFile } from "../../node/config/text_file.ts";
 import { createSignerFolder } from "../../node/signer/folder.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
@@ -73,6 +74,6 @@ const addressOf = (port: number): string => `/ip4/${HOST}/tcp/${port}`;
 const portOf = ({ listen }: ConfigFile): number => Number(listen[0]?.split("/")[4]);
 
 export const configPathOf = ({ folder }: Process): string => join(folder, "config.json");
-const readConfigOf = async (node: Process): Promise<ConfigFile> => JSON.parse(await readFile(configPathOf(node), "utf8"));
+const readConfigOf = async (node: Process): Promise<ConfigFile> => JSON.parse(await readTextFile(configPathOf(node), "configuration"));
 const writeConfigOf = (node: Process, config: ConfigFile): Promise<void> =>
   writeFile(configPathOf(node), `${JSON.stringify(config, undefined, 2)}\n`);

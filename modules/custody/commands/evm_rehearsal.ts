@@ -1,6 +1,6 @@
 /** `custody anvil`: a local EVM chain with a test token, on which a real network can be rehearsed. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { integer, required } from "../../../node/cli/command_input.ts";
@@ -8,6 +8,7 @@ import { command } from "../../../node/cli/command_table.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { CommandFailure, messageOf } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
+import { readTextFileSync } from "../../../node/config/text_file.ts";
 import { readOperators, rolesOf } from "../../../node/venue_file/operator_file.ts";
 import { ask } from "../client/contract.ts";
 import { untilMined } from "../client/wallet.ts";
@@ -72,7 +73,7 @@ function writeWallets({ wallets }: Anvil, directory: string) {
     const keyFile = join(directory, `test-${index + 1}.key`);
     try {
       mkdirSync(directory, { recursive: true });
-      const isWritten = existsSync(keyFile) && readFileSync(keyFile, "utf8").trim() === privateKey;
+      const isWritten = existsSync(keyFile) && readTextFileSync(keyFile, "the key").trim() === privateKey;
       if (!isWritten) writeFileSync(keyFile, `${privateKey}\n`, { flag: "wx", mode: 0o600 });
     } catch (cause) {
       throw new CommandFailure("environment", `${keyFile} cannot be written: ${messageOf(cause)}`, { cause });

@@ -1,7 +1,8 @@
 /** FE12: reads a series of load from a CSV file. Each row is one step, and its load is the sum of its columns. */
 
-import { readFileSync } from "node:fs";
 import { messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { readWithinSync } from "../../../storage/files/read_within.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import { decodePriceFile } from "../../oracles/node/price_file.ts";
 import type { PricePoint } from "../../oracles/prices/price_table.ts";
 
@@ -35,7 +36,7 @@ const isNumbering = (points: readonly PricePoint[]): boolean =>
 
 function bytesOf(path: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readWithinSync(path, LARGE_FILE_BYTES_MAX);
   } catch (error) {
     throw usageFailure(`${WHAT} ${path} ${systemCodeOf(error) === "ENOENT" ? "does not exist" : `cannot be read (${messageOf(error)})`}`);
   }

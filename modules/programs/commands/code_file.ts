@@ -1,8 +1,9 @@
 /** Finds and reads the code that a command names, and adapts it (VM17). The functions throw CommandFailure. */
 
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf, usageFailure } from "../../../node/command/failure.ts";
+import { readWithinSync } from "../../../storage/files/read_within.ts";
 import { codeHashOf } from "../crypto/program_ids.ts";
 import { type Prepared, prepare } from "../vm/index.ts";
 import { adaptCode, ORIGINAL_BYTES_MAX } from "../wire/wasm/adapter.ts";
@@ -22,12 +23,12 @@ export interface CodeFile {
 }
 
 export function readCode(path: string): CodeFile {
-  let [file, original] = [path, new Uint8Array(0)];
+  let [file, original] = [path, new Uint8Array(0) as Uint8Array];
   try {
     if (statSync(path).isDirectory()) file = fileIn(path);
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > ORIGINAL_BYTES_MAX) throw new RangeError(`code is a file of at most ${ORIGINAL_BYTES_MAX} bytes`);
-    original = new Uint8Array(readFileSync(file));
+    original = readWithinSync(file, ORIGINAL_BYTES_MAX);
   } catch (error) {
     const builder = existsSync(join(path, CARGO_FILE)) ? CARGO_BUILD : "sealstone program build";
     throw usageFailure(`${file} cannot be read (${messageOf(error)}); "${builder}" makes a .wasm file`);

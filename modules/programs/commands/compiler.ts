@@ -1,11 +1,12 @@
 /** VM24: compiles AssemblyScript into a program. The compiler is an optional peer dependency. */
 
-import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { findPeer, installCommandOf } from "../../../node/command/peers.ts";
 import { decodeText } from "../../../node/config/text_file.ts";
+import { FileTooLargeError, readWithinSync } from "../../../storage/files/read_within.ts";
+import { FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import { START_EXPORT } from "../wire/wasm/abi.ts";
 import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../wire/wasm/binary.ts";
 import { MEMORY_BYTES } from "../wire/wasm/limits.ts";
@@ -58,8 +59,9 @@ export async function compileProgram(file: string, readSource = readSourceFile):
 function readSourceFile(path: string): string | undefined {
   let bytes: Uint8Array;
   try {
-    bytes = readFileSync(path);
+    bytes = readWithinSync(path, FILE_BYTES_MAX);
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw usageFailure(error.message);
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes(systemCodeOf(error) ?? "")) return undefined;
     throw new CommandFailure("environment", `${path} cannot be read (${systemCodeOf(error)})`, { cause: error });
   }

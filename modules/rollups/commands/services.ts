@@ -1,7 +1,6 @@
 /** The sequencer, the verifier and the exit on real files, nodes and time. The commands and `sealstone/rollups` run these. */
 
 import { setMaxListeners } from "node:events";
-import { readFileSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import { pause } from "../../../client/events.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
@@ -12,11 +11,13 @@ import { DEFAULT_URL } from "../../../client/testnet.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { useHashPairs } from "../../../crypto/hashes.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { readBytesSync } from "../../../node/config/text_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
-import { plainBytes, toHex } from "../../../types/bytes.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
 import { checkStackRoom } from "../../programs/vm/index.ts";
 import { proveFreeLeaves } from "../client/bounds.ts";
@@ -180,7 +181,7 @@ export async function openReplica(options: ReplicaOptions) {
   const imported =
     importFile === undefined
       ? undefined
-      : decodeExport(plainBytes(withFile(importFile, (path) => readFileSync(path))), machine, importFile);
+      : decodeExport(readBytesSync(importFile, "the checkpoint", LARGE_FILE_BYTES_MAX), machine, importFile);
   const folder = { files: createRealFiles(), directory };
   const lock = withFile(directory, () => {
     folder.files.makeDirectory(directory);

@@ -1,12 +1,13 @@
 /** UP14: keeps why the last plan was dropped. The state holds no error text, and a start replays only the blocks after its snapshot, so
  *  the reason has a file of its own. */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dropReasonOf } from "../../../ledger/upgrades/drop_reason.ts";
 import type { ModuleFailure } from "../../../types/modules/event.ts";
 import { t } from "../../../types/schema/index.ts";
 import { messageOf } from "../../command/failure.ts";
+import { readTextFileSync } from "../../config/text_file.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 
 const DROPPED_PLAN_FILE = "dropped_plan.json";
@@ -30,7 +31,7 @@ export function openDroppedPlan({ chainId, dataDirectory, log }: Pick<ServiceCon
       return undefined;
     }
   }
-  let record = existsSync(path) ? attempt(() => recordSchema.read(JSON.parse(readFileSync(path, "utf8")))) : undefined;
+  let record = existsSync(path) ? attempt(() => recordSchema.read(JSON.parse(readTextFileSync(path, "the record")))) : undefined;
   return {
     note(height, failures) {
       const reason = dropReasonOf(failures);

@@ -1,7 +1,7 @@
 /** `custody repair draft`, `approve` and `apply`, which take false money back in version 2. They are frozen.
  *  CU125: in version 3 they run with an empty list, so that a script still reopens withdrawals. */
 
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { type InputOf, integer, KEY, type Parse, required } from "../../../../node/cli/command_input.ts";
 import { command, commandsOf } from "../../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../../node/cli/commands.ts";
@@ -11,7 +11,9 @@ import { CommandFailure, messageOf, usageFailure } from "../../../../node/comman
 import { formatTable } from "../../../../node/command/result.ts";
 import { decodeText } from "../../../../node/config/text_file.ts";
 import type { NodeModuleEntry } from "../../../../node/modules/entry.ts";
+import { readWithin } from "../../../../storage/files/read_within.ts";
 import { formatUnits, parseUnits } from "../../../../types/assets/units.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { CustodyState } from "../../api.ts";
 import { type CustodyClient, custody } from "../../client/index.ts";
@@ -159,7 +161,7 @@ function accountOf(text: string, flag: string): AccountId {
 /** A list with many accounts is larger than what `readTextFile` takes. */
 async function readList(path: string): Promise<RepairList> {
   try {
-    const decoded = decodeText(await readFile(path));
+    const decoded = decodeText(await readWithin(path, LARGE_FILE_BYTES_MAX));
     if (!decoded.ok) throw new TypeError("it is no text");
     const json: unknown = JSON.parse(decoded.text);
     const list = repairListSchema.read(json);

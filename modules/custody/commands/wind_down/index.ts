@@ -1,6 +1,6 @@
 /** `custody wind-down`, the owner's proposal, and `custody claim`. None of them needs a running Sealstone node. */
 
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { type InputOf, integer, required } from "../../../../node/cli/command_input.ts";
 import { command } from "../../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../../node/cli/commands.ts";
@@ -10,7 +10,9 @@ import { CommandFailure, messageOf, usageFailure } from "../../../../node/comman
 import { formatTable } from "../../../../node/command/result.ts";
 import { decodeText } from "../../../../node/config/text_file.ts";
 import type { NodeModuleEntry } from "../../../../node/modules/entry.ts";
+import { readWithin } from "../../../../storage/files/read_within.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
 import { claimStatus, claimsOf, formatWindDown, parseWindDown, sendClaim, type WindDown } from "../../client/claims.ts";
 import { isOperating, readContract } from "../../client/contract.ts";
 import { EvmError, REFUSALS } from "../../client/evm_error.ts";
@@ -148,7 +150,7 @@ async function claim(input: InputOf<typeof CLAIM>): Promise<void> {
 
 /** The file of a million accounts has 150 MB, which is more than `readTextFile` takes. */
 async function readWindDown(path: string): Promise<WindDown> {
-  const bytes = await readFile(path).catch((cause: unknown) => {
+  const bytes = await readWithin(path, LARGE_FILE_BYTES_MAX).catch((cause: unknown) => {
     throw new CommandFailure("usage", `the claims cannot be read: ${messageOf(cause)}`, { cause });
   });
   const decoded = decodeText(bytes);

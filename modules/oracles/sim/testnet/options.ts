@@ -1,11 +1,12 @@
 /** The options of `testnet` and `testnet up` that ask for price feeds with automatic reporters. */
 
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { durationOf } from "../../../../node/command/duration.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import { readWithinSync } from "../../../../storage/files/read_within.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
 import { decodePriceFile } from "../../node/price_file.ts";
 import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
@@ -100,7 +101,7 @@ function replayOf(values: Values, feeds: number): FeedSettings["replay"] {
 
 function bytesOf(path: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readWithinSync(path, LARGE_FILE_BYTES_MAX);
   } catch (error) {
     throw usageFailure(
       `the price file ${path} ${systemCodeOf(error) === "ENOENT" ? "does not exist" : `cannot be read (${messageOf(error)})`}`,

@@ -1,0 +1,12 @@
+/** The sizes of the files that users hand to a command or a page, in bytes. */
+
+const MIB = 2 ** 20;
+
+/** Above the largest genesis: 65,536 balances take 12 MB. */
+export const FILE_BYTES_MAX = 64 * MIB;
+
+/** For files that grow with a chain: the claims of a million accounts take 150 MB. The runtimes hold no longer text, so no release
+ *  wrote one. */
+export const LARGE_FILE_BYTES_MAX = 512 * MIB;
+
+export const sizeText = (bytes: number): string => (bytes % MIB === 0 ? `${bytes / MIB} MiB` : `${bytes} bytes`);
