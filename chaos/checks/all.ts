@@ -8,6 +8,7 @@ import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
 import { createAttributionChecker, type Offence } from "./attribution.ts";
 import { createBidsChecker } from "./bids.ts";
+import { createBlockTimeChecker } from "./block_time.ts";
 import { createBoundariesChecker } from "./boundaries.ts";
 import { createBoundsChecker } from "./bounds.ts";
 import { createBuiltShareChecker, hasTimeForBids } from "./built_share.ts";
@@ -120,16 +121,17 @@ export function createChangingSetCheckers(given: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
+  readonly hasRealProcesses?: boolean;
   readonly more: (inEpoch: CheckedCluster) => readonly Checker[];
 }): ConsensusCheckers {
-  const { cluster, scenario, genesisTimeMs, more } = given;
+  const { cluster, scenario, more } = given;
   const epochs: ConsensusCheckers[] = [];
   const chain = createFinalChain(cluster);
   const activation = createFastActivation(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
   const sealed = { blocks: createSealedBlocks(cluster.window), isUndisturbed: hasNoFaults(scenario), scenario };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
-    const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs, activation });
+    const consensus = createConsensusCheckers({ ...given, cluster: inEpoch, activation });
     epochs.push(consensus);
     const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(consensus.cluster, { ...sealed, chain: consensus.chain });
     return [...consensus.checkers, ...sealing, ...more(consensus.cluster)];
@@ -163,20 +165,24 @@ export interface ConsensusCheckers {
   readonly offences: readonly Offence[];
 }
 
+interface ConsensusCheckerOptions {
+  readonly cluster: CheckedCluster;
+  readonly scenario: Scenario;
+  readonly genesisTimeMs: number;
+  readonly hasRealProcesses?: boolean;
+  /** That of the whole chain, for the checkers of one epoch. */
+  readonly activation?: FastActivation;
+}
+
 /** Checks what validators sign, store and send, in the same way for simulated validators and real processes. The checkers share their
  *  readers of certificates and of the final chain, so each trace event is read once. Times in trace event count from `genesisTimeMs`. */
 export function createConsensusCheckers({
   cluster: whole,
   scenario,
   genesisTimeMs,
+  hasRealProcesses = false,
   activation = createFastActivation(whole, scenario),
-}: {
-  readonly cluster: CheckedCluster;
-  readonly scenario: Scenario;
-  readonly genesisTimeMs: number;
-  /** That of the whole chain, for the checkers of one epoch. */
-  readonly activation?: FastActivation;
-}): ConsensusCheckers {
+}: ConsensusCheckerOptions): ConsensusCheckers {
   const suspects = createSuspects(whole);
   const { cluster } = suspects;
   const local = withLocalKeys(cluster, scenario);
@@ -213,6 +219,7 @@ export function createConsensusCheckers({
     createEvidenceKeptChecker(local),
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
+    createBlockTimeChecker(cluster, { chain, scenario, genesisTimeMs, isSimulated: !hasRealProcesses }),
     exceptWrongResults(createStateRootsChecker(cluster, chain), scenario),
     ...(isWholeChain ? [exceptWrongResults(createOneVerdictChecker(cluster), scenario)] : []),
     createSkipsChecker(local),

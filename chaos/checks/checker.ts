@@ -17,6 +17,7 @@ export const INVARIANTS = [
   "oneCertificate",
   "commitExcludesTimeout",
   "validity",
+  "blockTime",
   "oneVerdict",
   "stateRoots",
   "signedOnce",

@@ -40,6 +40,7 @@ export const SCOPES: Readonly<Record<Invariant, Scope>> = {
   oneCertificate: { subject: "certificates" },
   commitExcludesTimeout: { subject: "certificates" },
   validity: { subject: "stored blocks" },
+  blockTime: { subject: "final blocks" },
   oneVerdict: { subject: "validation results" },
   stateRoots: { subject: "state roots" },
   signedOnce: { subject: "signatures" },

@@ -63,6 +63,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} of its configured peers."
+      - alert: BlockTimeAhead
+        expr: sealstone_block_time_ahead_seconds > 2
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Block time is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.instance }}."
+          action: Compare that clock with a time server. If it is right, nothing expires meanwhile; see "Wrong clocks" in docs/concepts/time.md.
       - alert: LeadersFail
         expr: sealstone_lost_views > 2
         for: 15s

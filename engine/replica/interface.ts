@@ -283,6 +283,8 @@ export interface ReplicaStatus {
   readonly stateRoot: StateRoot;
   /** R15: of the last executed block; the latest before there is one. */
   readonly rules: ProtocolRules;
+  /** R14: the time of the last executed block, if there is one. */
+  readonly blockTimeMs?: TimestampMs | undefined;
   readonly view: View;
   readonly leader: ValidatorIndex;
   readonly poolTransactions: number;

@@ -33,6 +33,7 @@ export function statusOf(context: Context): ReplicaStatus {
     provenHash: proven.blockHash,
     stateRoot: context.application.root,
     rules: context.blocks.finalHeader?.rules ?? LATEST_RULES,
+    blockTimeMs: context.blocks.finalHeader?.timeMs,
     view: status.view,
     leader: status.leader,
     poolTransactions: context.batches.total.count,

@@ -135,6 +135,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   stateSync: { progress: "value" },
   network: { closed: "value" },
   replica: "value",
+  blockTimeAheadMs: "value",
   epochState: "value",
   builtBlocks: "value",
   peers: "value",

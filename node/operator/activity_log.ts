@@ -4,6 +4,7 @@ import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
 import type { SlashRecord } from "../../types/members/member_table.ts";
 import { messageOf } from "../command/failure.ts";
+import { blockTimeMessage } from "../rpc/diagnostics/clock_message.ts";
 import type { Logger } from "./logger.ts";
 
 export interface ActivityLog {
@@ -28,6 +29,7 @@ export interface ActivityLogOptions {
     readonly whyNotFinal: string | null;
     readonly whyNotLinked: string | undefined;
     readonly hasStoppedSigning: boolean;
+    readonly blockTimeAheadMs: number;
     readonly p50Ms: number | undefined;
     readonly p99Ms: number | undefined;
   };
@@ -37,8 +39,8 @@ export interface ActivityLogOptions {
   readonly slashRecords: () => readonly SlashRecord[];
 }
 
-/** Each kind of rejected connection is logged once in this interval, because rejected peers retry and must not fill the log. */
-const REFUSED_REPEAT_MS = 60_000;
+/** Each kind of warning is logged once in this interval, because its cause lasts and must not fill the log. */
+const WARNING_REPEAT_MS = 60_000;
 
 const REFUSAL_HINTS: readonly (readonly [reason: string, advice: string])[] = [
   ["wrongChain", "its genesis is not ours; compare the chain ids that --check prints"],
@@ -64,11 +66,11 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   let wasCatchingUp = false;
   let wasUnlinked = false;
   let said: readonly string[] = [];
-  /** When each kind of rejection was last logged, keyed by the network's message, of which there are about a dozen. */
-  const refusedMs = new Map<string, number>();
+  /** When each kind of warning was last logged, keyed by its code or the network's message, of which there are about a dozen. */
+  const warnedMs = new Map<string, number>();
 
   function summarize(): void {
-    const { height, view, peers, isCatchingUp, whyNotFinal, whyNotLinked, hasStoppedSigning, p50Ms, p99Ms } = state();
+    const { height, view, peers, isCatchingUp, whyNotFinal, whyNotLinked, hasStoppedSigning, blockTimeAheadMs, p50Ms, p99Ms } = state();
     const seconds = intervalMs / 1_000;
     const rates = { blocksPerSecond: blocks / seconds, transactionsPerSecond: transactions / seconds };
     if (hasStoppedSigning) log.error({ height, view }, whyNotFinal ?? "this validator has stopped signing");
@@ -76,7 +78,9 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     else log.info({ height, view, peers, ...rates, p50Ms, p99Ms }, "final");
     if (isCatchingUp !== wasCatchingUp) log.info({ height }, isCatchingUp ? "catching up" : "caught up");
     // Links take a moment to come up, so only the second summary in a row warns.
-    if (whyNotLinked !== undefined && wasUnlinked && isRefusalDue("notLinked")) log.warn({ code: "notLinked" }, whyNotLinked);
+    if (whyNotLinked !== undefined && wasUnlinked && isWarningDue("notLinked")) log.warn({ code: "notLinked" }, whyNotLinked);
+    const ahead = blockTimeMessage(blockTimeAheadMs);
+    if (ahead !== undefined && isWarningDue("blockTimeAhead")) log.warn({ code: "blockTimeAhead", blockTimeAheadMs }, ahead);
     wasUnlinked = whyNotLinked !== undefined;
     wasCatchingUp = isCatchingUp;
     lastHeight = height;
@@ -91,11 +95,11 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     for (const message of said) if (!before.includes(message)) log.info(message);
   }
 
-  function isRefusalDue(detail: string): boolean {
+  function isWarningDue(detail: string): boolean {
     const atMs = elapsedMs();
-    const lastMs = refusedMs.get(detail);
-    if (lastMs !== undefined && atMs - lastMs < REFUSED_REPEAT_MS) return false;
-    refusedMs.set(detail, atMs);
+    const lastMs = warnedMs.get(detail);
+    if (lastMs !== undefined && atMs - lastMs < WARNING_REPEAT_MS) return false;
+    warnedMs.set(detail, atMs);
     return true;
   }
 
@@ -127,7 +131,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
           log.info({ code, peer }, detail);
           return;
         case "peerRefused":
-          if (isRefusalDue(detail)) log.warn({ code, peer }, withAdvice(detail));
+          if (isWarningDue(detail)) log.warn({ code, peer }, withAdvice(detail));
           else log.debug({ code, peer }, detail);
           return;
         case "frameDropped":
@@ -137,7 +141,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
       }
     },
     onUnreadable(error) {
-      if (isRefusalDue("unreadable")) log.error({ reason: messageOf(error) }, "cannot serve a peer");
+      if (isWarningDue("unreadable")) log.error({ reason: messageOf(error) }, "cannot serve a peer");
     },
     stop() {
       clearInterval(timer);

@@ -7,6 +7,7 @@ import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators } from "../network/validator_links.ts";
+import { blockTimeAheadMsOf } from "../rpc/diagnostics/clock_message.ts";
 import { inactiveMessage, strangeKeyMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { lacksLease } from "../rpc/diagnostics/signer_message.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
@@ -41,6 +42,7 @@ export function activityState(parts: {
       replica: status,
       epochs: members,
     }),
+    blockTimeAheadMs: blockTimeAheadMsOf(status),
     p50Ms,
     p99Ms,
   };

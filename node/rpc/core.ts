@@ -156,6 +156,8 @@ export interface NodeCore {
   readonly checkCounts?: SignatureWorkers["counts"] | undefined;
   readonly threads?: BusyTimes | undefined;
   readonly replica: ReplicaStatus;
+  /** R14: how far the last executed block is dated ahead of the engine's clock. */
+  readonly blockTimeAheadMs: number;
   /** Undefined with local keys. */
   readonly remoteSigner?: Pick<RemoteSigner, "connection" | "hasQuorum"> | undefined;
   readonly oldestHeight: Height;

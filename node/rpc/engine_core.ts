@@ -24,6 +24,7 @@ import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, peerOfValidator, unreachableValidators } from "../network/validator_links.ts";
 import type { NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
+import { blockTimeAheadMsOf } from "./diagnostics/clock_message.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
 import { COMMIT_WAIT_LIMITS, createCommitCertificates } from "./readers/commit_certificates.ts";
 import { createLanePositions } from "./readers/lane_positions.ts";
@@ -118,6 +119,9 @@ export function createEngineCore(parts: NodeParts): EngineCore {
     },
     get replica() {
       return replica.status;
+    },
+    get blockTimeAheadMs() {
+      return blockTimeAheadMsOf(replica.status);
     },
     remoteSigner: parts.remoteSigner,
     get oldestHeight() {

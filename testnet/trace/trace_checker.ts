@@ -61,7 +61,7 @@ export function createTraceChecker(options: {
   const cluster = { ...options.cluster, window };
   const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
   const scenario = { ...options.scenario, protocol };
-  const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
+  const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS, hasRealProcesses: true };
   const hasOneSet = scenario.members === undefined;
   const consensus = hasOneSet ? createConsensusCheckers(checked) : createChangingSetCheckers({ ...checked, more: () => [] });
   const violations: Violation[] = [];

@@ -54,6 +54,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     broken: "A view has both a commit certificate and a timeout certificate",
   },
   validity: { holds: "Honest validators vote only for valid blocks.", broken: "An honest validator voted for an invalid block" },
+  blockTime: {
+    holds: "Block time is at most 2 s ahead of a quorum's clocks, and an honest leader moves it up to its own clock.",
+    broken: "The time of a final block is too far from the true time",
+  },
   signedOnce: { holds: "No honest validator ever double-signs, even across restarts.", broken: "An honest validator double-signed" },
   premises: {
     holds: "All that honest validators sign meets the premises of the safety proof.",

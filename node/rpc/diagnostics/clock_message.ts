@@ -27,6 +27,18 @@ export function clockMessage({ self, clocks }: ClockView): string | undefined {
   return `${off.join(", ")}; blocks may differ from a voter's clock by ${BLOCK_TIME_DRIFT_MS_MAX / 1_000} s: set it right (NTP), and the node goes on by itself`;
 }
 
+/** How far the last executed block is dated ahead of this thread's clock; 0 if it is not. */
+export function blockTimeAheadMsOf({ blockTimeMs = 0 }: { readonly blockTimeMs?: number | undefined }): number {
+  return Math.max(0, blockTimeMs - Date.now());
+}
+
+/** Returns a message if block time is further ahead than a validator with this clock would have voted for (R14). */
+export function blockTimeMessage(aheadMs: number): string | undefined {
+  if (aheadMs <= BLOCK_TIME_DRIFT_MS_MAX) return undefined;
+  const stands = "If it is right, a quorum's clocks are or were ahead, and block time and all expiries stand still until it catches up";
+  return `block time is ${describeSpan(aheadMs)} ahead of this node's clock; compare that clock with a time server. ${stands}`;
+}
+
 function describeOffset(aheadMs: number): string {
   return `${describeSpan(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead" : "behind"}`;
 }

@@ -107,6 +107,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
       () => secondsOf(medianMs(blockTimesMs(core))),
     ],
     ["block_finality_max_seconds", "Longest time from proposal to finality, last 100 views.", () => secondsOf(blockTimesMs(core).at(-1))],
+    ["block_time_ahead_seconds", "How far block time is ahead of this node's clock, or 0.", () => core.blockTimeAheadMs / 1_000],
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
     ["history_height", "The highest block that is in the history of accounts, if the node keeps one.", () => core.history?.height],

@@ -35,7 +35,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "How it works",
     pages: [
-      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency trust"),
+      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency time trust"),
       ...inFolder("protocol", "consensus ledger sealing network storage"),
       ...inFolder("design", "decisions proof speed"),
     ],

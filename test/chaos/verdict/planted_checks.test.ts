@@ -13,6 +13,7 @@ const CASES = [
   ["quorum-at-two-thirds", "must_stall_one_of_three_down", "oneCertificate", "noProgressWhenCut", "heardFirst"],
   ["commits-after-timeout", "failure_04_certificate_split", "commitExcludesTimeout", "signedOnce", "premises", "noHonestAccused"],
   ["votes-for-the-future", "clock_jumps_back", "validity"],
+  ["block-time-stands-still", "clock_jump", "blockTime"],
   ["vote-not-recorded", "calm", "recordBeforeSignature"],
   ["restore-forgets-expiries", "restored_pending", "oneVerdict", "stateRoots", "noCrash"],
   ["restarted-validator-stays-mute", "torn_journal", "participation"],

@@ -13,14 +13,14 @@ function fixture(standing: () => readonly string[] = () => [], slashRecords: rea
   const shown: [level: string, text: string][] = [];
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
-  const clock = { ms: 0 };
+  const clock = { ms: 0, blockTimeAheadMs: 0 };
   const links = { why: undefined as string | undefined };
   const state = { height: 0, view: 1, peers: 0, isCatchingUp: false, whyNotFinal: null, hasStoppedSigning: false };
   const activity = createActivityLog({
     log,
     intervalMs: 1_000_000,
     elapsedMs: () => clock.ms,
-    state: () => ({ ...state, whyNotLinked: links.why, p50Ms: undefined, p99Ms: undefined }),
+    state: () => ({ ...state, whyNotLinked: links.why, blockTimeAheadMs: clock.blockTimeAheadMs, p50Ms: undefined, p99Ms: undefined }),
     standing,
     slashRecords: () => slashRecords,
   });
@@ -57,6 +57,19 @@ t.test("E2: createActivityLog: missing links are a warning from the second summa
     ["warn", "c"],
     ["warn", "i"],
   ]);
+});
+
+t.test("R14: createActivityLog: block time over 2 s ahead of the clock is a warning, once a minute while it lasts", async (t) => {
+  const intervals = t.capture(globalThis, "setInterval");
+  const { shown, clock } = fixture();
+  const summarize = intervals.calls[0]?.args[0] as () => void;
+  for (const aheadMs of [0, 2_000, 600_000, 570_000, 540_000, 0, 0]) {
+    clock.blockTimeAheadMs = aheadMs;
+    clock.ms += 30_000;
+    summarize();
+  }
+  const warned = shown.filter(([level]) => level === "warn").map(([, text]) => text.split(";")[0]);
+  t.strictSame(warned, ["block time is 10 min ahead of this node's clock", "block time is 9 min ahead of this node's clock"]);
 });
 
 t.test("createActivityLog: something old that cannot be read for a peer, an error with the reason, once a minute", async (t) => {

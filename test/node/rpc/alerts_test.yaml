@@ -246,3 +246,14 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: '{alertname="SignerUnreachable",instance="a"}', value: 1 }
+  - name: block time that stays over 2 s ahead of a clock
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x20 }
+      - { series: 'sealstone_block_time_ahead_seconds{job="sealstone",instance="v0",pod="v0"}', values: 600-15x20 }
+      - { series: 'sealstone_block_time_ahead_seconds{job="sealstone",instance="v1",pod="v1"}', values: 2x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="BlockTimeAhead",instance="v0"}', value: 1 }

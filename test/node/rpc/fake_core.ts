@@ -76,6 +76,7 @@ const UNSEEN = {
   proofs: { whenStored: () => undefined, checkEachWhile: () => undefined },
   views: NO_VIEWS,
   oldestHeight: Height.of(1),
+  blockTimeAheadMs: 0,
   peers: [],
   unreachable: [],
   linkedKeys: [],

@@ -7,6 +7,7 @@ import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { createTableSetup, TableState } from "../../../node/ingress/table_state.ts";
 import type { UsageCore } from "../../../node/rpc/core.ts";
+import { blockTimeAheadMsOf } from "../../../node/rpc/diagnostics/clock_message.ts";
 import { createHistogram } from "../../../node/rpc/readers/histogram.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
@@ -77,6 +78,13 @@ t.test("LT3: GET /metrics and /v1/status: show each leader's delay, and which is
   t.same((await (await app.request("/v1/status")).json()).leaders, leaders);
 });
 
+t.test("R14: GET /metrics: how far block time is ahead of the clock, and 0 while it is behind or there is no block", async (t) => {
+  t.capture(Date, "now", () => 1_000_000);
+  const aheadMs = [1_600_000, 999_000, undefined].map((blockTimeMs) => blockTimeAheadMsOf({ blockTimeMs }));
+  t.strictSame(aheadMs, [600_000, 0, 0]);
+  t.match(await scrape({ blockTimeAheadMs: 600_000 }), /^sealstone_block_time_ahead_seconds 600$/m);
+});
+
 t.test("the manual names every metric", async (t) => {
   const manual = readFileSync(join(PROJECT_ROOT, "docs", "reference", "metrics.md"), "utf8");
   const names = (await scrape({ usage: USAGE })).match(/(?<=^# TYPE )sealstone_\w+/gm) ?? [];
@@ -128,7 +136,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 27 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 28 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });

@@ -1,0 +1,95 @@
+/** Block time against the true time, as docs/concepts/time.md promises it (R14, FF6). `validity.ts` checks that it never goes back.
+ *
+ *  Both bounds follow from the order of events and assume no speed, so a slow machine cannot break them. Every clock reading that dates
+ *  or admits a block comes after an ancestor of that block was signed, and before the block is final. */
+
+import { hasFastFinality } from "../scenario/finality.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import { hasSigner } from "../scenario/signer_plan.ts";
+import { RecentMap } from "../trace/recent_map.ts";
+import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { createClockOffsets, type Span } from "./clock_offsets.ts";
+import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { createQuorum } from "./quorum.ts";
+import { holderOf, holdersOf } from "./sets.ts";
+import { reporterOf } from "./violations.ts";
+
+/** R14, FF1: copied from the specification, not imported from the product. */
+const DRIFT_MS_MAX = 2_000;
+const FAST_STEP_MS_MAX = 2_000;
+/** The fastest that `clockDrift` lets a clock run. */
+const CLOCK_RATE_MAX = 1.5;
+/** A real process dates its trace by one reading of the wall clock at its start, and may be descheduled during that reading. */
+const TRACE_ERROR_MS_MAX = 1_000;
+const PROPOSALS_MAX = 16_384;
+
+const reportViolation = reporterOf("blockTime", "safety");
+
+export function createBlockTimeChecker(
+  cluster: CheckedCluster,
+  options: { readonly chain: FinalChain; readonly scenario: Scenario; readonly genesisTimeMs: number; readonly isSimulated: boolean },
+): Checker {
+  const { chain, scenario, genesisTimeMs, isSimulated } = options;
+  const clocks = createClockOffsets(scenario, { areEndsExact: isSimulated });
+  const quorum = createQuorum(cluster.weights);
+  const isFast = hasFastFinality(scenario);
+  const signedAtUs = new RecentMap<string, number>(PROPOSALS_MAX, cluster.window);
+  /** When the newest final block with a known signing time was signed. */
+  let ancestorUs = 0;
+
+  /** The most that the clocks of a whole quorum can have been ahead. A Byzantine validator votes for any time. */
+  function quorumAheadMs(span: Span): number {
+    const aheadMsOf = (validator: number): number =>
+      cluster.honest.has(validator) ? clocks.rangeOf(validator, span).aheadMs : Number.MAX_SAFE_INTEGER;
+    let weight = 0;
+    for (const validator of holdersOf(cluster).toSorted((left, right) => aheadMsOf(right) - aheadMsOf(left))) {
+      weight += quorum.weightOf([validator]);
+      if (quorum.isQuorum(weight)) return aheadMsOf(validator);
+    }
+    return 0;
+  }
+
+  function findTooLate({ header, parent }: FinalBlockSeen, span: Span): string | undefined {
+    const aheadMs = header.timeMs - genesisTimeMs - span.toUs / 1_000;
+    const toleratedMs = DRIFT_MS_MAX + (isSimulated ? 0 : TRACE_ERROR_MS_MAX);
+    if (aheadMs <= toleratedMs) return undefined;
+    const stepMs = parent === undefined ? Number.POSITIVE_INFINITY : header.timeMs - parent.timeMs;
+    const keptStepMsMax = isFast ? Math.min(FAST_STEP_MS_MAX, (CLOCK_RATE_MAX * (span.toUs - span.fromUs)) / 1_000 + 1) : 0;
+    const clocksMs = quorumAheadMs(span);
+    if (stepMs <= Math.max(1, keptStepMsMax) || aheadMs <= toleratedMs + clocksMs) return undefined;
+    return `is dated ${Math.ceil(aheadMs)} ms ahead of the true time, while no quorum's clocks were over ${Math.ceil(clocksMs)} ms ahead`;
+  }
+
+  function findTooEarly({ header }: FinalBlockSeen, span: Span): string | undefined {
+    const proposer = holderOf(cluster, header.proposer);
+    const earlyMs = genesisTimeMs + span.fromUs / 1_000 - header.timeMs;
+    if (earlyMs <= TRACE_ERROR_MS_MAX || !cluster.honest.has(proposer)) return undefined;
+    const { behindMs } = clocks.rangeOf(proposer, span);
+    if (earlyMs <= TRACE_ERROR_MS_MAX + behindMs) return undefined;
+    const clock = `the clock of its proposer, validator ${proposer}, was at most ${Math.ceil(behindMs)} ms behind`;
+    return `is dated ${Math.floor(earlyMs)} ms before an ancestor was signed, while ${clock}`;
+  }
+
+  function validate(seen: FinalBlockSeen, atUs: number): Violation | undefined {
+    const span = { fromUs: ancestorUs, toUs: atUs };
+    const error = findTooLate(seen, span) ?? findTooEarly(seen, span);
+    ancestorUs = signedAtUs.get(seen.blockHash) ?? ancestorUs;
+    if (error === undefined) return undefined;
+    return reportViolation(atUs, [holderOf(cluster, seen.header.proposer)], `The final block of height ${seen.height} ${error}.`);
+  }
+
+  return {
+    invariant: "blockTime",
+    interests: [...CHAIN_EVENTS, "fault"],
+    observe(event) {
+      if (event.type === "fault") clocks.observe(event);
+      // The other node of a validator with a remote signer may have signed the same block earlier.
+      if (event.type === "signedProposal" && cluster.honest.has(event.validator) && !hasSigner(scenario, event.validator)) {
+        const blockHash = chain.hashOf(event.proposal.header);
+        if (!signedAtUs.has(blockHash)) signedAtUs.set(blockHash, event.atUs);
+      }
+      const violations = chain.read(event).map((seen) => validate(seen, event.atUs));
+      return violations.find((violation) => violation !== undefined);
+    },
+  };
+}
