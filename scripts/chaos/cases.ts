@@ -17,6 +17,7 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { findRefusal } from "../../simulator/unsimulated.ts";
+import { IPV6_VARIABLE, usesIpv6 } from "../../testnet/network/loopback.ts";
 import { requireValidators } from "../../testnet/options/regions.ts";
 import { inRegions } from "../../testnet/scenarios/in_regions.ts";
 import { type PlanResult, planProcesses } from "../../testnet/scenarios/plan.ts";
@@ -179,6 +180,7 @@ function commandOf(words: readonly string[], seed: number | undefined, options: 
   if (options.revision !== undefined) own.push(`--revision ${options.revision}`);
   if (options.regions !== undefined) own.push(`--regions ${options.regions.join(",")}`);
   return [
+    ...(driver === "process" && usesIpv6() ? [`${IPV6_VARIABLE}=1`] : []),
     runnable("npm run chaos --"),
     ...words,
     ...moduleArguments(options),

@@ -22,6 +22,7 @@ import { labelled, splitOutput } from "../../testnet/clusters/output.ts";
 import { gravestFirst } from "../../testnet/control/conclusion.ts";
 import type { LiveStatus } from "../../testnet/control/status.ts";
 import { runOnHosts } from "../../testnet/kernel/run.ts";
+import { IPV6_VARIABLE, usesIpv6 } from "../../testnet/network/loopback.ts";
 import { chaosEnvironments, describeThreads, type ValidatorEnvironment } from "../../testnet/processes/environments.ts";
 import { createProcessRecorder } from "../../testnet/scenarios/process_recorder.ts";
 import { type ProcessRunOptions, runProcesses } from "../../testnet/scenarios/process_run.ts";
@@ -133,6 +134,7 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
   });
   const environments = chaosEnvironments(about.validators);
   output.say(describeThreads(environments));
+  if (usesIpv6()) output.say(`addresses: IPv6 (set by ${IPV6_VARIABLE})`);
   let [isUp, isHealed] = [false, false];
   const event: Output["event"] = (reported) => {
     isUp ||= reported.type === "started";

@@ -113,7 +113,7 @@ export function createRpcProxy({ validators, rpcOf, isHealthy = () => true, star
 /** Undefined if nothing listens there. */
 function connectTo({ hostname, port }: URL): Promise<Socket | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host: hostname, port: Number(port), noDelay: true }, () => resolve(socket));
+    const socket = connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), noDelay: true }, () => resolve(socket));
     socket.on("error", () => resolve(undefined));
   });
 }

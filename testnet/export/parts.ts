@@ -95,7 +95,7 @@ export function configurationOf(own: PlacedValidator, parts: NetworkParts, setti
   const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, reach = addressOf, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
-    // A host name may have only an IPv6 address. On a machine without IPv6, libp2p continues with the first address.
+    // A host name may have only an IPv6 address. On a machine without IPv6, the node warns and continues with the first address (LI1).
     listen: [...(listen ?? [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`])],
     ...connectionsOf(own, parts, reach),
     rpc: { host: rpcHost, port: own.rpcPort, origins: parts.origins && [...parts.origins] },

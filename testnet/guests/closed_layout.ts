@@ -5,6 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { loopbackAddressOf, loopbackHost } from "../network/loopback.ts";
 import { chooseFreePorts } from "../network/ports.ts";
 import { listedFullNodes, type Reach } from "./guest_routes.ts";
 
@@ -25,11 +26,11 @@ export async function closeNodes(network: {
   const ports = await chooseFreePorts(network.validators);
   const holders = ports.map((port) =>
     createServer((socket) => socket.destroy())
-      .listen(port, "127.0.0.1")
+      .listen(port, loopbackHost())
       .unref(),
   );
   await Promise.all(holders.map((holder) => once(holder, "listening")));
-  const addresses = ports.map((port) => `/ip4/127.0.0.1/tcp/${port}`);
+  const addresses = ports.map(loopbackAddressOf);
   const close = (kind: "v" | "b", count: number): readonly Promise<void>[] =>
     Array.from({ length: count }, async (_, index) => {
       const ownNodes = await listedFullNodes({ kind, position: index }, addresses, network.reach);

@@ -9,6 +9,7 @@ import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { writeKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loopbackAddressOf, loopbackHost } from "../network/loopback.ts";
 import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
 import { chooseFreePorts } from "../network/ports.ts";
 
@@ -42,9 +43,9 @@ export async function writeGuestFiles(plan: GuestPlan): Promise<string> {
     keyFile: "keys.json",
     dataDirectory: "data",
     observer: twinOf === undefined,
-    listen: [listen ?? `/ip4/127.0.0.1/tcp/${port}`],
+    listen: [listen ?? loopbackAddressOf(port)],
     peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(plan)),
-    rpc: { host: "127.0.0.1", port: listen === undefined ? (rpcPort ?? 0) : 0 },
+    rpc: { host: loopbackHost(), port: listen === undefined ? (rpcPort ?? 0) : 0 },
     history: HISTORY_GB_DEFAULT,
   };
   const path = join(own, "config.json");

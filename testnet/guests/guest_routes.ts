@@ -1,5 +1,6 @@
 /** TN46: leads the connections of full nodes and twins through the relay, so that they have the delays of their regions. */
 
+import { loopbackAddressOf } from "../network/loopback.ts";
 import { listedBy } from "../options/closed_option.ts";
 import type { Route } from "../proxy/connections.ts";
 
@@ -19,7 +20,7 @@ export function reachOf(route: Route | undefined): Reach {
   return async ({ from, to }, address) => {
     if (route === undefined) return address;
     const beside = { from: from.position, to: to.position };
-    return `/ip4/127.0.0.1/tcp/${await route({ from: numberOf(from), to: numberOf(to) }, Number(address.split("/")[4]), beside)}`;
+    return loopbackAddressOf(await route({ from: numberOf(from), to: numberOf(to) }, Number(address.split("/")[4]), beside));
   };
 }
 

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import type { FaultAction } from "../../chaos/scenario/manifest.ts";
 import type { CommandLine } from "../../node/command/runtimes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
+import { loopbackHost } from "../network/loopback.ts";
 import type { Pair } from "../proxy/relay.ts";
 import { addressOf, dnsNameOf } from "./addresses.ts";
 import { createKernelDisk, type KernelDisk } from "./disk.ts";
@@ -114,10 +115,10 @@ interface Placed {
 
 /** Peers are listed by name, as the manual advises. Each node keeps its ports. */
 function withOwnAddresses(configs: readonly Placed[]): readonly object[] {
-  const named = new Map(configs.map(({ listen: [own] }, node) => [own, own.replace(/^\/ip4\/[^/]+/, `/dns/${dnsNameOf(node)}`)]));
+  const named = new Map(configs.map(({ listen: [own] }, node) => [own, own.replace(/^\/ip[46]\/[^/]+/, `/dns/${dnsNameOf(node)}`)]));
   return configs.map(({ listen: [own], peers, rpc, builder, ...rest }, node) => ({
     ...rest,
-    listen: [own.replace(/^\/ip4\/[^/]+/, `/ip4/${addressOf(node)}`)],
+    listen: [own.replace(loopbackHost(), addressOf(node))],
     announce: [named.get(own)],
     peers: peers.map((peer) => ({ ...peer, addresses: peer.addresses.map((address) => named.get(address)) })),
     rpc: { ...rpc, host: addressOf(node) },

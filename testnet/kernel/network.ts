@@ -5,7 +5,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CommandLine } from "../../node/command/runtimes.ts";
 import type { Pair } from "../proxy/relay.ts";
-import { addressOf, HUB_ADDRESS, NODE_LINK, PREFIX_BITS, RESOLVERS } from "./addresses.ts";
+import { addressOf, HUB_ADDRESS, IS_IPV6, NODE_LINK, RESOLVERS } from "./addresses.ts";
 import { runTool, type Words } from "./tools.ts";
 
 /** A fault that the kernel has begun to make. */
@@ -34,6 +34,14 @@ export interface KernelNetwork {
 
 const BRIDGE = "hub";
 const CHANCE_STEPS = 1_000_000;
+/** The family, as nftables names it. */
+const IP = IS_IPV6 ? "ip6" : "ip";
+
+/** An address in a filter of `ss`. */
+const inFilter = (address: string): string => (IS_IPV6 ? `[${address}]` : address);
+/** Without `nodad`, an IPv6 address cannot be bound for its first second. */
+const addAddress = (address: string, link: string): string =>
+  IS_IPV6 ? `address add ${address}/64 dev ${link} nodad` : `address add ${address}/24 dev ${link}`;
 
 /** `scratch` is a directory for the files that hold the namespaces. */
 export function createKernelNetwork(nodeCount: number, scratch: string): KernelNetwork {
@@ -61,7 +69,7 @@ export function createKernelNetwork(nodeCount: number, scratch: string): KernelN
   /** Lists, or with `--kill` destroys, the sockets of each `from` that lead to its `to`. */
   function visitSockets(pairs: readonly Pair[], flags: readonly string[]): readonly Socket[] {
     return [...Map.groupBy(pairs, ({ from }) => from)].flatMap(([from, own]) => {
-      const filter = own.map(({ to }) => `dst ${addressOf(to)}`).join(" or ");
+      const filter = own.map(({ to }) => `dst ${inFilter(addressOf(to))}`).join(" or ");
       return socketsIn(runTool(inside(from, ["ss", "-Htn", ...flags, "state", "established", `( ${filter} )`])));
     });
   }
@@ -82,18 +90,19 @@ export function createKernelNetwork(nodeCount: number, scratch: string): KernelN
       if (pairs.length === 0) return madeOnce(0);
       const ways = pairs.map(({ from, to }) => `${addressOf(from)} . ${addressOf(to)}`);
       const draw = chance < 1 ? ` numgen random mod ${CHANCE_STEPS} < ${Math.round(chance * CHANCE_STEPS)}` : "";
-      return addRule(`ip saddr . ip daddr { ${ways.join(", ")} }${draw}`);
+      // Only TCP: if neighbour discovery were dropped too, the sender would get an error.
+      return addRule(`meta l4proto tcp ${IP} saddr . ${IP} daddr { ${ways.join(", ")} }${draw}`);
     },
     reset: destroy,
     halfOpen(pairs) {
       const sockets = visitSockets(pairs, []);
       if (sockets.length === 0) return 0;
       // The rule stays, since the kernel responds to every later packet of a destroyed connection with a reset.
-      const ends = sockets.map(({ local, peer }) => `${local}:${peer}`.replaceAll(":", " . "));
-      addRule(`ip saddr . tcp sport . ip daddr . tcp dport { ${ends.join(", ")} }`);
+      const ends = sockets.map(({ local, peer }) => [local, peer].map((end) => end.replace(/^\[?(.+?)\]?:(\d+)$/, "$1 . $2")).join(" . "));
+      addRule(`${IP} saddr . tcp sport . ${IP} daddr . tcp dport { ${ends.join(", ")} }`);
       return destroy(pairs);
     },
-    forget: (node) => void runTool(inside(node, ["ss", "-Htn", "--kill", "state", "connected", `( not dst ${HUB_ADDRESS} )`])),
+    forget: (node) => void runTool(inside(node, ["ss", "-Htn", "--kill", "state", "connected", `( not dst ${inFilter(HUB_ADDRESS)} )`])),
     close() {
       runTool(["nft", "flush ruleset"]);
       runTool(["ip", "-batch", "-"], [...nodes.map((node) => `link delete node${node}`), `link delete ${BRIDGE}`, ""].join("\n"));
@@ -114,26 +123,23 @@ function connect(
   const hub = [
     // Without an address of its own, a bridge takes that of its lowest port.
     `link add name ${BRIDGE} address 02:00:00:00:00:01 type bridge`,
-    ...[HUB_ADDRESS, ...RESOLVERS].map((address) => `address add ${address}/${PREFIX_BITS} dev ${BRIDGE}`),
+    ...[HUB_ADDRESS, ...RESOLVERS].map((address) => addAddress(address, BRIDGE)),
     `link set ${BRIDGE} up`,
     ...nodes.map((node) => `link add name node${node} type veth peer name ${NODE_LINK} netns "${fileOf(node)}"`),
     ...nodes.map((node) => `link set node${node} master ${BRIDGE} up`),
   ];
   runTool(["ip", "-batch", "-"], `${hub.join("\n")}\n`);
   for (const node of nodes)
-    runTool(
-      inside(node, ["ip", "-batch", "-"]),
-      `address add ${addressOf(node)}/${PREFIX_BITS} dev ${NODE_LINK}\nlink set ${NODE_LINK} up\n`,
-    );
+    runTool(inside(node, ["ip", "-batch", "-"]), `${addAddress(addressOf(node), NODE_LINK)}\nlink set ${NODE_LINK} up\n`);
 }
 
-/** Each end is ADDRESS:PORT. */
+/** Each end is ADDRESS:PORT, with an IPv6 address in brackets. */
 interface Socket {
   readonly local: string;
   readonly peer: string;
 }
 
 const socketsIn = (text: string): readonly Socket[] =>
-  [...text.matchAll(/([\d.]+:\d+) +([\d.]+:\d+)/g)].map(([, local = "", peer = ""]) => ({ local, peer }));
+  [...text.matchAll(/(\S+:\d+) +(\S+:\d+)/g)].map(([, local = "", peer = ""]) => ({ local, peer }));
 
 const connectionOf = ({ local, peer }: Socket): string => [local, peer].sort().join();

@@ -2,7 +2,7 @@
 
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { addressOf, dnsNameOf, RESOLVERS } from "./addresses.ts";
+import { addressBytesOf, dnsNameOf, IS_IPV6, RESOLVERS } from "./addresses.ts";
 import type { Made } from "./network.ts";
 
 export interface Resolver {
@@ -14,7 +14,8 @@ export interface Resolver {
 const DNS_PORT = 53;
 /** The layout is that of RFC 1035, section 4.1. */
 const HEADER_BYTES = 12;
-const TYPE_A = 1;
+/** AAAA or A. */
+const ADDRESS_TYPE = IS_IPV6 ? 28 : 1;
 const NO_SUCH_NAME = 3;
 const TTL_SECONDS = 5;
 
@@ -45,7 +46,7 @@ export async function openResolver(nodeCount: number): Promise<Resolver> {
 }
 
 async function serve(address: string, respond: (query: Uint8Array) => Uint8Array | undefined): Promise<Socket> {
-  const socket = createSocket("udp4", (query, from) => {
+  const socket = createSocket(IS_IPV6 ? "udp6" : "udp4", (query, from) => {
     const response = respond(query);
     // The client repeats a query whose response could not be sent.
     if (response !== undefined) socket.send(response, from.port, from.address, () => undefined);
@@ -74,10 +75,11 @@ function questionOf(query: Uint8Array): Question | undefined {
 }
 
 function responseOf(query: Uint8Array, { type, end, node }: Question & { readonly node: number | undefined }): Uint8Array {
-  const address = node !== undefined && type === TYPE_A ? addressOf(node).split(".").map(Number) : undefined;
+  const address = node !== undefined && type === ADDRESS_TYPE ? addressBytesOf(node) : undefined;
   const flags = [0x81, 0x80 | (node === undefined ? NO_SUCH_NAME : 0)];
   const counts = [0, 1, 0, address === undefined ? 0 : 1, 0, 0, 0, 0];
   // A pointer to the question's name, the type, the class, the TTL and the length.
-  const answer = address === undefined ? [] : [0xc0, HEADER_BYTES, 0, TYPE_A, 0, 1, 0, 0, 0, TTL_SECONDS, 0, address.length, ...address];
+  const answer =
+    address === undefined ? [] : [0xc0, HEADER_BYTES, 0, ADDRESS_TYPE, 0, 1, 0, 0, 0, TTL_SECONDS, 0, address.length, ...address];
   return Uint8Array.from([...query.subarray(0, 2), ...flags, ...counts, ...query.subarray(HEADER_BYTES, end), ...answer]);
 }

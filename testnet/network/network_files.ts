@@ -37,6 +37,7 @@ import type { SignaturesChoice } from "../options/signatures_option.ts";
 import type { Route } from "../proxy/connections.ts";
 import { writeRoster } from "../trace/roster.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
+import { loopbackAddressOf, loopbackHost } from "./loopback.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
 
@@ -216,7 +217,6 @@ export async function writeConfigurations(
   const kept = await Promise.all(named.map(async (port) => (port !== undefined && (await canBind(port)) ? port : undefined)));
   const ports = (await chooseFreePorts(2 * nodes.length, named)).map((port, node) => kept[node] ?? port);
   const genesisCount = files.genesis?.validators.length ?? count;
-  const addressOf = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`;
   const portFor = async (from: number, to: number): Promise<number> => {
     const port = ports[to] ?? 0;
     return files.route === undefined ? port : files.route({ from, to }, port);
@@ -229,7 +229,7 @@ export async function writeConfigurations(
       // `validator` is an index into genesis, which those who joined later do not have.
       const peers = others.map(async ({ index }) => ({
         ...(index < genesisCount ? { validator: index } : {}),
-        addresses: [addressOf(await portFor(node, index))],
+        addresses: [loopbackAddressOf(await portFor(node, index))],
       }));
       const { strategy, file = found?.builder?.file } = files.builders[node - count] ?? {};
       const config: ConfigFile = {
@@ -239,15 +239,15 @@ export async function writeConfigurations(
         log: { level: "info" },
         ...(files.isForOlderNodes === true || found !== undefined ? {} : { history: HISTORY_GB_DEFAULT }),
         ...found,
-        listen: [addressOf(ports[node])],
+        listen: [loopbackAddressOf(ports[node])],
         ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),
         ...(files.roundTripMs !== undefined && files.isForOlderNodes !== true && { roundTripMs: files.roundTripMs }),
         ...(files.shardWorkers && { shardWorkers: files.shardWorkers[node % files.shardWorkers.length] }),
         peers: await Promise.all(peers),
-        rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },
+        rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: loopbackHost(), port },
         ...(node < count
           ? { bids: files.takesBids, ...(files.signatures && { signatures: files.signatures }) }
-          : { builder: { strategy, ...found?.builder, file, endpoint: { address: "127.0.0.1", port } } }),
+          : { builder: { strategy, ...found?.builder, file, endpoint: { address: loopbackHost(), port } } }),
       };
       return writeFile(configPath, `${JSON.stringify(config, undefined, 2)}\n`);
     }),

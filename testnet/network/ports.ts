@@ -3,6 +3,7 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { loopbackHost } from "./loopback.ts";
 
 const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;
@@ -16,7 +17,7 @@ export async function chooseFreePorts(count: number, reserved: readonly (number 
     if (attemptsLeft-- === 0) {
       throw new CommandFailure(
         "environment",
-        `no ${count} free ports on 127.0.0.1 between ${PORT_MIN} and ${PORT_MAX}; close what listens there`,
+        `no ${count} free ports on ${loopbackHost()} between ${PORT_MIN} and ${PORT_MAX}; check that this machine has that address, and close what listens there`,
       );
     }
     const port = randomInt(PORT_MIN, PORT_MAX);
@@ -29,6 +30,6 @@ export function canBind(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));
-    server.listen({ port, host: "127.0.0.1", exclusive: true }, () => server.close(() => resolve(true)));
+    server.listen({ port, host: loopbackHost(), exclusive: true }, () => server.close(() => resolve(true)));
   });
 }

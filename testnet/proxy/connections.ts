@@ -4,6 +4,7 @@ import { Worker } from "node:worker_threads";
 import { faultNamed } from "../../chaos/faults/index.ts";
 import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
+import { IPV6_VARIABLE, usesIpv6 } from "../network/loopback.ts";
 import { oneWayMsOf, type RegionsTopology } from "../options/regions.ts";
 import type { Pair } from "./relay.ts";
 import type { RelayOrder, RelayRequest, RelayResponse } from "./relay_worker.ts";
@@ -36,8 +37,9 @@ interface Stall {
 
 /** TN46: the delays of `topology` are no fault, so they outlast `heal`. */
 export function createConnections(nowMs: () => number, topology?: RegionsTopology): Connections {
+  const env = usesIpv6() ? { [IPV6_VARIABLE]: "1" } : {};
   // The flags of a program that embeds the testnet are not for this thread: with --input-type it would not start.
-  const worker = new Worker(new URL("./relay_worker.ts", import.meta.url), { execArgv: [], env: {} });
+  const worker = new Worker(new URL("./relay_worker.ts", import.meta.url), { execArgv: [], env });
   // It never keeps the process from ending.
   worker.unref();
   const requests = new Map<number, (value: number) => void>();

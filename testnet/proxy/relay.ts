@@ -2,6 +2,7 @@
  *  half-open, frozen or delayed from its first byte on, which faults at the message port cannot do. */
 
 import { createServer, type Server, Socket } from "node:net";
+import { loopbackHost } from "../network/loopback.ts";
 import { type Clock, type DelayLine, type Distance, NO_DISTANCE, openLines } from "./delay_line.ts";
 
 /** `from` dials `to`. */
@@ -33,8 +34,6 @@ interface Connection extends Pair {
   isOrphan: boolean;
 }
 
-const HOST = "127.0.0.1";
-
 export function createRelay(clock?: Clock): Relay {
   const routes = new Map<string, { readonly server: Server; readonly own: number; port: number }>();
   const connections = new Set<Connection>();
@@ -47,7 +46,7 @@ export function createRelay(clock?: Clock): Relay {
     const far = new Socket({ allowHalfOpen: true });
     const connection: Connection = { ...pair, near, far, ...openLines(distance, clock), isOrphan: false };
     connections.add(connection);
-    far.connect({ port, host: HOST });
+    far.connect({ port, host: loopbackHost() });
     for (const [socket, other, line, way] of waysOf(connection)) {
       socket.setNoDelay(true);
       socket.on("data", (chunk: Buffer) => {
@@ -98,7 +97,7 @@ export function createRelay(clock?: Clock): Relay {
       const server = createServer({ allowHalfOpen: true }, (socket) => accept(pair, socket, distance));
       await new Promise<void>((resolve, reject) => {
         server.once("error", reject);
-        server.listen({ port: 0, host: HOST }, resolve);
+        server.listen({ port: 0, host: loopbackHost() }, resolve);
       });
       const address = server.address();
       const own = typeof address === "object" && address !== null ? address.port : 0;

@@ -6,14 +6,15 @@ import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import type { ConfigFile } from "../../node/config/config.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
+import { formatHostPort } from "../../node/signer/channel.ts";
 import { createSignerFolder } from "../../node/signer/folder.ts";
+import { loopbackAddressOf, loopbackHost } from "../network/loopback.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
 import { chooseFreePorts } from "../network/ports.ts";
 import type { Process, SignedValidator } from "./layout.ts";
 
 const NODE_KEY_FILE = "node.key";
-const HOST = "127.0.0.1";
 
 /** Names the signer in the configuration of each node. `keys.json` stays for the commands that an operator signs, and no node reads it. */
 export async function moveToSigners(files: NetworkFiles, layout: readonly SignedValidator[], leaseMs?: number): Promise<void> {
@@ -31,7 +32,7 @@ export async function moveToSigners(files: NetworkFiles, layout: readonly Signed
       keys: await readKeyFile(keyFile, TESTNET_PASSPHRASE),
       passphrase: TESTNET_PASSPHRASE,
       cost: KEY_FILE_COST_MIN,
-      listen: `${HOST}:${port}`,
+      listen: formatHostPort(loopbackHost(), port),
       leaseMs,
       requireProofs: true,
       nodes: nodes.map(({ name, folder }) => ({ name, keyFile: join(folder, NODE_KEY_FILE) })),
@@ -39,8 +40,8 @@ export async function moveToSigners(files: NetworkFiles, layout: readonly Signed
     const config = await readConfigOf(first);
     for (const node of nodes) {
       await mkdir(join(node.folder, "data"), { recursive: true, mode: 0o700 });
-      const address = `${HOST}:${await routed(files, { from: node, to: signer }, port)}`;
-      const own = node === first ? {} : { listen: [addressOf(nextPort())], rpc: { ...config.rpc, port: nextPort() } };
+      const address = formatHostPort(loopbackHost(), await routed(files, { from: node, to: signer }, port));
+      const own = node === first ? {} : { listen: [loopbackAddressOf(nextPort())], rpc: { ...config.rpc, port: nextPort() } };
       await writeConfigOf(node, { ...config, ...own, keyFile: NODE_KEY_FILE, signer: { address, key } });
     }
   }
@@ -55,7 +56,7 @@ export async function linkNodes(files: NetworkFiles, layout: readonly SignedVali
     const peers = [];
     for (const { index: validator } of files.validators) {
       const others = nodesOf(validator).filter(({ index }) => index !== from.index);
-      const addresses = others.map(async (to) => addressOf(await routed(files, { from, to }, portOf(await readConfigOf(to)))));
+      const addresses = others.map(async (to) => loopbackAddressOf(await routed(files, { from, to }, portOf(await readConfigOf(to)))));
       if (others.length > 0) peers.push({ validator, addresses: await Promise.all(addresses) });
     }
     await writeConfigOf(from, { ...(await readConfigOf(from)), peers });
@@ -70,7 +71,6 @@ const routed = async ({ route }: NetworkFiles, { from, to }: { readonly from: Pr
     ? port
     : route({ from: from.index, to: to.index }, port, { from: from.beside ?? from.index, to: to.beside ?? to.index });
 
-const addressOf = (port: number): string => `/ip4/${HOST}/tcp/${port}`;
 const portOf = ({ listen }: ConfigFile): number => Number(listen[0]?.split("/")[4]);
 
 export const configPathOf = ({ folder }: Process): string => join(folder, "config.json");
