@@ -102,6 +102,7 @@ export interface NetworkHandlers {
 export interface NetworkEvent {
   readonly code:
     | "listening"
+    | "listenFailed"
     | "noPeers"
     | "peerUp"
     | "peerDown"

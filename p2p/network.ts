@@ -194,7 +194,7 @@ class LibP2pNetwork implements Network {
     this.#gossip.start();
     this.#dialer.start();
     this.#ticker = setInterval(() => this.#tick(), TICK_MS);
-    this.#report("listening", this.addresses.join(" "), undefined);
+    for (const { code, detail } of host.listeners.eventsOf(this.self)) this.#report(code, detail, undefined);
   }
 
   broadcast(message: Message, except?: ReadonlySet<ValidatorIndex>): void {

@@ -1,6 +1,6 @@
 /** What `createNetwork` needs. */
 
-import type { LookupFunction } from "node:net";
+import type { LookupFunction, Server } from "node:net";
 import type { VerifyEd25519 } from "../types/backends.ts";
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
@@ -69,6 +69,8 @@ export interface NetworkOptions {
   readonly limits: NetworkLimits;
   /** Resolves the host names that are dialed (NR7). Default: the runtime, where one dead name delays all others. */
   readonly lookup?: LookupFunction | undefined;
+  /** LI3: gets the server of each address that was bound. */
+  readonly keepAccepting?: ((server: Server) => void) | undefined;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
   /** Overrides frame encoding, so that a testnet can send frames that no codec produces. */

@@ -4,6 +4,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { once, setMaxListeners } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
+import { keepAccepting } from "../../node/command/accepting.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import type { FeeReserve } from "../orders/fee_reserve.ts";
 import { OrderManager } from "../orders/manager.ts";
@@ -108,6 +109,7 @@ export class Gateway {
       throw error;
     }
     this.#server.on("error", (error) => this.#logRefusal(`a connection failed: ${error.message}`));
+    keepAccepting(this.#server);
     this.#switch.run().catch((error) => this.#fail(error));
     this.#timer = setInterval(() => this.#guarded(() => this.#tick()), TICK_MS);
     return (this.#server.address() as AddressInfo).port;

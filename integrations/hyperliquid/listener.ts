@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
 import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
+import { keepAccepting } from "../../node/command/accepting.ts";
 import { type ApiVersion, LIMITS, parseJson, Refused } from "./requests.ts";
 import { type Api, Session } from "./socket.ts";
 
@@ -42,6 +43,7 @@ export async function listen(api: Api, port: number): Promise<Listener> {
     );
   });
   await once(server.listen(port, HOST), "listening");
+  keepAccepting(server);
   return {
     port: (server.address() as AddressInfo).port,
     close() {

@@ -10,6 +10,7 @@ import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
+import { keepAccepting } from "../command/accepting.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import { lookUpName } from "../command/names/resolver.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
@@ -154,6 +155,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
       },
       limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax, batchWaitMs },
       lookup: lookUpName,
+      keepAccepting,
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),

@@ -118,6 +118,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     },
     onNetworkEvent({ code, detail, peer }) {
       switch (code) {
+        case "listenFailed":
         case "noPeers":
         case "peerBanned":
         case "peerUnreachable":

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { type NoiseKeyPair, receiveNoise } from "../../crypto/noise.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
+import { keepAccepting } from "../command/accepting.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import { Channel, type ChannelMessage, formatHostPort, HANDSHAKE_MS, newLinkKeys, OPENING_BYTES } from "./channel.ts";
 import { prologueOf, TO_SIGNER_BYTES_MAX } from "./wire.ts";
@@ -58,6 +59,7 @@ export async function listen(options: ListenerOptions): Promise<Listener> {
     });
     server.listen({ host, port }, resolve);
   });
+  keepAccepting(server);
   return {
     address: formatHostPort(host, (server.address() as AddressInfo).port),
     close() {

@@ -1,6 +1,6 @@
 /** What a dependency of libp2p needs to behave on Deno as it does on Node. On Node nothing is touched. */
 
-const isDeno = "Deno" in globalThis;
+export const isDeno = "Deno" in globalThis;
 
 /** The channel over which libp2p's peer store shares its locks with worker threads. */
 const LOCK_CHANNEL = "mortice";

@@ -18,6 +18,7 @@ import type { NetworkOptions } from "../options.ts";
 import { consensusTopic, transactionsTopic } from "../wire.ts";
 import { closeLockChannelOnDeno } from "./deno_fixes.ts";
 import { leanMuxer } from "./internals.ts";
+import { createListeners, type Listeners } from "./listeners.ts";
 import { boundedMuxer } from "./muxer_bounds.ts";
 import { AGENTS, createAddressFilter, watchAgents } from "./private_addresses.ts";
 import { gateUnfinished } from "./unfinished_sockets.ts";
@@ -35,6 +36,7 @@ export interface HostServices extends Record<string, unknown> {
 export interface Host extends Libp2p<HostServices> {
   /** Like `getMultiaddrs`, which is empty for a closed node (CN3). */
   ownAddresses(): readonly string[];
+  readonly listeners: Pick<Listeners, "eventsOf">;
 }
 
 /** Makes the node without starting it, so that handlers are in place before the first connection. */
@@ -47,6 +49,7 @@ export async function createHost(
   const filter = createAddressFilter({ isClosed });
   // libp2p passes these on to `net.connect`, although its type lacks `lookup`.
   const dialOpts: object = { lookup: options.lookup };
+  const listeners = createListeners(options);
   closeLockChannelOnDeno();
   const settings: Libp2pOptions<HostServices> = {
     start: false,
@@ -61,7 +64,7 @@ export async function createHost(
     transports: [
       tcp({ dialOpts, outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
       ...(await webSocketTransports(options)),
-    ],
+    ].map(listeners.watch),
     connectionEncrypters: [noise()],
     streamMuxers: [boundedMuxer(leanMuxer(yamuxOf(limits)), limits)],
     connectionManager: {
@@ -88,7 +91,7 @@ export async function createHost(
   };
   const host = await createLibp2p(settings);
   watchAgents(host);
-  return Object.assign(host, { ownAddresses: () => filter.ownOf(host) });
+  return Object.assign(host, { ownAddresses: () => filter.ownOf(host), listeners });
 }
 
 /** SB1: a standby's host runs already, and only begins to listen. */

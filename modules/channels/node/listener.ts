@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type WebSocket, WebSocketServer } from "ws";
+import { keepAccepting } from "../../../node/command/accepting.ts";
 import { MESSAGE_BYTES_MAX } from "../wire/messages.ts";
 
 export interface ListenerOptions {
@@ -33,6 +34,7 @@ export async function listen({ host, port, connectionsMax, handle, onFailure }: 
   });
   server.maxConnections = 2 * connectionsMax;
   await once(server.listen(port, host), "listening");
+  keepAccepting(server);
   const upgrades = new WebSocketServer({ server, maxPayload: MESSAGE_BYTES_MAX, clientTracking: false }).on("error", onFailure);
   /** The most recently active is last. */
   const sockets = new Set<WebSocket>();

@@ -10,6 +10,7 @@ import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_s
 import { FEED_PATH } from "../../../types/feed/messages.ts";
 import { LINK_MESSAGE_BYTES_MAX, orderLinkRoute } from "../../../types/rpc/order_link.ts";
 import { PROGRESS_HEADERS } from "../../../types/rpc/progress.ts";
+import { keepAccepting } from "../../command/accepting.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
@@ -101,6 +102,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     starting.on("error", (cause: unknown) => reject(listenError(cause, host, port)));
   });
   server.timeout = STALLED_MS_MAX;
+  keepAccepting(server);
   const connections = limitConnections(server, options.connectionsMax);
   sockets.on("connection", (_, { socket, url }) => (url === FEED_PATH ? connections.exempt(socket) : connections.keep(socket)));
   return {
@@ -151,7 +153,8 @@ function listenError(cause: unknown, host: string, port: number): CommandFailure
       cause,
     });
   }
-  if (code === "EADDRNOTAVAIL")
+  // Deno reports EINVAL.
+  if (code === "EADDRNOTAVAIL" || code === "EINVAL")
     return new CommandFailure("environment", `rpc.host ${host} is no address of this machine; use 127.0.0.1`, { cause });
   return new CommandFailure("environment", `the RPC cannot listen on ${host}:${port} (${messageOf(cause)})`, { cause });
 }

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
+import { keepAccepting } from "../../command/accepting.ts";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { type MetricKinds, metricKindsOf } from "./metric_kinds.ts";
 
@@ -33,5 +34,6 @@ export async function serveProgramMetrics(add: AddMetrics, { host, port }: Liste
   } catch (cause) {
     throw new CommandFailure("environment", `the metrics cannot be served: ${messageOf(cause)}`, { cause });
   }
+  keepAccepting(server);
   return { port: (server.address() as AddressInfo).port, close: () => server.close().closeAllConnections() };
 }

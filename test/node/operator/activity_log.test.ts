@@ -85,17 +85,20 @@ t.test("createActivityLog: something old that cannot be read for a peer, an erro
   ]);
 });
 
-t.test("createActivityLog: failed dials and dropped frames stay at debug, a ban and a peer out of reach are warnings", async (t) => {
-  const { activity, shown } = fixture();
-  t.teardown(activity.stop);
-  for (const code of ["dialFailed", "frameDropped", "peerBanned", "peerUnreachable", "peerUp"] as const) {
-    activity.onNetworkEvent({ code, detail: code, peer: undefined });
-  }
-  t.same(
-    shown.map(([level]) => level),
-    ["debug", "debug", "warn", "warn", "info"],
-  );
-});
+t.test(
+  "createActivityLog: failed dials and dropped frames stay at debug, a ban, a peer out of reach and a failed listener are warnings",
+  async (t) => {
+    const { activity, shown } = fixture();
+    t.teardown(activity.stop);
+    for (const code of ["dialFailed", "frameDropped", "peerBanned", "peerUnreachable", "listenFailed", "peerUp"] as const) {
+      activity.onNetworkEvent({ code, detail: code, peer: undefined });
+    }
+    t.same(
+      shown.map(([level]) => level),
+      ["debug", "debug", "warn", "warn", "warn", "info"],
+    );
+  },
+);
 
 t.test("E17: standingOf: a handover long after the key became live, the next set and a strange key are each said once", async (t) => {
   const { keys } = members[0] as Member;
