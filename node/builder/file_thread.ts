@@ -19,6 +19,8 @@ export interface OpenBuilderFile extends BuilderFile {
 
 export interface ThreadData {
   readonly file: string;
+  /** Of one call. */
+  readonly timeoutMs: number;
   readonly port: MessagePort;
   /** The number of messages that were sent on `port`: by the thread, and to it. */
   readonly counts: Readonly<Record<"fromThread" | "toThread", Int32Array>>;
@@ -46,7 +48,7 @@ export function openBuilderFile(file: string, { waitsForReload, timeoutMs = BUIL
   const fail = (message: string) => usageFailure(`builder ${file}: ${message}`);
   if (!isApplicationFile(file)) throw fail("expected a file that ends in .ts, .mts, .js or .mjs");
   if (!isFile(file)) throw fail('there is no such file; "sealstone init --builder" writes an example');
-  let thread: FileThread | undefined = new FileThread(file);
+  let thread: FileThread | undefined = new FileThread(file, timeoutMs);
   const loaded = thread.load({ waits: true });
   if (typeof loaded !== "string") {
     thread.stop();
@@ -62,7 +64,7 @@ export function openBuilderFile(file: string, { waitsForReload, timeoutMs = BUIL
     name: loaded,
     timeoutMs,
     run(request, respond) {
-      thread ??= new FileThread(file);
+      thread ??= new FileThread(file, timeoutMs);
       const state = thread.load({ waits: waitsForReload });
       if (state === undefined) return { type: "loading" };
       const result =
@@ -98,10 +100,10 @@ class FileThread {
   #name: string | undefined;
   #crash: FileFailure | undefined;
 
-  constructor(file: string) {
+  constructor(file: string, timeoutMs: number) {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const workerData: ThreadData = { file, port: port2, counts: this.#counts };
+    const workerData: ThreadData = { file, timeoutMs, port: port2, counts: this.#counts };
     const resourceLimits = { maxOldGenerationSizeMb: HEAP_MB_MAX };
     this.#worker = new Worker(WORKER_FILE, { name: "builder file", workerData, transferList: [port2], resourceLimits });
     this.#worker.on("error", (error) => {

@@ -1,8 +1,9 @@
 /** BF5, BF6: a user's file on its real thread. What it does depends on the number of pending transactions. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { createFailureLog } from "../../../node/builder/failure_log.ts";
 import { checkBuilderFile, openBuilderFile } from "../../../node/builder/file_thread.ts";
@@ -48,6 +49,24 @@ t.test("BF5, BF6: a file that throws or loops loses that bid, the ledger is inta
   ]);
   const last = bids.at(-1);
   t.same(last && fixture.execute(last, pending).receipts.map(({ code }) => code), [0, 0, 0, 0]);
+});
+
+t.test("BF6, TH13: a loop that has timed out stops running, also on Deno", async (t) => {
+  const beats = join(directory, "beats");
+  const source = `import { appendFileSync } from "node:fs";
+    export const builder = { name: "endless", build() { for (;;) appendFileSync(${JSON.stringify(beats)}, "."); } };`;
+  const file = openBuilderFile(write("endless.mjs", source), { waitsForReload: true, timeoutMs: 1_500 });
+  t.teardown(file.close);
+  const fixture = createFileFixture(file);
+  fixture.consider(fixture.pending([MAKER, transfer(TRADER, 1n)]));
+  t.match(fixture.failures, [{ kind: "timedOut" }]);
+  let growth = 1;
+  for (let looks = 0; looks < 40 && growth > 0; looks++) {
+    const { size } = statSync(beats);
+    await sleep(500);
+    growth = statSync(beats).size - size;
+  }
+  t.equal(growth, 0);
 });
 
 t.test("BF7: a file that is no builder is refused with the reason", async (t) => {
