@@ -23,7 +23,7 @@ async function main(args: readonly string[]): Promise<number> {
     return EXIT_CODES.ok;
   }
   // Without a prebuild, every thread of every validator would compile the sources at each start.
-  if (options.driver === "process" && options.runtime !== "deno") await (await import("./package/prebuild.ts")).providePrebuild();
+  if (options.driver === "process") await (await import("./package/prebuild.ts")).providePrebuild();
   return run(options, args);
 }
 

@@ -66,14 +66,13 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
   // SP9: a flag on the command line would override the operator's.
   const flags = /max.semi.space.size/.test(process.env[FLAG_VARIABLES[name]] ?? "") ? [] : [SEMI_SPACE_FLAG];
-  if (name === "node") {
-    const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
-    const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
-    return { command: runtime.executable, args: [...flags, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
-  }
+  const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
+  const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
+  if (name === "node") return { command: runtime.executable, args: [...flags, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
   const options = ["run", "-A", "--no-prompt", ...flags.map((flag) => `--v8-flags=${flag}`)];
-  if (checkout !== undefined) options.push("--config", join(checkout, "deno.json"));
-  return { command: runtime.executable, args: [...options, path, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };
+  // Deno looks for no configuration above a file in node_modules, where the prebuild lies.
+  if (checkout !== undefined || file !== path) options.push("--config", join(checkout ?? PROJECT_ROOT, "deno.json"));
+  return { command: runtime.executable, args: [...options, file, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };
 }
 
 function candidatesOf(name: RuntimeName): string[] {
