@@ -6,6 +6,7 @@ import { basename, join, sep } from "node:path";
 import { CACHE } from "../../node/command/paths.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
+import { hasIpv6Loopback, IPV6_VARIABLE } from "../../testnet/network/loopback.ts";
 import { hasBlocksToRun, manualPages, readPage } from "../docs/blocks.ts";
 import type { Gate } from "./durations.ts";
 import { hasPeerInLongGate } from "./environment.ts";
@@ -21,6 +22,7 @@ export interface Check {
   readonly hasPeers: boolean;
   readonly command: string;
   readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
   /** Set if a run with a budget may leave it out: the paths whose change makes it run early. */
   readonly rotatesAs?: readonly string[];
   /** It measures speed, so nothing runs beside it. */
@@ -29,6 +31,8 @@ export interface Check {
 
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
+/** Scenarios with all validators on Deno and over IPv6: the relay, a restart, builders and a remote signer. */
+const DENO_SCENARIOS = ["broken_connections", "all_killed", "builders_calm", "signer_refuses_conflicts"];
 /** The projects of these folders have the same options, without the types of any runtime. One program checks what they share only once.
  *  `crypto` stays apart, because the types of sodium-native would bring Node's into the others. */
 const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
@@ -47,6 +51,7 @@ const SUBJECTS = {
   allModules: ["chaos/combined/", "simulator/combined/", "simulator/costs/"],
   speed: ["chaos/speed/", "consensus/", "engine/mempool/", "node/ingress/"],
   processes: ["p2p/", "testnet/scenarios/"],
+  deno: ["deno.lock", "p2p/transport/listeners.ts", "testnet/network/loopback.ts"],
 } as const;
 
 /** All checks. Without Deno its compiler's check is left out. Without the solver the proof is too, but a complete run then fails. */
@@ -84,6 +89,7 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
   ];
   if (deno !== undefined) {
     const command = deno.executable;
+    checks.push(...DENO_SCENARIOS.map((name) => long(onDeno(tool, name))));
     checks.push({
       name: "deno check",
       group: "types",
@@ -110,6 +116,12 @@ const longWithoutPeers = (check: Check): Check => ({ ...check, gate: "long" });
 const rotating = (check: Check, rotatesAs: readonly string[]): Check => ({ ...check, rotatesAs });
 
 type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: readonly string[]) => Check;
+
+/** Over IPv4 on a machine without `::1`. */
+function onDeno(tool: MakeCheck, scenario: string): Check {
+  const check = tool(`chaos on Deno, ${scenario}`, "simulate", "scripts/chaos.ts", "--scenario", scenario, "--runtime", "deno");
+  return { ...rotating(check, SUBJECTS.deno), env: hasIpv6Loopback() ? { [IPV6_VARIABLE]: "1" } : {} };
+}
 
 const ALL_WITH_SIGNERS = ["--signers", "--finality", "fast", "--epochs", "--seeds", "13..15"];
 

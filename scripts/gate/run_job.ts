@@ -49,7 +49,8 @@ export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: 
   const tapRoot = work.type !== "check" && work.runtime.name === "deno" ? join(PROJECT_ROOT, ".tap", "deno") : undefined;
   const start = (command: string, args: readonly string[], deadlineMs: number, batch?: readonly string[]): Promise<ProcessResult> => {
     const timeout = work.type === "files" && { TAP_TIMEOUT: String(Math.round((deadlineMs - TAP_LEAD_MS) / 1_000)) };
-    const env = { ...environmentOf({ hasPeers }), ...timeout, TAP_CWD: tapRoot, [BATCH_VARIABLE]: batch?.join("\n") };
+    const own = work.type === "check" && work.check.env;
+    const env = { ...environmentOf({ hasPeers }), ...timeout, ...own, TAP_CWD: tapRoot, [BATCH_VARIABLE]: batch?.join("\n") };
     return runProcess({ command, args, cwd: PROJECT_ROOT, env, deadlineMs: Math.max(0, Math.min(deadlineMs, endMs - performance.now())) });
   };
   if (work.type === "check") return report(outcomeOfCheck(work.check, await start(work.check.command, work.check.args, CHECK_DEADLINE_MS)));
