@@ -86,7 +86,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Reference",
     pages: [
-      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics"),
+      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes"),
       ...inFolder("reference", "venue venue-changes index-tables"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
