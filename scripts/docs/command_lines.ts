@@ -58,9 +58,10 @@ export function checkEarlierNames(
   });
 }
 
-/** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. */
+/** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. The name
+ *  of a packed file counts too, since the next release would outdate it. */
 export function checkEarlierReleases({ path, text }: { readonly path: string; readonly text: string }): string[] {
-  const named = UPGRADE_PAGES.includes(path) ? [] : [...text.matchAll(/\breleases?\s\d+\.\d+/gi)];
+  const named = UPGRADE_PAGES.includes(path) ? [] : [...text.matchAll(/\b(releases?\s|sealstone-(client-)?)\d+\.\d+/gi)];
   return named.map(({ index }) => `${path}:${text.slice(0, index).split("\n").length} names a release: move that to ${UPGRADE_GUIDE}`);
 }
 

@@ -60,6 +60,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["closed networks", "operate/closed-network", "beta"],
   ["the SDK", "build/client", "stable"],
   ["applications", "build/applications", "beta"],
+  ["a node inside your program", "build/embedded-node", "beta"],
   ["the dashboard", "build/dashboard", "beta"],
   ["the customers' site", "venue/site", "beta"],
   ["the gateway", "build/gateway", "experimental"],

@@ -11,6 +11,7 @@ import { manualPages, readPage } from "../docs/blocks.ts";
 import { runManual } from "../docs/run_manual.ts";
 import { TARGET } from "./build.ts";
 import { installClient, tradeInChromium, tradeOnNode } from "./client_check.ts";
+import { checkEmbeddedNode } from "./embedded_node.ts";
 import { deadLinksOf } from "./links.ts";
 import { requireSmallPage } from "./page_size.ts";
 import { createProject, type Project } from "./project.ts";
@@ -32,6 +33,7 @@ export async function checkPackage(nodeVersion: string): Promise<void> {
     const publint = join(full.folder, "node_modules", ".bin", "publint");
     await both(checkCommand(full, node), full.run(node, [publint, "run", packedClient, "--strict"]));
     await withVenue(full, node, (venue) => both(tradeOnNode(client, venue, node), tradeInChromium(client, venue)));
+    await checkEmbeddedNode(full, node);
     await runInstallingPages({ packed, node });
   } catch (error) {
     throw new CommandFailure("crash", `the package does not work by itself: ${messageOf(error)}`);

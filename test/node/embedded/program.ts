@@ -1,9 +1,10 @@
 /** A user's program with nodes inside: `program.ts PLAN`. It prints what it observes as JSON lines, and must end by itself. */
 
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import process from "node:process";
-import { BroadcastChannel } from "node:worker_threads";
+import { BroadcastChannel, Worker } from "node:worker_threads";
 import type { EmbeddedNode, NodeConfig, NodeOptions } from "../../../scripts/entries/node.ts";
 import type { Fault } from "./counter.ts";
 import { changedSince, recordGlobals } from "./globals.ts";
@@ -18,6 +19,8 @@ export interface Plan {
 
 const plan = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Plan;
 const say = (name: string, value: unknown): void => console.log(JSON.stringify([name, value]));
+// Deno adds listeners of its own with the first thread of any program.
+await once(new Worker("process.exit()", { eval: true }), "exit");
 const before = recordGlobals();
 const { startNode } = await import("../../../scripts/entries/node.ts");
 const { application } = await import("./counter.ts");

@@ -80,6 +80,8 @@ t.test("checkEarlierReleases: only the upgrade guide may name a release", async 
   const text = "A later release adds fields.\nIt is absent in release\n0.3.0.";
   t.match(checkEarlierReleases({ path: "a.md", text }), { length: 1, 0: /^a.md:2 names a release/ });
   t.same(checkEarlierReleases({ path: "docs/operate/releases.md", text }), []);
+  const packed = "sealstone-client-0.5.0.tgz\nsealstone-0.6.0.tgz\nsealstone-VERSION.tgz";
+  t.match(checkEarlierReleases({ path: "a.md", text: packed }), { length: 2, 0: /^a.md:1 /, 1: /^a.md:2 / });
 });
 
 t.test("checkEarlierNames: finds hidden names in blocks and prose, except in the upgrade guide", async (t) => {
