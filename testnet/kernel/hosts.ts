@@ -110,7 +110,7 @@ interface Placed {
   readonly listen: readonly [string];
   readonly peers: readonly { readonly addresses: readonly string[] }[];
   readonly rpc: object;
-  readonly builder?: { readonly endpoint: object };
+  readonly builder?: { readonly endpoint?: object };
 }
 
 /** Peers are listed by name, as the manual advises. Each node keeps its ports. */
@@ -118,10 +118,11 @@ function withOwnAddresses(configs: readonly Placed[]): readonly object[] {
   const named = new Map(configs.map(({ listen: [own] }, node) => [own, own.replace(/^\/ip[46]\/[^/]+/, `/dns/${dnsNameOf(node)}`)]));
   return configs.map(({ listen: [own], peers, rpc, builder, ...rest }, node) => ({
     ...rest,
+    builder,
     listen: [own.replace(loopbackHost(), addressOf(node))],
     announce: [named.get(own)],
     peers: peers.map((peer) => ({ ...peer, addresses: peer.addresses.map((address) => named.get(address)) })),
     rpc: { ...rpc, host: addressOf(node) },
-    ...(builder && { builder: { ...builder, endpoint: { ...builder.endpoint, address: addressOf(node) } } }),
+    ...(builder?.endpoint && { builder: { ...builder, endpoint: { ...builder.endpoint, address: addressOf(node) } } }),
   }));
 }

@@ -37,7 +37,7 @@ import type { SignaturesChoice } from "../options/signatures_option.ts";
 import type { Route } from "../proxy/connections.ts";
 import { writeRoster } from "../trace/roster.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
-import { loopbackAddressOf, loopbackHost } from "./loopback.ts";
+import { loopbackAddressOf, loopbackHost, usesIpv6 } from "./loopback.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
 
@@ -232,6 +232,8 @@ export async function writeConfigurations(
         addresses: [loopbackAddressOf(await portFor(node, index))],
       }));
       const { strategy, file = found?.builder?.file } = files.builders[node - count] ?? {};
+      // The chain has room only for an IPv4 endpoint.
+      const endpoint = usesIpv6() ? undefined : { address: loopbackHost(), port };
       const config: ConfigFile = {
         genesis: "../genesis.json",
         keyFile: "keys.json",
@@ -247,7 +249,7 @@ export async function writeConfigurations(
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: loopbackHost(), port },
         ...(node < count
           ? { bids: files.takesBids, ...(files.signatures && { signatures: files.signatures }) }
-          : { builder: { strategy, ...found?.builder, file, endpoint: { address: loopbackHost(), port } } }),
+          : { builder: { strategy, ...found?.builder, file, endpoint } }),
       };
       return writeFile(configPath, `${JSON.stringify(config, undefined, 2)}\n`);
     }),

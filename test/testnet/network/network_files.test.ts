@@ -14,6 +14,7 @@ import { readKeyFile } from "../../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { sealingPublicKeyOf } from "../../../node/machine/sealing_setup.ts";
+import { IPV6_VARIABLE } from "../../../testnet/network/loopback.ts";
 import {
   type ApplicationName,
   deriveAccounts,
@@ -25,6 +26,7 @@ import {
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
 import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { bytesEqual, fromHex, toHex } from "../../../types/bytes.ts";
+import { WITH_IPV6 } from "../../support/ipv6.ts";
 import { STATES } from "../../support/modules.ts";
 
 const { suite: bls } = await loadBlsBackend();
@@ -50,6 +52,18 @@ async function withFiles(application: ApplicationName, check: (files: NetworkFil
     await rm(directory, { recursive: true });
   }
 }
+
+t.test("TN52: over IPv6, validators and builders get valid configurations without an IPv4 address", WITH_IPV6, async (t) => {
+  process.env[IPV6_VARIABLE] = "1";
+  t.teardown(() => void Reflect.deleteProperty(process.env, IPV6_VARIABLE));
+  async function check({ validators, builders }: NetworkFiles): Promise<void> {
+    for (const { configPath } of [...validators, ...builders]) {
+      t.match(await readConfig(configPath), { listen: ["/ip6/::1/"], peers: [{ addresses: ["/ip6/::1/"] }], rpc: { host: "::1" } });
+      t.notMatch(await readFile(configPath, "utf8"), /ip4|127\.0/);
+    }
+  }
+  await withFiles("ledger", check, 1);
+});
 
 t.test("writeNetworkFiles: genesis reads back, validators prove their keys, accounts are funded", async (t) => {
   await withFiles("ledger", async (files) => {
