@@ -21,7 +21,7 @@ import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
 import { castSkip, castSkipWithoutRejection } from "./skip_flow.ts";
 import { statusOf } from "./status.ts";
-import { hasBegunWithoutUs, hasTakenOverLostView } from "./takeover.ts";
+import { hasTakenOverLostView } from "./takeover.ts";
 import { onVote } from "./vote_flow.ts";
 
 export function createConsensus(options: ConsensusOptions): Consensus {
@@ -145,7 +145,6 @@ function isBeforeGenesis(machine: Machine): boolean {
   const { root } = machine.tree;
   const earlyMs = root.height === Height.ZERO ? aheadByMs(root.timeMs, machine.wallMs) : 0;
   machine.isAwaitingGenesis = earlyMs > 0;
-  machine.isClockBehind ||= hasBegunWithoutUs(machine, earlyMs);
   if (root.height === Height.ZERO) {
     restartViewTimers(machine);
     machine.shouldTimeOut = false;

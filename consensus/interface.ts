@@ -270,8 +270,6 @@ export interface ConsensusStatus {
   readonly awaitedVotes: AwaitedVotes | undefined;
   /** R14: what our clock has not reached, where it waits for `genesisTime` or `blockTime`. */
   readonly awaitedTimeMs: TimestampMs | undefined;
-  /** RS13: honest validators vote for blocks that are too far ahead of our clock. */
-  readonly isClockBehind?: boolean | undefined;
   readonly stop: SigningStop | undefined;
   /** Signing resumes when the chain is final beyond this view. Undefined if nobody asked to resume, or too few validators have reported. */
   readonly resumesAbove: View | undefined;

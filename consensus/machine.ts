@@ -119,8 +119,6 @@ export interface Machine {
   shouldTimeOut: boolean;
   /** R5: this core was made for a remote signer's lease, and has not voted for a block yet. */
   isTakingOver: boolean;
-  /** RS13: see `showsClockBehind`. It lasts until our next vote for another leader's block. */
-  isClockBehind: boolean;
   keeping: Keeping | undefined;
   /** The build under way: view and parent. */
   building: { readonly view: View; readonly parentHash: BlockHash } | undefined;

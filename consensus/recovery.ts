@@ -82,7 +82,6 @@ export function createMachine(options: ConsensusOptions): Machine {
     stop: recovered.stop ?? foreign,
     resumption: options.resumesSigning === true ? { aboveView: undefined } : undefined,
     shouldTimeOut: false,
-    isClockBehind: false,
     isTakingOver: recovered.inherited !== undefined,
     keeping: undefined,
     building: undefined,

@@ -12,7 +12,7 @@ import { isFastBlock } from "./fast_blocks.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
-import { isCommitInherited, isFastVotePostponed, showsClockBehind } from "./takeover.ts";
+import { isCommitInherited, isFastVotePostponed } from "./takeover.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_LOOK_MS_MAX = 1_000;
@@ -61,11 +61,9 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   }
   if (block.body !== "valid") return undefined;
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
-  machine.isClockBehind ||= showsClockBehind(machine, block, earlyMs);
   if (earlyMs > 0) return lookAgainMs(machine, earlyMs);
   if (isRaiseRefused(machine, block)) return undefined;
   machine.isTakingOver = false;
-  if (header.proposer !== machine.self) machine.isClockBehind = false;
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
   if (isFast && isFastVotePostponed(machine, block)) return undefined;
   persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });

@@ -32,7 +32,6 @@ export function statusOf(machine: Machine): ConsensusStatus {
     stop: machine.stop,
     resumesAbove: machine.resumption?.aboveView,
     isResuming: machine.resumption !== undefined,
-    isClockBehind: machine.isClockBehind,
     awaitedVotes: awaitedVotes(machine, first),
     ...waiting(machine, first),
   };

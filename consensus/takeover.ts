@@ -6,9 +6,6 @@ import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
-/** A faulty leader can choose a time that only just passes R14 elsewhere, so a small difference between clocks shows nothing. */
-const CLOCK_MARGIN_MS = 500;
-
 /** R5, reason 7. A node that has just got the lease (RS10) has measured no leader, and its waits begin anew. If the leader is down and
  *  the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
 export function hasTakenOverLostView(machine: Machine): boolean {
@@ -35,20 +32,6 @@ export function isFastVotePostponed(machine: Machine, { blockHash, proposal }: T
   if (proposer !== machine.self || hasOlderSigner?.() !== true) return false;
   const isVotedByAnother = machine.votes.slotsFor({ kind: "fastVote", epoch, view, height, blockHash }).length > 0;
   return !isVotedByAnother && weightOf(machine, [proposer]) < thresholdsOf(validators).quorum;
-}
-
-/** RS13: an honest validator has voted for this block, although by our clock that is `earlyMs` too early (R14). */
-export function showsClockBehind(machine: Machine, { blockHash, proposal }: TreeBlock, earlyMs: number): boolean {
-  if (earlyMs <= CLOCK_MARGIN_MS) return false;
-  const { epoch, view, height } = proposal.header;
-  return (["vote", "fastVote"] as const).some((kind) => hasHonestVote(machine, { kind, epoch, view, height, blockHash }));
-}
-
-/** RS13: an honest validator has voted or timed out, although by our clock the chain begins only in `earlyMs`. */
-export function hasBegunWithoutUs(machine: Machine, earlyMs: number): boolean {
-  const { epoch, view, tree } = machine;
-  if (tree.ofView(view).some((block) => showsClockBehind(machine, block, earlyMs))) return true;
-  return earlyMs > CLOCK_MARGIN_MS && hasHonestVote(machine, timeoutPayload(epoch, view));
 }
 
 /** More than a third of the weight includes an honest validator. Only votes that came over their signer's own link count, since their

@@ -31,6 +31,8 @@ export interface SimulateOptions extends ModuleOptions, InconclusiveChoice, Keep
   readonly epochs: boolean;
   /** Some validators of each seed have a remote signer and a standby. */
   readonly signers: boolean;
+  /** Seeds of the family that checks what moves a signer's lease. */
+  readonly leases: boolean;
   /** Seeds of the family that checks speed under attack. */
   readonly attacks: boolean;
   /** Seeds of the family that combines modules. */
@@ -86,6 +88,7 @@ export const SIMULATE_OPTIONS = {
   },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
   signers: { type: "boolean", about: "give some validators of each seed a remote signer and a standby node, with faults of their own" },
+  leases: { type: "boolean", about: "use seeds in which the listed causes must move a signer's lease in time, and no other fault may" },
   attacks: { type: "boolean", about: "use seeds in which a random attack on a healthy chain must leave half of its speed" },
   combined: { type: "boolean", about: "use seeds with random sets of modules, often all, beside ledgers that are restored from snapshots" },
   "no-consensus": { type: "boolean", about: "with --combined: run each chain on one ledger, without validators and faults" },
@@ -154,6 +157,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   checkBuilder(values);
   checkCombined(values);
   checkSigners(values);
+  checkLeases(values);
   const { finality = "standard" } = values;
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
@@ -170,6 +174,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       story: values.story,
       epochs: values.epochs === true,
       signers: values.signers === true,
+      leases: values.leases === true,
       attacks: values.attacks === true,
       combined: values.combined === true,
       hasConsensus: values["no-consensus"] !== true,
@@ -234,6 +239,12 @@ function checkSigners(values: Readonly<Record<string, unknown>>): void {
   );
   if (values.signers === true && other !== undefined)
     throw usage(`--signers changes the clusters of seeds, so it does not go with --${other}`);
+}
+
+function checkLeases(values: Readonly<Record<string, unknown>>): void {
+  const ofSweeps = ["seed", "seeds", "minutes", "cores", "keep", "keep-going", "allow-inconclusive", "shrink", "report", "junit", "json"];
+  const other = Object.keys(values).find((name) => !["leases", "bls", ...ofSweeps].includes(name));
+  if (values.leases === true && other !== undefined) throw usage(`--leases chooses its own runs, so it does not go with --${other}`);
 }
 
 function seedsOf(

@@ -6,6 +6,7 @@ import { createTally } from "../chaos/modules/tally.ts";
 import { describeTraceEvent } from "../chaos/report/describe_event.ts";
 import { seedWithDistance } from "../chaos/scenario/distance.ts";
 import { expandEpochSeed, expandSeed } from "../chaos/scenario/expand.ts";
+import { expandLeaseSeed } from "../chaos/scenario/expand_leases.ts";
 import { expandLossSeed, isLossSeed } from "../chaos/scenario/expand_loss.ts";
 import { seedWithSigners } from "../chaos/scenario/expand_signers.ts";
 import { expandTakeoverSeed, isTakeoverSeed } from "../chaos/scenario/expand_takeover.ts";
@@ -66,6 +67,7 @@ export function runCase(plan: LoadedPlan, index: number): CaseResult {
 
 function scenarioOfSeed(plan: LoadedPlan, seed: number): Scenario {
   const signed = (scenario: Scenario): Scenario => (plan.signers ? seedWithSigners(scenario) : scenario);
+  if (plan.leases) return expandLeaseSeed(seed);
   if (plan.attacks) return withChosen(expandAttackSeed(seed, plan.finality), plan);
   if (plan.combined) return signed(withFinality(withChosen(expandCombinedSeed(seed, plan), plan), plan));
   if (plan.signers && !plan.epochs && (isTakeoverSeed(seed) || isLossSeed(seed)))

@@ -33,6 +33,7 @@ import { createGrowthChecker } from "./growth.ts";
 import { createJustificationChecker } from "./justification.ts";
 import { createTurnsChecker } from "./leaders_turn.ts";
 import { createLeaks } from "./leaked_shares.ts";
+import { createLeaseChecker } from "./lease.ts";
 import { createNoCensorshipChecker } from "./no_censorship.ts";
 import { createNoCrashChecker } from "./no_crash.ts";
 import { createNoFcProofsChecker } from "./no_fc_proofs.ts";
@@ -96,6 +97,7 @@ export function createCheckers({
     withSecondNodes(createNoCrashChecker(cluster, lacking), scenario),
     ...(scenario.signers === undefined ? [] : [createSignersChecker(scenario)]),
     ...(scenario.signers?.expectTakeover === true ? [createTakeoverChecker(scenario)] : []),
+    ...(scenario.signers?.expectLease === true ? [createLeaseChecker(scenario)] : []),
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [withSurvivors(createProgressChecker(cluster, scenario), scenario)]),

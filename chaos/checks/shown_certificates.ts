@@ -42,7 +42,7 @@ export interface ShownCertificates {
 }
 
 /** Trace events that show certificates. */
-export const CERTIFICATE_EVENTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
+export const CERTIFICATE_EVENTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "ordered", "delivered response"];
 
 interface ValidationResult {
   readonly certificate: Certificate;
@@ -57,6 +57,8 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
   const validate = createTraceChecker(cluster);
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const genuine = new WeakSet<Certificate>();
+  /** By validator. With a ledger's thread, a final block is stored before its finality, which waits for the result. */
+  const orderedHeights = new Map<number, number>();
   let lastEvent: TraceEvent | undefined;
   let shown: ShownCertificate[] | undefined;
 
@@ -76,7 +78,8 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
     for (const { blockHash, block } of durable.blocks) {
       const { parentCertificate, timeoutCertificates } = block;
       // A block that is stored as final came from a peer with a CC, which covers all but its justification.
-      const isCaughtUp = durable.finality.some((entry) => entry.blockHash === blockHash);
+      const isOrdered = block.header.height <= (orderedHeights.get(validator) ?? 0);
+      const isCaughtUp = isOrdered || durable.finality.some((entry) => entry.blockHash === blockHash);
       if (parentCertificate !== undefined) note(parentCertificate, isCaughtUp ? "passedOn" : "parent", validator);
       for (const certificate of timeoutCertificates) note(certificate, "passedOn", validator);
     }
@@ -105,6 +108,9 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
           break;
         case "signedProposal":
           noteProposal(event);
+          break;
+        case "ordered":
+          orderedHeights.set(event.validator, event.blocks.at(-1)?.height ?? 0);
           break;
         case "saved":
           if (honest.has(event.validator)) noteSaved(event);

@@ -12,10 +12,10 @@ import { milliseconds, reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("progress", "liveness");
 
-/** RS13: how long the signer waits before it tries a standby without a quorum, and how long that one may then keep the lease. */
-const TRIAL_MS = 10_000;
-/** The faults during which the active node still reaches its signer and its peers. */
-const LOCAL_FAULTS: readonly SignerFaultType[] = ["handover", "hungDisk", "wrongClock", "stuckWorkers"];
+/** RS13: how long a new holder may keep the lease without a link. */
+const FIRST_LINK_MS = 20_000;
+/** The faults that leave the lease with the active node while its standby is cut off. */
+const KEEPING_FAULTS: readonly SignerFaultType[] = ["handover", "hungDisk", "stuckWorkers", "partition"];
 
 interface Takeover {
   readonly began: TraceEventOf<"signer">;
@@ -81,9 +81,9 @@ export function createTakeoverChecker(scenario: Scenario): Checker {
     const node = nodesOfValidator(scenario, began.validator).find((other) => other !== began.node) as number;
     if (isCutOff(node)) {
       const forMs = durationMsOf(scenario, began, fault);
-      const mayMove = !LOCAL_FAULTS.includes(fault) || forMs >= TRIAL_MS;
+      const mayMove = !KEEPING_FAULTS.includes(fault);
       const silentSinceUs = Math.max(began.atUs + forMs * 1_000, recoveries.get(began.validator)?.silentSinceUs ?? 0);
-      const recovery = { began, fault, node, withinMs: withinMs + (mayMove ? TRIAL_MS : 0), silentSinceUs };
+      const recovery = { began, fault, node, withinMs: withinMs + (mayMove ? FIRST_LINK_MS : 0), silentSinceUs };
       recoveries.set(began.validator, { ...recovery, hasVoted: false, isInterrupted: false });
       return;
     }

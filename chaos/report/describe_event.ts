@@ -53,6 +53,10 @@ function describeSignerEvent({ validator, node, what }: TraceEventOf<"signer">):
       return `${signer} stops signing`;
     case "died":
       return `${signer} dies`;
+    case "granted":
+      return `${signer} grants the lease to node ${node}`;
+    case "health":
+      return `node ${node} of ${nameOf(validator)} has ${Object.keys(what.faults).join(", ") || "no fault"}`;
     case "role":
       return `node ${node} of ${nameOf(validator)} becomes ${what.isActive ? "active" : "a standby"}`;
     case "fault":

@@ -125,11 +125,13 @@ function moduleMistakes({ modules, application, weights }: Scenario): Mistake[] 
   ];
 }
 
-function signerMistakes({ signers, weights, byzantine, phases, expect }: Scenario): Mistake[] {
+function signerMistakes({ signers, weights, byzantine, members, phases, expect }: Scenario): Mistake[] {
   if (signers === undefined) return [];
   const { validators, faults } = signers;
   const mistakes = listMistakes(validators, "signers.validators", weights.length);
   if (expect !== "pass") mistakes.push({ path: "signers", message: "asks for expect: pass: must be left out" });
+  if (signers.expectLease === true && members !== undefined)
+    mistakes.push({ path: "signers.expectLease", message: "needs a fixed set of validators: must be left out with members" });
   if (byzantine.some(({ validator }) => validators.includes(validator)))
     mistakes.push({ path: "signers.validators", message: "must name no Byzantine validator, whose strategies need local keys" });
   for (const [index, { type, validator, atMs, forMs }] of faults.entries()) {

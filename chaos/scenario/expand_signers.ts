@@ -6,8 +6,8 @@ import { nodesOfValidator, SIGNER_FAULTS, type SignerFault } from "./signer_plan
 
 const SIGNERS_MAX = 4;
 const FAULTS_MAX = 6;
-/** `lose` has seeds of its own. */
-const PASSING_FAULTS = SIGNER_FAULTS.filter((type) => type !== "lose");
+/** `lose` and `stuckLedger` have seeds of their own. */
+const PASSING_FAULTS = SIGNER_FAULTS.filter((type) => type !== "lose" && type !== "stuckLedger");
 /** Long enough for a lease to run out and for peers to replace the links. */
 const FAULT_MS_MAX = 5_000;
 

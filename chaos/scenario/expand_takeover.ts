@@ -10,7 +10,7 @@ import { SIGNER_FAULTS, TAKEOVER_MS_MAX } from "./signer_plan.ts";
 
 const SEEDS_APART = 4;
 const ROUND_TRIP_MS_MAX = 300;
-/** RS13: the first lease's 5 s are over, and every leader has been measured. */
+/** By then every leader has been measured. */
 const FAULT_AT_MS = [9_000, 12_000] as const;
 const OTHER_DOWN_AT_MS = 7_000;
 

@@ -5,7 +5,8 @@
  *  it goes on as the validator whatever the signer says. killSigner: between the next write and its answers. signerPowerCut: during the
  *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14.
  *  hostile: the active node asks for votes and proposals that no honest one would, and is then shut out (RS16). lose: the active
- *  node reaches only its signer and other such nodes, and dies for good within 200 ms, with its disk (RS19). */
+ *  node reaches only its signer and other such nodes, and dies for good within 200 ms, with its disk (RS19). stuckLedger: its ledger's
+ *  thread, which needs `protocol.ledgerMs`, does not reply. */
 export const SIGNER_FAULTS = [
   "kill",
   "freeze",
@@ -21,11 +22,12 @@ export const SIGNER_FAULTS = [
   "handover",
   "hostile",
   "lose",
+  "stuckLedger",
 ] as const;
 export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
 
-/** RS13: the faults that move the lease, and the time until the other node votes, at round trips of up to 300 ms. A node with a
- *  wrong clock or stuck workers may still give a view up, and the next leader may be down, so two views can have to time out. */
+/** RS13: the time from a fault until the other node votes, at round trips of up to 300 ms. A node with stuck workers may still give a
+ *  view up, and the next leader may be down, so two views can have to time out. */
 export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>> = {
   kill: 5_000,
   freeze: 5_000,
@@ -34,7 +36,6 @@ export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>>
   hungDisk: 5_000,
   splitBrain: 5_000,
   handover: 5_000,
-  wrongClock: 10_000,
   stuckWorkers: 10_000,
 };
 
@@ -53,6 +54,8 @@ export interface SignersPlan {
   readonly faults: readonly SignerFault[];
   /** The run fails unless the other node works in time after each fault of the active one, and a handover loses at most one view. */
   readonly expectTakeover?: boolean;
+  /** The run fails unless each cause of RS12 to RS14 moves the lease in time, and nothing else does. */
+  readonly expectLease?: boolean;
 }
 
 interface Nodes {

@@ -31,6 +31,10 @@ export const signersSchema: z.ZodType<SignersPlan> = strict({
     .boolean({ error: "must be true or false" })
     .exactOptional()
     .describe(
-      "The other node must vote and decrypt within 5s of each fault of the active one (10s after wrongClock and stuckWorkers), and a handover may lose one view.",
+      "The other node must vote and decrypt within 5s of each fault of the active one (10s after stuckWorkers; no limit after wrongClock and stuckLedger), and a handover may lose one view.",
     ),
+  expectLease: z
+    .boolean({ error: "must be true or false" })
+    .exactOptional()
+    .describe("Each cause that the manual lists must move the lease within its time, and nothing else may."),
 });

@@ -66,6 +66,7 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
   hungDisk: faultNamed("slowDisk").unit,
   wrongClock: faultNamed("clockSkew").unit,
   stuckWorkers: "messages dropped",
+  stuckLedger: "replies held back",
   splitBrain: "reports dropped",
   killSigner: "kills",
   signerPowerCut: "power cuts",

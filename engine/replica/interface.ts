@@ -340,8 +340,8 @@ export interface ReplicaStatus {
   readonly awaitedVotes: AwaitedVotes | undefined;
   /** The time that our clock has not reached, where this node waits for `genesisTime` or `blockTime` (R14). */
   readonly awaitedTimeMs: TimestampMs | undefined;
-  /** RS13: honest validators vote for blocks that are too far ahead of our clock. */
-  readonly isClockBehind?: boolean | undefined;
+  /** RS13: the ledger's thread owes a reply. */
+  readonly isAwaitingLedger?: boolean | undefined;
 }
 
 export interface SealingStatus {

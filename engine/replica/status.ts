@@ -56,7 +56,7 @@ export function statusOf(context: Context): ReplicaStatus {
     consecutiveTimeouts: status.consecutiveTimeouts,
     heardFrom: status.heardFrom,
     awaitedVotes: status.awaitedVotes,
-    isClockBehind: status.isClockBehind,
+    isAwaitingLedger: context.ledger.isAwaited,
     awaitedTimeMs: status.awaitedTimeMs,
     waitingFor: waitingForOf(context, status, isCatchingUp),
     ...(context.lease === undefined ? {} : { lease: leaseStatusOf(context.lease) }),

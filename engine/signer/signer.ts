@@ -25,7 +25,7 @@ import type {
   SignerStep,
   VotedBlock,
 } from "./interface.ts";
-import { beginHandover, endLease, grantLease, isLeaseOver, type Lease, type LinkedNode, noteReport } from "./lease.ts";
+import { beginHandover, endLease, grantLease, isLeaseOver, type Lease, type LinkedNode } from "./lease.ts";
 import { answerRequest, refused } from "./requests.ts";
 import { applyChange, epochOf } from "./state.ts";
 
@@ -49,7 +49,7 @@ class Signer implements SignerMachine {
     this.#state = options.state;
     this.#blocks = new VotedBlocks(options.blocks);
     this.#newest = nodes.map(() => -1);
-    this.#lease = { leaseMs, nodes: nodes.map(() => undefined), holder: undefined, lastNumber: 0, replacements: 0, handover: undefined };
+    this.#lease = { leaseMs, nodes: nodes.map(() => undefined), holder: undefined, lastNumber: 0, pausedUntilMs: 0, handover: undefined };
   }
 
   step(input: SignerInput, nowMs: number): SignerStep {
@@ -82,7 +82,7 @@ class Signer implements SignerMachine {
     const hasLease = "lease" in message && holder?.node === node && holder.lease === message.lease;
     switch (message.type) {
       case "report": {
-        noteReport(this.#lease, node, { report: message.report, atMs: nowMs });
+        node.latest = { report: message.report, atMs: nowMs };
         const status = this.#statusFor(node);
         this.#effects.push({ type: "send", connection, message: { type: "status", id: message.id, status }, awaitsSync: false });
         break;

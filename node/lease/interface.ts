@@ -38,7 +38,7 @@ export interface LeaseNode {
   /** Opens the network again in the role of `isActive`. Resolves when the old links are closed, and never rejects. */
   readonly changeRole: () => Promise<void>;
   /** RS13: sees each step of the replica. */
-  readonly onStep?: RemoteSigner["onStep"];
+  readonly onStep?: (input: ReplicaInput) => void;
   readonly report: () => NodeReport;
   readonly boundary: (epoch: Epoch) => BoundaryProof | undefined;
 }

@@ -93,7 +93,7 @@ class LeaseHolder implements RemoteSigner {
   }
 
   readonly onStep: RemoteSigner["onStep"] = (input, effects) => {
-    this.#link?.node.onStep?.(input, effects);
+    this.#link?.node.onStep?.(input);
     if (input.type === "leaseGranted" && input.grant === this.#grant && this.#link !== undefined)
       this.#requests = createLeaseRequests(this.#link.client, this.#link.node);
     for (const effect of effects) {

@@ -1,8 +1,7 @@
 /** Connects a node's parts to its remote signer, and says what the node reports to it (RS12, RS13). */
 
-import { hasLinkedQuorum } from "../../engine/replica/epochs/linked_quorum.ts";
+import { FaultWatch, type NodeRole, type OwnFault } from "../../engine/replica/lease/fault_watch.ts";
 import { reportOf } from "../../engine/replica/lease/report.ts";
-import { type VoteObstacle, VoteWatch } from "../../engine/replica/lease/vote_watch.ts";
 import { type NodeReport, SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import type { InputQueue } from "../driver/input_queue.ts";
 import type { LatestMessages } from "../driver/latest_messages.ts";
@@ -10,7 +9,7 @@ import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { Machine } from "../machine/machine.ts";
 import { reportLinks } from "../network/linked_validators.ts";
 import type { RenewableNetwork } from "../network/renewable_network.ts";
-import { currentValidators, indexOfLink, vouchedHeightOf, weightsOfLinks } from "../network/validator_links.ts";
+import { currentValidators, indexOfLink, vouchedHeightOf } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { Shutdown } from "../shutdown.ts";
 import type { NodeStateSync } from "../state_sync/state_sync.ts";
@@ -29,23 +28,21 @@ interface NetworkParts {
   readonly stateSync: Pick<NodeStateSync, "progress">;
 }
 
-const OBSTACLE_MESSAGES: Readonly<Record<VoteObstacle, string>> = {
+const FAULT_MESSAGES: Readonly<Record<OwnFault, string>> = {
   noSteps: "a write to its data directory does not end; check the disk",
   stuckWorkers: "a signature worker gives no results; check its load and its memory",
-  clockSetBack: "its clock was set back, so proposals seem to come from the future; check its time service",
-  clockBehind: "others vote for blocks that are too far ahead of its clock; check its time service",
+  stuckLedger: "its ledger's thread gives no results; check its load and its queries",
+  diverged: "its state differs from the chain's; `sealstone why` says what to do",
   noPeers: "it hears no other validator; check its network",
-  missedProposals: "proposals arrive and get no vote; check its clock and its load",
-  noVotes: "it has signed in no new view for a while; `sealstone why` says what the chain waits for",
 };
 
 export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void {
   const { machine, inputs, latest, shutdown } = base;
   const { network } = parts;
-  const watch = new VoteWatch();
-  let logged: VoteObstacle | undefined;
+  const watch = new FaultWatch();
+  let logged: OwnFault | undefined;
   machine.remoteSigner?.connect({
-    onStep: (input, effects) => watch.noteStep(input, effects, performance.now()),
+    onStep: (input) => watch.noteStep(input, performance.now()),
     submit: inputs.submit,
     broadcast(message) {
       latest.note(message);
@@ -59,40 +56,46 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
       });
     },
     report() {
-      const obstacle = obstacleOf(watch, base, parts);
-      if (obstacle !== undefined && obstacle !== logged)
-        base.log.warn({ obstacle }, `this node cannot vote: ${OBSTACLE_MESSAGES[obstacle]}`);
+      const { report, fault, role } = examine(watch, base, parts);
+      // A standby has no connections after each start, and its /ready says so.
+      const obstacle = role === "standby" && fault === "noPeers" ? undefined : fault;
+      if (obstacle !== undefined && obstacle !== logged) base.log.warn({ obstacle }, `this node cannot vote: ${FAULT_MESSAGES[obstacle]}`);
       logged = obstacle;
-      return nodeReportOf(machine, parts, obstacle);
+      return report;
     },
     boundary: (epoch) => machine.store.boundary(epoch),
   });
 }
 
-function obstacleOf(watch: VoteWatch, { machine, inputs }: NodeParts, { network, workers }: NetworkParts): VoteObstacle | undefined {
+function examine(
+  watch: FaultWatch,
+  { machine, inputs }: NodeParts,
+  { network, workers, stateSync }: NetworkParts,
+): { readonly report: NodeReport; readonly fault: OwnFault | undefined; readonly role: NodeRole } {
   const connection = machine.remoteSigner?.connection;
-  const leaseMs = connection === undefined || connection.type === "unreachable" ? SIGNER_LEASE_MS : connection.status.leaseMs;
-  const nowMs = performance.now();
-  return watch.sample({
-    nowMs,
-    wallMs: Date.now(),
-    leaseMs,
-    workerSilentMs: workers.silentMs(),
-    status: machine.replica.status,
-    hasWaitingInputs: inputs.length > 0,
-    weights: weightsOfLinks(machine),
-    // SB3: on an idle chain, a link is quiet for up to half a second and a round trip.
-    hearsValidator: nowMs - network.validatorSeenMs < Math.max(leaseMs, SIGNER_LEASE_MS),
-  });
-}
-
-function nodeReportOf(machine: Machine, { network, stateSync }: NetworkParts, obstacle: VoteObstacle | undefined): NodeReport {
   const { validators, peers } = currentValidators(machine, network.peers);
-  // A candidate has connections but no links, and must not lose the lease for that.
   // In a closed network, a standby has only its warm connections.
   const reached = [...peers.map(({ validator }) => validator), ...network.warm.map((link) => indexOfLink(machine.epochs, link))];
   const linked = new Set(reached.flatMap((validator) => validators[validator ?? -1]?.ed25519PublicKey ?? []));
-  const hasQuorum = hasLinkedQuorum(validators, { ownKey: machine.identity.publicKeys.ed25519PublicKey, linked });
-  const hasObstacle = obstacle !== undefined || stateSync.progress.phase === "loading";
-  return reportOf({ status: machine.replica.status, vouchedHeight: vouchedHeightOf(validators, peers), hasQuorum, hasObstacle });
+  const known = { status: machine.replica.status, validators, ownKey: machine.identity.publicKeys.ed25519PublicKey, linked };
+  const role = roleOf(machine);
+  const fault = watch.sample({
+    ...known,
+    role,
+    nowMs: performance.now(),
+    leaseMs: connection === undefined || connection.type === "unreachable" ? SIGNER_LEASE_MS : connection.status.leaseMs,
+    workerSilentMs: workers.silentMs(),
+    hasWaitingInputs: inputs.length > 0,
+    validatorSeenMs: network.validatorSeenMs,
+  });
+  const isLoadingSnapshot = stateSync.progress.phase === "loading";
+  return { report: reportOf({ ...known, fault, isLoadingSnapshot, vouchedHeight: vouchedHeightOf(validators, peers) }), fault, role };
+}
+
+function roleOf({ remoteSigner }: Machine): NodeRole {
+  if (remoteSigner === undefined) return "free";
+  const { connection, isActive } = remoteSigner;
+  if (connection.type === "unreachable") return "free";
+  if (connection.type === "holder") return isActive ? "active" : "waiting";
+  return connection.status.holder === undefined ? "free" : "standby";
 }

@@ -147,6 +147,7 @@ function simulations(tool: MakeCheck): Check[] {
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 10 seeds with remote signers", "simulate", "scripts/simulate.ts", "--signers", "--seeds", "10"),
+    tool("simulate 10 seeds of what moves a lease", "simulate", "scripts/simulate.ts", "--leases", "--seeds", "10"),
     tool("simulate 3 seeds with signers, fast finality and changing sets", "simulate", "scripts/simulate.ts", ...ALL_WITH_SIGNERS),
     tool("simulate seeds 11 to 35 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "11..35"),
     tool(

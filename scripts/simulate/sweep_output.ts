@@ -169,7 +169,7 @@ function describeCounts(sweeps: readonly Sweep[]): string {
 
 function replayCommand(plan: LoadedPlan, { seed, file }: SweepCase, more = ""): string {
   const combined = plan.hasConsensus ? "--combined " : "--combined --no-consensus ";
-  const family = plan.epochs ? "--epochs " : plan.attacks ? "--attacks " : plan.combined ? combined : "";
+  const family = plan.epochs ? "--epochs " : plan.attacks ? "--attacks " : plan.leases ? "--leases " : plan.combined ? combined : "";
   const what =
     file === undefined
       ? `${family}${plan.signers ? "--signers " : ""}--seed ${seed}`

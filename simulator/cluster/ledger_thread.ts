@@ -15,11 +15,44 @@ export type ConnectLedger = (server: LedgerServer, application: Application) => 
 interface Process {
   readonly index: number;
   readonly life: number;
+  readonly ledgerStall: LedgerStall;
   input(input: ReplicaInput): void;
 }
 
+/** The fault `stuckLedger`: holds the thread's replies back. */
+export class LedgerStall {
+  /** EF2: the replies that it has held. */
+  count = 0;
+  /** When the oldest one that it holds was due. */
+  sinceUs: number | undefined;
+  #held: (() => void)[] | undefined;
+
+  begin(): void {
+    this.#held ??= [];
+  }
+
+  end(): void {
+    const held = this.#held ?? [];
+    this.forget();
+    for (const deliver of held) deliver();
+  }
+
+  /** The process has ended. */
+  forget(): void {
+    this.#held = undefined;
+    this.sinceUs = undefined;
+  }
+
+  pass(deliver: () => void, nowUs: number): void {
+    if (this.#held === undefined) return deliver();
+    this.#held.push(deliver);
+    this.count++;
+    this.sinceUs ??= nowUs;
+  }
+}
+
 /** `after` is a timer of the node's process. */
-export function ledgerThreadOf(node: Process, { fixture }: Host, after: (ms: number, act: () => void) => void): ConnectLedger {
+export function ledgerThreadOf(node: Process, { fixture, scheduler }: Host, after: (ms: number, act: () => void) => void): ConnectLedger {
   const { seed, protocol } = fixture.scenario;
   if (protocol.ledgerMs === undefined) return () => undefined;
   const [min, max] = protocol.ledgerMs;
@@ -35,7 +68,9 @@ export function ledgerThreadOf(node: Process, { fixture }: Host, after: (ms: num
   }
 
   return (server, application) => {
-    const toEngine = createQueue<LedgerReply>((reply) => node.input({ type: "ledger", reply }));
+    const toEngine = createQueue<LedgerReply>((reply) =>
+      node.ledgerStall.pass(() => node.input({ type: "ledger", reply }), scheduler.nowUs),
+    );
     const toLedger = createQueue<LedgerRequest>((request) => toEngine(copyOfReply(server.respond(request))));
     return (request) => void toLedger(copyOfRequest(request, application));
   };

@@ -13,6 +13,7 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { DiskChange, DiskConditions } from "./disk_conditions.ts";
 import type { Host } from "./host.ts";
+import type { LedgerStall } from "./ledger_thread.ts";
 import type { LocalClock } from "./local_clock.ts";
 
 export type ValidatorState = "down" | "up" | "paused" | "refused" | "halted";
@@ -53,6 +54,9 @@ export interface SimulatedValidator {
   wipe(): void;
   setDisk(change: DiskChange): void;
   readonly diskConditions: DiskConditions;
+  /** When the write in progress began. */
+  readonly writeSinceUs: number | undefined;
+  readonly ledgerStall: LedgerStall;
   receive(message: WireMessage, from: number): void;
   /** Queues an input for the replica. */
   input(input: ReplicaInput): void;

@@ -25,7 +25,7 @@ import { FailedRead, unlessReadFails } from "./disk_errors.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
-import { ledgerThreadOf } from "./ledger_thread.ts";
+import { LedgerStall, ledgerThreadOf } from "./ledger_thread.ts";
 import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { verifyLaterOf } from "./proof_verifiers.ts";
@@ -51,6 +51,8 @@ class Validator implements SimulatedValidator {
   answer: SimulatedValidator["answer"];
   disk: SimulatedDisk;
   readonly diskConditions: DiskConditions;
+  readonly ledgerStall = new LedgerStall();
+  writeSinceUs: number | undefined;
   readonly #options: ValidatorOptions;
   readonly #host: Host;
   readonly #byzantine: ByzantineMachine | undefined;
@@ -60,7 +62,6 @@ class Validator implements SimulatedValidator {
   #latest = createLatestMessages();
   #effects: Effects | undefined;
   #feedback: ReplicaInput[] = [];
-  #isSaving = false;
   readonly #batch = new DurableBatch();
   /** Cached, since only a step changes it. */
   #status: Replica["status"] | undefined;
@@ -125,9 +126,8 @@ class Validator implements SimulatedValidator {
     this.#connect(replica);
     this.state = "up";
     this.life++;
-    const { executedHeight } = replica.status;
     const from = restoredHeight === undefined ? {} : { restoredHeight };
-    this.#host.emit({ type: "started", atUs, validator, life: this.life, finalHeight: executedHeight, isSigning, ...from });
+    this.#host.emit({ type: "started", atUs, validator, life: this.life, finalHeight: replica.status.executedHeight, isSigning, ...from });
     this.#queue.pushFirst([{ type: "start" }]);
     this.#pump();
   }
@@ -233,7 +233,8 @@ class Validator implements SimulatedValidator {
     this.#timers = createTimerTickets();
     this.#latest = createLatestMessages();
     this.#feedback = [];
-    this.#isSaving = false;
+    this.writeSinceUs = undefined;
+    this.ledgerStall.forget();
     this.#batch.take();
     this.#onResume = [];
     this.#requests.clear();
@@ -276,7 +277,7 @@ class Validator implements SimulatedValidator {
   }
 
   #pump(): void {
-    for (let round = 0; this.state === "up" && !this.#isSaving; round++) {
+    for (let round = 0; this.state === "up" && this.writeSinceUs === undefined; round++) {
       if (this.#queue.length === 0 && (round > 0 || this.#batch.isEmpty)) return;
       if (round === FEEDBACK_ROUNDS_MAX) return this.#host.scheduler.after(0, () => this.#pump());
       this.#guard(() => this.#turn());
@@ -313,7 +314,7 @@ class Validator implements SimulatedValidator {
   #save(durable: Durable, effects: readonly ReplicaEffect[]): void {
     const { scheduler } = this.#host;
     const { life } = this;
-    this.#isSaving = true;
+    this.writeSinceUs = scheduler.nowUs;
     this.#host.onSave(this.index, durable, "before");
     if (this.life !== life || this.replica === undefined) return;
     const written = this.#byzantine === undefined ? durable : this.#byzantine.persisted(durable);
@@ -338,7 +339,7 @@ class Validator implements SimulatedValidator {
       if (isSaved !== true) return;
       reportSaved(this.#host, this.index, written);
     }
-    this.#isSaving = false;
+    this.writeSinceUs = undefined;
     this.#host.onSave(this.index, durable, "after");
     if (this.life !== life || this.replica === undefined) return;
     this.#whenRunning(() => {

@@ -10,6 +10,7 @@ import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { createMeter, type Meter } from "../cluster/fault_meters.ts";
 import { meterOf } from "../cluster/fault_table.ts";
+import { traceLeases } from "./lease_trace.ts";
 import type { Pair, PairNode } from "./pairs.ts";
 
 const CLOCK_OFFSET_MS = -60_000;
@@ -51,6 +52,7 @@ export function beginSignerFaults(cluster: SimulatedCluster): SignerFaults {
     if (fault.forMs !== undefined) scheduler.after(fault.forMs * 1_000, () => endings.delete(end) && end());
   }
 
+  if (fixture.scenario.signers?.expectLease === true) traceLeases(cluster);
   for (const [index, fault] of faults.entries()) scheduler.after(fault.atMs * 1_000, () => isOver || strike(fault, index));
   return {
     end() {
@@ -97,6 +99,12 @@ function signerMeterOf(cluster: SimulatedCluster, { type }: SignerFault, { pair,
       return meterOf(cluster, id, { type: "partition", groups: [] });
     case "stuckWorkers":
       return createMeter(() => pair.dropped.messages, "lifted", NO_EFFECT.unmatched);
+    case "stuckLedger":
+      return createMeter(
+        () => cluster.nodes[validator]?.ledgerStall.count ?? 0,
+        "lifted",
+        "no reply of a ledger's thread was due meanwhile",
+      );
     case "splitBrain":
       return createMeter(() => pair.dropped.reports, "lifted", "no report was due meanwhile");
     case "killSigner":
@@ -155,6 +163,9 @@ function apply(
     case "stuckWorkers":
       active.stuckWorkers = {};
       return () => Object.assign(active, { stuckWorkers: undefined });
+    case "stuckLedger":
+      process?.ledgerStall.begin();
+      return () => process?.ledgerStall.end();
     case "isolate":
     case "partition":
       if (type === "isolate") signer.cutOff.add(node);

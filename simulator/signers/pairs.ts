@@ -5,10 +5,9 @@ import type { Topology } from "../../chaos/scenario/manifest.ts";
 import { nodesOfValidator, validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
 import type { TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
 import { createStream } from "../../chaos/trace/streams.ts";
+import { FaultWatch } from "../../engine/replica/lease/fault_watch.ts";
 import { reportOf } from "../../engine/replica/lease/report.ts";
-import { VoteWatch } from "../../engine/replica/lease/vote_watch.ts";
-import { SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
-import { isQuorum } from "../../types/votes/validator_set.ts";
+import { type NodeReport, SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import type { Host, RemoteParts, RemoteSigning } from "../cluster/host.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
 import { createRemoteSigning } from "./remote_signing.ts";
@@ -42,6 +41,7 @@ export interface PairNode {
   isDialing: boolean;
   /** SB1: since when it has been connecting as a standby. */
   standbySinceUs: number;
+  activeSinceUs: number;
   /** When it last had a working link with another validator. */
   heardUs: number;
   /** Counts its changes of role, so that an attempt to link ends with its role. */
@@ -83,7 +83,15 @@ export class Pairs {
     this.#roundTripUs = 1_000 * longestRoundTripMs(scenario.topology);
     for (const validator of scenario.signers?.validators ?? []) {
       const numbers = nodesOfValidator(scenario, validator);
-      const nodes = numbers.map((node) => ({ node, ...STOPPED, isLost: false, standbySinceUs: 0, heardUs: 0, changes: 0 }));
+      const nodes = numbers.map((node) => ({
+        node,
+        ...STOPPED,
+        isLost: false,
+        standbySinceUs: 0,
+        activeSinceUs: 0,
+        heardUs: 0,
+        changes: 0,
+      }));
       const pair = {
         validator,
         signer: new SimulatedSigner(parts.host, { validator, nodes: numbers }),
@@ -109,6 +117,15 @@ export class Pairs {
     return this.#byNode.get(node)?.own.hasLinks === false ? undefined : validatorOfNode(this.#parts.host.fixture.scenario, node);
   }
 
+  /** The other validators that this node has a connection with. */
+  reachedBy(node: number): readonly number[] {
+    const { linked, fixture } = this.#parts.host;
+    const own = validatorOfNode(fixture.scenario, node);
+    return linked(node)
+      .flatMap((other) => this.linkOf(other) ?? [])
+      .filter((validator) => validator !== own);
+  }
+
   /** The nodes that get a message. One for validators only goes to whichever node has that validator's links. */
   receiversOf(message: WireMessage, link: { readonly from: number; readonly to: number }): readonly number[] {
     return this.#routeOf(message, link).filter((node) => this.isLost(node) === this.isLost(link.from));
@@ -132,12 +149,12 @@ export class Pairs {
 
   /** Undefined for a node with local keys. */
   connect(parts: RemoteParts): RemoteSigning | undefined {
-    const { node, replica } = parts;
+    const { node } = parts;
     const { host, nodeAt } = this.#parts;
     const found = this.#byNode.get(node);
     if (found === undefined || !nodeAt(node).isSigning) return undefined;
     const { pair, own } = found;
-    const watch = new VoteWatch();
+    const watch = new FaultWatch();
     const nowMs = (): number => host.scheduler.nowUs / 1_000;
     own.standbySinceUs = host.scheduler.nowUs;
     const client = new SimulatedClient({
@@ -150,20 +167,14 @@ export class Pairs {
       nowMs,
       isDeaf: () => own.isDeaf,
       onReportDropped: () => pair.dropped.reports++,
-      report: () =>
-        reportOf({
-          status: replica.status,
-          vouchedHeight: Math.max(0, ...host.linked(node).map((other) => nodeAt(other).application?.height ?? 0)),
-          hasQuorum: this.#hasQuorum(parts, pair.validator),
-          hasObstacle: !this.#canVote(parts, own, watch),
-        }),
+      report: () => this.#reportOf(parts, found, watch),
     });
     own.client = client;
     const signing = createRemoteSigning(parts, { client, onRole: (isActive) => this.#onRole(pair, own, { isActive }) });
     return {
       ...signing,
       afterStep(input, effects) {
-        watch.noteStep(input, effects, nowMs());
+        watch.noteStep(input, nowMs());
         signing.afterStep(input, effects);
       },
     };
@@ -177,32 +188,31 @@ export class Pairs {
     Object.assign(own, { ...STOPPED, changes: own.changes + 1 });
   }
 
-  /** RS13, as node/lease/setup.ts. */
-  #canVote({ node, replica }: RemoteParts, own: PairNode, watch: VoteWatch): boolean {
+  /** RS12, RS13, as node/lease/setup.ts. */
+  #reportOf({ node, replica }: RemoteParts, { pair, own }: { readonly pair: Pair; readonly own: PairNode }, watch: FaultWatch): NodeReport {
     const { host, nodeAt } = this.#parts;
     const { nowUs } = host.scheduler;
+    const { storeKeys } = host.fixture;
     const isHeard = (other: number): boolean => this.linkOf(other) !== undefined && nodeAt(other).state === "up";
     if (own.hasLinks && host.linked(node).some(isHeard)) own.heardUs = nowUs + this.#roundTripUs / 2;
-    const { validators } = replica.checkingContext.set;
-    const obstacle = watch.sample({
+    const known = {
+      status: replica.status,
+      validators: replica.checkingContext.set.validators,
+      ownKey: storeKeys[pair.validator] as string,
+      linked: new Set(this.reachedBy(node).map((validator) => storeKeys[validator] as string)),
+    };
+    const roleAsHolder = own.isActive ? "active" : "waiting";
+    const fault = watch.sample({
+      ...known,
+      role: own.client?.lease !== undefined ? roleAsHolder : own.client?.isLeaseHeld === true ? "standby" : "free",
       nowMs: nowUs / 1_000,
-      wallMs: nodeAt(node).clock.now().wallMs,
       leaseMs: SIGNER_LEASE_MS,
       workerSilentMs: (nowUs - (own.stuckWorkers?.sinceUs ?? nowUs)) / 1_000,
-      status: replica.status,
       hasWaitingInputs: nodeAt(node).inputQueueLength > 0,
-      weights: host.fixture.storeKeys.map((key) => validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.weight ?? 0),
-      hearsValidator: nowUs - own.heardUs < SIGNER_LEASE_MS * 1_000,
+      validatorSeenMs: own.heardUs / 1_000,
     });
-    return obstacle === undefined;
-  }
-
-  #hasQuorum({ node, replica }: RemoteParts, validator: number): boolean {
-    const { linked, fixture } = this.#parts.host;
-    const keys = [validator, ...linked(node).flatMap((other) => this.linkOf(other) ?? [])].map((each) => fixture.storeKeys[each]);
-    const { validators } = replica.checkingContext.set;
-    const weightOf = (some: typeof validators): number => some.reduce((sum, { weight }) => sum + weight, 0);
-    return isQuorum(weightOf(validators.filter(({ ed25519PublicKey }) => keys.includes(ed25519PublicKey))), weightOf(validators));
+    const vouchedHeight = Math.max(0, ...host.linked(node).map((other) => nodeAt(other).application?.height ?? 0));
+    return reportOf({ ...known, fault, vouchedHeight, isLoadingSnapshot: false });
   }
 
   #onRole(pair: Pair, own: PairNode, { isActive }: { readonly isActive: boolean }): void {
@@ -215,7 +225,8 @@ export class Pairs {
     Object.assign(own, { isActive, hasLinks: false, isDialing: true, changes: own.changes + 1 });
     const { changes } = own;
     const openedUs = scheduler.nowUs + this.#stream.between(...REOPEN_US);
-    if (!isActive) own.standbySinceUs = openedUs;
+    if (isActive) own.activeSinceUs = scheduler.nowUs;
+    else own.standbySinceUs = openedUs;
     const provenUs =
       Math.max(openedUs, own.standbySinceUs + ROUND_TRIPS.connect * this.#roundTripUs) + ROUND_TRIPS.prove * this.#roundTripUs;
     const linkUs = ROUND_TRIPS.link * this.#roundTripUs;

@@ -29,6 +29,8 @@ export interface ClientOptions extends RemoteParts {
 
 export class SimulatedClient {
   lease: number | undefined;
+  /** The last status on this connection has named a holder. */
+  isLeaseHeld = false;
   readonly #options: ClientOptions;
   readonly #waiting = new Map<number, { readonly isBallot: boolean; readonly done: (signature: Uint8Array | undefined) => void }>();
   readonly #reports = new Map<number, number>();
@@ -77,6 +79,7 @@ export class SimulatedClient {
   close(): void {
     this.#link?.close();
     this.#link = undefined;
+    this.isLeaseHeld = false;
     this.#reports.clear();
     this.#lose();
   }
@@ -111,7 +114,8 @@ export class SimulatedClient {
   #onStatus(id: number, status: SignerStatus): void {
     this.#confirmedMs = this.#reports.get(id) ?? this.#confirmedMs;
     this.#reports.delete(id);
-    if (status.holder !== undefined) return;
+    this.isLeaseHeld = status.holder !== undefined;
+    if (this.isLeaseHeld) return;
     for (let epoch = status.epoch; epoch < this.#options.report().epoch; epoch = Epoch.next(epoch)) {
       const proof = this.#options.boundary(epoch);
       if (proof !== undefined) this.send({ type: "show", proof: { type: "boundary", proof } });

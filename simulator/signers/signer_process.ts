@@ -49,6 +49,7 @@ export class SimulatedSigner {
   isHolderHostile = false;
   /** RS21: for tests, its grants are those of release 0.5.0. */
   isOlder = false;
+  onGrant: ((node: number) => void) | undefined;
   /** EF2: what faults have done to it. */
   readonly counts = { deaths: 0, conflicts: 0, invented: 0, handovers: 0 };
   readonly #host: Host;
@@ -111,6 +112,11 @@ export class SimulatedSigner {
     };
   }
 
+  /** Whether the node has a connection that works. */
+  isReachedBy(node: number): boolean {
+    return !this.cutOff.has(node) && [...this.#connections.values()].findLast((each) => each.node === node)?.isDead === false;
+  }
+
   /** The fault `hostile`: the last requests of the holder. */
   takeInventedRequests({ node, lease }: { readonly node: number; readonly lease: number }): void {
     const connection = [...this.#connections.values()].findLast((each) => each.node === node);
@@ -149,6 +155,8 @@ export class SimulatedSigner {
     const step = this.#machine.step(input, this.#host.scheduler.nowUs / 1_000);
     this.#next.steps.push(step);
     for (const effect of step.effects) {
+      const granted = effect.type === "send" && effect.message.type === "granted" ? this.#connections.get(effect.connection) : undefined;
+      if (granted !== undefined) this.onGrant?.(granted.node);
       if (effect.type === "send" && effect.awaitsSync) this.#next.effects.push(effect);
       else this.#perform(effect);
     }

@@ -1,9 +1,11 @@
-/** RS21: the signer, the folder and the node's client of release 0.5.0, from its sources, in every pairing with today's. What a replica
+/** RS21: the signer, the folder and the node's client of releases 0.5.0 and 0.6.0, from their sources, paired with today's. What a replica
  *  does beside such a signer is in test/simulator/signers/older_signer.test.ts. */
 
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import t from "tap";
+import { reportOf } from "../../engine/replica/lease/report.ts";
 import { askHandover } from "../../node/signer/client.ts";
 import { A, B, REPORT, vote } from "../engine/signer/fixture.ts";
 import * as today from "../node/signer/support.ts";
@@ -59,3 +61,55 @@ t.test(`RS21: nodes, signers and folders of release ${RELEASE} work with today's
     });
   }
 });
+
+const LEASE_RELEASE = "bdc285f00";
+
+/** What a node of `side` reports, by that release's own code. Its two validators are linked unless `fault` says otherwise. */
+function reportWith(side, fault) {
+  const status = { epoch: 0, executedHeight: 10, hasDiverged: false, lease: "active" };
+  const validators = ["own", "other"].map((ed25519PublicKey) => ({ ed25519PublicKey, weight: 1 }));
+  const links = { validators, ownKey: "own", linked: new Set(["other"]), hasQuorum: fault !== "noPeers" };
+  return side.reportOf({ status, vouchedHeight: 10, isLoadingSnapshot: false, fault, hasObstacle: fault !== undefined, ...links });
+}
+
+t.test(
+  `RS13, RS14, RS21: the lease moves between release ${LEASE_RELEASE} and today's`,
+  { skip: skipWithout(LEASE_RELEASE) },
+  async (t) => {
+    const sources = checkOut(t, LEASE_RELEASE);
+    const load = (path: string) => import(pathToFileURL(join(sources, path)).href);
+    const old = { ...(await load("test/node/signer/support.ts")), ...(await load("engine/replica/lease/report.ts")) };
+    const sides = { new: { ...today, reportOf }, old };
+    const pairings = AGES.flatMap((signer) => AGES.flatMap((first) => AGES.map((second) => ({ signer, first, second }))));
+    for (const ages of pairings) {
+      await t.test(JSON.stringify(ages), async (t) => {
+        const { folder, accessOf } = await sides[ages.signer].folderOf(t);
+        const { address } = await sides[ages.signer].start(t, folder);
+        const faults = [];
+        function connect(age, index: number) {
+          const report = () => reportWith(sides[age], faults[index]);
+          const node = sides[age].connect(t, accessOf(address, index), { report, onReleaseAsked: () => node.client.release() });
+          return node;
+        }
+        const first = connect(ages.first, 0);
+        await first.becomes("holder");
+        t.ok((await first.client.sign({ ...vote("vote", 7), block: BLOCK })).ok);
+        const second = connect(ages.second, 1);
+        await second.becomes("standby");
+
+        faults[0] = "noPeers";
+        await second.becomes("holder");
+        t.match(second.seen.grants, [{ records: [{ view: 7, votedHash: A }], blocks: [{ blockHash: A }] }], "a fault moves it");
+        faults[0] = undefined;
+        // The signer refuses until the next report has arrived.
+        while (["noStandby", "standbyBehind"].includes(await askHandover(accessOf(address, 1)))) await pause(100);
+        await first.becomes("holder");
+        t.ok((await first.client.sign(vote("timeout", 8))).ok, "a handover moves it back");
+
+        await first.client.close();
+        await today.until(() => second.seen.grants.length === 2);
+        t.match(second.seen.grants[1], { lease: 4, records: [{ view: 7 }, { view: 8 }] }, "a closed connection moves it");
+      });
+    }
+  },
+);

@@ -113,6 +113,7 @@ export interface NodeReport {
   readonly epoch: Epoch;
   readonly finalHeight: Height;
   readonly hasQuorum: boolean;
+  /** False with a fault of RS13, and while the node is too far behind to take a lease. */
   readonly canWork: boolean;
 }
 

@@ -1,4 +1,4 @@
-# Both nodes are cut off, so the lease moves back and forth ever more slowly. Then the node without it reaches its peers again.
+# Both nodes are cut off, so the lease stays. Then the active node reaches its peers again.
 # Covers: RS13
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
@@ -11,6 +11,7 @@ workload: { perSecond: 1, mix: { transfer: 1 } }
 signers:
   validators: [0]
   expectTakeover: true
+  expectLease: true
   faults:
     - { type: partition, validator: 0, at: 2s, for: 34s }
 faults:

@@ -11,6 +11,7 @@ workload: { perSecond: 4, mix: { transfer: 1 } }
 signers:
   validators: [0]
   expectTakeover: true
+  expectLease: true
   faults:
     - { type: hungDisk, validator: 0, at: 9s }
 faults:

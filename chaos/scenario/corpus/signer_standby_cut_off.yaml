@@ -11,6 +11,7 @@ workload: { perSecond: 2, mix: { transfer: 1 } }
 signers:
   validators: [0]
   expectTakeover: true
+  expectLease: true
   faults:
     - { type: handover, validator: 0, at: 2s }
     - { type: hungDisk, validator: 0, at: 9s, for: 2.5s }

@@ -11,6 +11,7 @@ workload: { perSecond: 10, mix: { transfer: 1 } }
 signers:
   validators: [0]
   expectTakeover: true
+  expectLease: true
   faults:
     - { type: stuckWorkers, validator: 0, at: 9s }
 faults:

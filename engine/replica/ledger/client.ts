@@ -15,6 +15,10 @@ export class LedgerClient {
     this.#port = port;
   }
 
+  get isAwaited(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /** `onReply` runs at once, or within a later `receive`. */
   ask<Request extends LedgerRequest>(request: Request, onReply: (reply: LedgerReplies[Request["type"]]) => void): void {
     this.#waiting.push(onReply);

@@ -19,47 +19,34 @@ t.test("RS12, RS13: when the standby takes over", async (t) => {
     ["both are well", () => [{}, {}], undefined],
     ["the holder is silent", () => [undefined, {}], 1_500],
     ["it is silent, and the standby cannot work", () => [undefined, { canWork: false }], undefined],
-    ["it stands below the standby from the start", () => [{}, { finalHeight: 11 }], 5_000],
-    ["it stands below the standby later", (nowMs) => [{}, { finalHeight: nowMs < 8_000 ? 10 : 11 }], 9_500],
-    ["it is below the standby, but moves", (nowMs) => [{ finalHeight: nowMs }, { finalHeight: nowMs + 5 }], undefined],
-    ["it catches up from far behind", (nowMs) => [{ finalHeight: nowMs, canWork: false }, { finalHeight: 90_000 }], 250],
-    ["it diverges, and the chain waits for it", (nowMs) => [{ canWork: nowMs < 8_000 }, {}], 8_000],
-    ["it cannot work, and the standby is further behind", () => [{ finalHeight: 500, canWork: false }, {}], undefined],
-    ["it has no quorum", () => [{ hasQuorum: false }, {}], 10_250],
-    ["it has no quorum, and the standby lacks 64 blocks", () => [{ finalHeight: 74, hasQuorum: false }, {}], 10_250],
-    ["it has no quorum, and the standby lacks 65", () => [{ finalHeight: 75, hasQuorum: false }, {}], undefined],
-    ["it has a quorum now and then", (nowMs) => [{ hasQuorum: nowMs % 5_000 === 0 }, {}], undefined],
+    ["it stands below the standby", () => [{}, { finalHeight: 11 }], undefined],
+    ["it has no quorum", () => [{ hasQuorum: false }, {}], undefined],
+    ["it catches up from far behind", (nowMs) => [{ finalHeight: nowMs, canWork: nowMs < 500 }, { finalHeight: 90_000 }], 500],
+    ["it has a fault", (nowMs) => [{ canWork: nowMs < 8_000 }, {}], 8_000],
+    ["the standby lacks 64 blocks", (nowMs) => [{ finalHeight: 74, canWork: nowMs < 500 }, {}], 500],
+    ["the standby lacks 65", (nowMs) => [{ finalHeight: 75, canWork: nowMs < 500, hasQuorum: false }, {}], undefined],
     ["it is silent, and the standby has no quorum", () => [undefined, { hasQuorum: false }], 1_500],
-    ["it cannot work for 9 s, and the standby has no quorum", (nowMs) => [{ canWork: nowMs > 9_000 }, { hasQuorum: false }], undefined],
-    ["it has many short faults, and the standby no quorum", (nowMs) => [{ canWork: nowMs % 5_000 === 0 }, { hasQuorum: false }], undefined],
-    ["it never works again, and the standby has no quorum", () => [{ canWork: false }, { hasQuorum: false }], 10_250],
-    ["it cannot work, and neither has a quorum", () => [{ canWork: false, hasQuorum: false }, { hasQuorum: false }], 250],
+    ["it has a fault, and the standby no quorum", () => [{ canWork: false }, { hasQuorum: false }], undefined],
+    ["it has a fault, and neither a quorum", (nowMs) => [{ canWork: nowMs < 500, hasQuorum: false }, { hasQuorum: false }], 500],
+    ["both have a fault", () => [{ canWork: false }, { canWork: false }], undefined],
+    ["the standby's ends 9 s sooner", (nowMs) => [{ canWork: nowMs > 12_000 }, { canWork: nowMs > 3_000 }], undefined],
+    ["only the standby's ends", (nowMs) => [{ canWork: false }, { canWork: nowMs > 3_000 }], 13_250],
+    ["the standby starts later", (nowMs) => [{ canWork: false }, nowMs > 3_000 ? {} : undefined], 13_250],
+    ["it falls silent during the pause", (nowMs) => [nowMs > 3_000 ? undefined : { canWork: false }, { canWork: nowMs > 3_000 }], 4_500],
   ];
   for (const [name, reportsAt, expected] of cases) t.equal(msUntilTakeover(holding(), reportsAt), expected, name);
 });
 
-t.test("RS13: while no holder can vote, each keeps the lease twice as long, until one has worked for a minute", async (t) => {
+t.test("RS13: if every holder reports a fault, the lease moves once in 10 s", async (t) => {
   const signer = holding();
   const movedS: number[] = [];
-  for (let second = 1; second <= 340; second++) {
+  for (let second = 1; second <= 40; second++) {
     signer.nowMs = second * 1_000;
     const holder = movedS.length % 2;
-    const sent = [...signer.report(1 - holder), ...signer.report(holder, { canWork: second > 240 && second < 305 })];
+    const sent = [...signer.report(1 - holder), ...signer.report(holder, { canWork: false })];
     if (sent.some(({ type }) => type === "granted")) movedS.push(second);
   }
-  t.same(movedS, [1, 11, 31, 71, 151, 231, 305, 315, 335]);
-});
-
-t.test("RS13: on a halted chain, the back-off lasts only 10 s for the node that never has a quorum", async (t) => {
-  const signer = holding();
-  const movedS: number[] = [];
-  for (let second = 1; second <= 160; second++) {
-    signer.nowMs = second * 1_000;
-    const holder = movedS.length % 2;
-    const sent = [1 - holder, holder].flatMap((node) => signer.report(node, { canWork: node !== holder, hasQuorum: node === 0 }));
-    if (sent.some(({ type }) => type === "granted")) movedS.push(second);
-  }
-  t.same(movedS, [11, 21, 41, 51, 131, 141]);
+  t.same(movedS, [1, 11, 21, 31]);
 });
 
 t.test("RS13, RS21: a standby of release 0.5.0 that reports no quorum takes over without a wait", async (t) => {
@@ -86,7 +73,7 @@ t.test("RS12: a standby with a quorum that is far behind neither gets the lease 
   const granteeAt = (heights) => {
     const signer = holding(freshState(), { nodes: ["first", "second", "third"] });
     for (signer.nowMs = 250; signer.nowMs <= 20_000; signer.nowMs += 250) {
-      for (const [node, report] of [{ canWork: false }, {}, { hasQuorum: false }].entries()) {
+      for (const [node, report] of [{ canWork: false, hasQuorum: false }, {}, { hasQuorum: false }].entries()) {
         signer.report(node, { ...report, finalHeight: heights[node] });
         const granted = signer.effects.find(({ connection, message }) => connection !== 0 && message?.type === "granted");
         if (granted !== undefined) return granted.connection;

@@ -32,8 +32,8 @@ t.test("RS13: a vote is still owed after a short partition around the fault", as
   const ofSigner = [{ type: "kill", at: "3s" }];
   const partition = { ...CUT_OFF, at: "2.9s", for: "200ms" };
   const standbyDown = { type: "kill", validator: 4, at: "3.2s" };
-  t.match(violationOf({ ofSigner, faults: [partition, standbyDown], faultsMs: "19s" }), /validator 0 did not vote for 15 s/);
-  t.equal(violationOf({ ofSigner, faults: [partition], faultsMs: "19s" }), undefined);
+  t.match(violationOf({ ofSigner, faults: [partition, standbyDown], faultsMs: "29s" }), /validator 0 did not vote for 25 s/);
+  t.equal(violationOf({ ofSigner, faults: [partition], faultsMs: "29s" }), undefined);
 });
 
 t.test("RS14: a later outage of the signer is not blamed on a refused handover", async (t) => {

@@ -20,15 +20,8 @@ function takeoverWith({ node, atMs, forMs }, given) {
     if (event.type === "sent" && event.from === STANDBY && event.message.type === "vote") times.votedMs ??= ms;
   }
   function script({ nodes, scheduler }) {
-    const input = nodes[node].input.bind(nodes[node]);
-    const held = [];
-    scheduler.after(atMs * 1_000, () => {
-      nodes[node].input = (each) => (each.type === "ledger" ? held.push(each) : input(each));
-    });
-    scheduler.after((atMs + forMs) * 1_000, () => {
-      nodes[node].input = input;
-      for (const each of held) input(each);
-    });
+    scheduler.after(atMs * 1_000, () => nodes[node].ledgerStall.begin());
+    scheduler.after((atMs + forMs) * 1_000, () => nodes[node].ledgerStall.end());
     return () => undefined;
   }
   const { violation } = runScenario(scenario, { modules: [], observers: [observe], script });
@@ -36,10 +29,10 @@ function takeoverWith({ node, atMs, forMs }, given) {
   return times;
 }
 
-t.test("RS12, RS13: a holder whose ledger hangs is replaced within 5 s, at round trips of 300 ms", async (t) => {
+t.test("RS12, RS13: a holder whose ledger hangs is replaced within 15 s, at round trips of 300 ms", async (t) => {
   for (const isNeeded of [false, true]) {
     const { votedMs } = takeoverWith(
-      { node: HOLDER, atMs: 9_000, forMs: 7_000 },
+      { node: HOLDER, atMs: 9_000, forMs: 16_000 },
       {
         topology: { type: "uniform", delayMs: [148, 150] },
         protocol: { roundTripMs: 300, deltaMsMax: 10_000, heartbeatMs: 1_000, resendMs: 1_500, ledgerMs: [0, 2] },
@@ -48,7 +41,7 @@ t.test("RS12, RS13: a holder whose ledger hangs is replaced within 5 s, at round
         faults: isNeeded ? [{ type: "kill", validator: 3, at: 6_000 }] : [],
       },
     );
-    t.ok(votedMs <= 5_000, `${isNeeded ? "three" : "four"} validators up: ${votedMs} ms`);
+    t.ok(votedMs <= 15_000, `${isNeeded ? "three" : "four"} validators up: ${votedMs} ms`);
   }
 });
 
