@@ -4,6 +4,7 @@
 import process from "node:process";
 import { Worker, workerData } from "node:worker_threads";
 import { CommandFailure, failureOf, messageOf, usageFailure } from "../command/failure.ts";
+import { OWN_RUNTIME } from "../command/paths.ts";
 import { nodeProgramFile } from "../command/prebuild.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import { errorFromData } from "../threads/errors.ts";
@@ -20,6 +21,9 @@ export interface HostedNode extends NodeFacts {
 
 /** The node's parts have their own deadline, so only a thread that hangs reaches this one. */
 const THREAD_STOP_MS = 2 * STOP_DEADLINE_MS;
+const START_AGAIN = "its data stays valid, so start the node again";
+/** Deno's `terminate` interrupts no running code (TH13). */
+const AFTER_HANG = OWN_RUNTIME === "deno" ? "it may hold its ports and data directory until this process ends" : START_AGAIN;
 
 /** Resolves when the node serves. Throws CommandFailure when it cannot; its thread has ended then. */
 export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
@@ -29,7 +33,7 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
   const ready = Promise.withResolvers<NodeFacts>();
   const outcome = Promise.withResolvers<NodeEnd | CommandFailure>();
   const fail = (what: string, cause?: unknown): void =>
-    outcome.resolve(new CommandFailure("crash", `the node's thread ${what}; its data stays valid, so start it again`, { cause }));
+    outcome.resolve(new CommandFailure("crash", `the node's thread ${what}`, { cause }));
   let deadline: ReturnType<typeof setTimeout> | undefined;
   let isStopping = false;
 
@@ -37,8 +41,8 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
     if (report.type === "ready") ready.resolve(report.facts);
     else outcome.resolve(report.type === "ended" ? report.end : failureOf(errorFromData(report.error)));
   });
-  worker.on("error", (error) => fail(`died: ${messageOf(error)}`, error));
-  worker.on("exit", (code) => fail(`exited with code ${code}`));
+  worker.on("error", (error) => fail(`died: ${messageOf(error)}; ${START_AGAIN}`, error));
+  worker.on("exit", (code) => fail(`exited with code ${code}; ${START_AGAIN}`));
 
   const ended = outcome.promise.then(async (end): Promise<NodeEnd> => {
     isStopping = true;
@@ -54,7 +58,7 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
     if (!isStopping) {
       isStopping = true;
       worker.postMessage("stop");
-      deadline = setTimeout(() => fail(`did not stop within ${THREAD_STOP_MS} ms, and was terminated`), THREAD_STOP_MS);
+      deadline = setTimeout(() => fail(`did not stop within ${THREAD_STOP_MS} ms; ${AFTER_HANG}`), THREAD_STOP_MS);
     }
     await ended;
   }

@@ -1,7 +1,9 @@
 /** When young objects are collected for the sake of large responses, and that this frees their buffers on this runtime. */
 
+import { once } from "node:events";
 import { getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { Worker } from "node:worker_threads";
 import t from "tap";
 import { createGarbageCount } from "../../p2p/requests/young_garbage.ts";
 
@@ -33,4 +35,16 @@ t.test("createGarbageCount: buffers that nobody holds are freed, and no later co
   const rounds = Array.from({ length: 10 }, measureRound);
   t.ok(rounds.filter(({ grown, left }) => grown > 8 * MIB && left < 4 * MIB).length > 5, JSON.stringify(rounds));
   t.equal(runInNewContext("typeof gc"), "undefined");
+});
+
+t.test("EN1: createGarbageCount sets no V8 flag from a worker thread", { skip: "Deno" in globalThis }, async (t) => {
+  const program = `
+    const flags = [];
+    require("node:v8").setFlagsFromString = (flag) => flags.push(flag);
+    require("node:module").syncBuiltinESMExports();
+    import(${JSON.stringify(import.meta.resolve("../../p2p/requests/young_garbage.ts"))}).then(({ createGarbageCount }) => {
+      createGarbageCount()(${8 * MIB});
+      require("node:worker_threads").parentPort.postMessage(flags);
+    });`;
+  t.strictSame(await once(new Worker(program, { eval: true }), "message"), [[]]);
 });

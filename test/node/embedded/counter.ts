@@ -1,4 +1,4 @@
-/** An application that counts. The test breaks the thread that runs it by a message on the channel "faults". */
+/** An application that counts. The test breaks the thread that runs it by a message on the channel "faults", and it confirms a hang. */
 
 import process from "node:process";
 import { BroadcastChannel, workerData } from "node:worker_threads";
@@ -25,6 +25,7 @@ const FAULTS = {
     }),
   exit: () => process.exit(3),
   diverge: () => step++,
+  hang: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
 };
 
 export interface Fault {
@@ -38,6 +39,8 @@ if (workerData) {
   const channel = new BroadcastChannel("faults");
   channel.onmessage = (event) => {
     const { fault, thread } = (event as MessageEvent).data as Fault;
-    if (thread === (hasNoThreads ? "main" : workerData.name)) FAULTS[fault]();
+    if (thread !== (hasNoThreads ? "main" : workerData.name)) return;
+    if (fault === "hang") channel.postMessage({ thread: "program" });
+    FAULTS[fault]();
   };
 }

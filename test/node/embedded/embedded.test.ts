@@ -58,6 +58,7 @@ t.test("startNode: a validator without threads and a full node with three, in on
   t.match(seen.diverged, { exitCode: 129, reason: /diverged/ });
   t.match(seen.throw, { exitCode: 127, reason: /a planted throw/ });
   t.match(seen.exit, { exitCode: 127, reason: /thread exited/ });
+  if (OWN_RUNTIME === "node") t.match(seen.hang, { exitCode: 127, reason: /did not stop/ });
   t.match(seen["dead thread"], { exitCode: 127, reason: /ledger thread/ });
   t.equal(seen["added after the restarts"], 1, "EN2: it starts again on the same data and ports, however it has ended");
 

@@ -1,10 +1,15 @@
 /** What `startNode` says about wrong options and files. */
 
+import { spawnSync } from "node:child_process";
+import process from "node:process";
 import t from "tap";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { type NodeOptions, startNode } from "../../../scripts/entries/node.ts";
 import { createFolder } from "../../applications/folder.ts";
 
 t.setTimeout(300_000);
+
+const ENTRY = JSON.stringify(import.meta.resolve("../../../scripts/entries/node.ts"));
 
 t.test("startNode: a wrong option is named before a thread starts", async (t) => {
   const cases: readonly (readonly [options: unknown, message: RegExp])[] = [
@@ -18,17 +23,20 @@ t.test("startNode: a wrong option is named before a thread starts", async (t) =>
     [{ config: "c.json", passphrase: "" }, /"passphrase" must be/],
   ];
   for (const [options, message] of cases) await t.rejects(startNode(options as NodeOptions), { exitCode: 1, message });
-  await t.rejects(startNode({ config: "c.json", account: "no seed" }), { code: "badInput" });
+  await t.rejects(startNode({ config: "c.json", account: "no seed" }), { name: "ClientError", message: /`account` must be/ });
 });
 
-t.test("startNode: a mistake in a configuration object is named by its path", async (t) => {
+t.test("startNode: a mistake in a configuration object is named by its path, also in a program that is given as text", async (t) => {
   const config = { genesis: "g.json", keyFile: "k.json", dataDirectory: "d", listen: ["/ip4/127.0.0.1/tcp/0"], rpc: { port: -1 } };
-  await t.rejects(startNode({ config }), { exitCode: 1, message: /^configuration object has mistakes:\n {2}rpc.port: / });
+  const program = `import { startNode } from ${ENTRY};
+    await startNode(${JSON.stringify({ config })}).catch((error) => console.log(\`\${error.exitCode} \${error.message}\`));`;
+  const args = OWN_RUNTIME === "deno" ? ["eval", program] : ["--input-type=module", "--eval", program];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: PROJECT_ROOT, encoding: "utf8", timeout: 240_000 });
+  t.match({ status, stdout }, { status: 0, stdout: /^1 configuration object has mistakes:\n {2}rpc.port: / });
 });
 
 t.test("startNode: an application that starts a node when it is imported is refused", async (t) => {
-  const entry = JSON.stringify(import.meta.resolve("../../../scripts/entries/node.ts"));
-  const source = `import { startNode } from ${entry};\nawait startNode({ config: "c.json", application: import.meta.url });`;
+  const source = `import { startNode } from ${ENTRY};\nawait startNode({ config: "c.json", application: import.meta.url });`;
   const application = createFolder(t).write("main.mjs", source);
   await t.rejects(startNode({ config: "c.json", application }), { exitCode: 1, message: /give the application a file of its own/ });
 });

@@ -83,6 +83,15 @@ async function breakAndStartAgain(): Promise<void> {
     inject({ fault, thread: "main" });
     say(fault, await validator.ended);
   }
+  if (process.versions.deno === undefined) {
+    const validator = await startValidator();
+    await new Promise((resolve) => {
+      channel.onmessage = resolve;
+      inject({ fault: "hang", thread: "main" });
+    });
+    await validator.stop();
+    say("hang", await validator.ended);
+  }
   await using validator = await startValidator();
   const count = await countOf(validator, 2);
   await add(validator);
