@@ -4,7 +4,7 @@
 import { type DepositsOptions, deposits, type RowDeposits } from "./deposits.ts";
 import "../codecs.ts";
 
-import type { AccountId } from "../../types/ids.ts";
+import type { AccountId, Height } from "../../types/ids.ts";
 import type { ModuleApi, Named } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { GenesisAnswer } from "../genesis.ts";
@@ -12,7 +12,8 @@ import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
-import { inputError, receiptOrThrow } from "./errors.ts";
+import { createBarrier } from "./barrier.ts";
+import { inputError, orThrow, receiptOrThrow } from "./errors.ts";
 import type {
   ModuleClient,
   ModuleOperation,
@@ -48,6 +49,9 @@ export interface Client {
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<ProvableReceipt>;
   /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<ProvableReceipt>;
+  /** Returns a proven height that includes every block that was final when it was called. Pass it to reads as `minHeight`. It costs the
+   *  fee of one empty transaction, which waiting callers share. */
+  barrier(options?: Pick<ReadOptions, "signal">): Promise<Height>;
   /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word. */
   watch(options?: WatchOptions): AsyncGenerator<WatchedEvent, void, undefined>;
   /** On a testnet: opens and funds an account. */
@@ -77,8 +81,9 @@ export function createClient(
 ): Client & { readonly account: AccountId };
 export function createClient(options?: ClientOptions): Client;
 export function createClient(options: ClientOptions = {}): Client {
-  const session = createSession(options);
+  const session = createSession(options, (signal) => barrier(signal));
   const transactions = withJoinedOrders(createTransactions(session), session);
+  const barrier = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods: Omit<Client, "use"> = {
@@ -90,6 +95,7 @@ export function createClient(options: ClientOptions = {}): Client {
     revive: (request) => revive(context, request),
     send: async (operations, how) => receiptOrThrow(await transactions.send(operations, how), explained),
     resume: async (transaction, how) => receiptOrThrow(await transactions.resume(transaction, how), explained),
+    barrier: async (how) => orThrow(await barrier(how?.signal), { what: "The barrier failed" }).height,
     watch: (filter) => watch(session, filter),
     faucet: (request) => faucet(context, request),
     asset: context.resolveAsset,

@@ -2,8 +2,9 @@
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { NodeLightClient, Proven } from "../light_client.ts";
+import type { Barrier } from "./barrier.ts";
 import { type Failure, fail } from "./failures.ts";
-import type { ReadOptions } from "./interface.ts";
+import type { ProvenReadOptions, ReadOptions } from "./interface.ts";
 import type { Node } from "./nodes.ts";
 import { askCurrent, renewProgress } from "./progress.ts";
 
@@ -65,13 +66,20 @@ export interface Reading {
   readonly light: NodeLightClient;
 }
 
-export function readCurrent<Success extends { readonly ok: true }>(
-  session: Parameters<typeof askCurrent>[0] & { readonly seen: SeenHeights },
-  options: ReadOptions,
+export async function readCurrent<Success extends { readonly ok: true }>(
+  session: Parameters<typeof askCurrent>[0] & { readonly seen: SeenHeights; readonly barrier: Barrier },
+  options: ProvenReadOptions,
   question: (node: Node, reading: Reading) => Promise<Success | Failure>,
 ): Promise<Success | Failure> {
   const [{ seen }, { signal }] = [session, options];
   const bounds = seen.boundsFor(options);
+  const { linearizable = false } = options;
+  if (typeof linearizable !== "boolean") return fail("badInput", "`linearizable` must be true or false.");
+  if (linearizable) {
+    const barrier = await session.barrier(signal);
+    if (!barrier.ok) return barrier;
+    bounds.certain = Math.max(bounds.certain, barrier.height);
+  }
 
   async function askNode(node: Node): Promise<Success | Failure> {
     const { certain, claim, read } = bounds;

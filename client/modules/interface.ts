@@ -138,6 +138,11 @@ export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface ProvenReadOptions extends ReadOptions {
+  /** Includes every block that was final when the call began, whoever wrote it. That takes a `barrier`, so the client needs an account. */
+  readonly linearizable?: boolean | undefined;
+}
+
 /** `height`: the value describes the state after this block. */
 export type ReadResult<Value> = { readonly ok: true; readonly value: Value; readonly height: Height } | Failure;
 /** `header`: the certified header that names the state root. */
@@ -160,7 +165,7 @@ export interface TableClient<T extends TableApi = TableApi> {
     options?: ReadOptions,
   ): Promise<ReadResult<TablePage<T>>>;
   /** Verified against a state root that the validators certified; undefined if the key is proven absent. */
-  prove(key: Input<T["key"]["fields"]>, options?: ReadOptions): Promise<ProofResult<Values<T["value"]["fields"]> | undefined>>;
+  prove(key: Input<T["key"]["fields"]>, options?: ProvenReadOptions): Promise<ProofResult<Values<T["value"]["fields"]> | undefined>>;
 }
 
 export interface EventFilter<F extends Fields = Fields> {

@@ -9,7 +9,7 @@ import { type Asset, asInput, describeUnits, parseAssetName, type ResolveAsset }
 import { readCurrent } from "./consistency.ts";
 import { ClientError, checkKeys, inputError, orThrow, receiptOrThrow, show } from "./errors.ts";
 import { fail, unanswered, withAdvice } from "./failures.ts";
-import type { OperationOptions, ReadOptions, Receipt } from "./interface.ts";
+import type { OperationOptions, ProvenReadOptions, ReadOptions, Receipt } from "./interface.ts";
 import type { Node } from "./nodes.ts";
 import { chainOf, readRpc } from "./reads.ts";
 import type { Transactions } from "./send.ts";
@@ -29,7 +29,7 @@ export interface Payment extends OperationOptions {
   readonly reference?: number | undefined;
 }
 
-export interface BalanceOptions extends ReadOptions {
+export interface BalanceOptions extends ProvenReadOptions {
   /** Default: the client's own account. */
   readonly account?: string | undefined;
   /** A symbol or a number. Default: the fee asset. */
@@ -144,7 +144,7 @@ export async function amountOf(
 }
 
 export async function balance({ session, resolveAsset }: PaymentContext, options: BalanceOptions = {}): Promise<Balance> {
-  checkKeys(options, ["account", "asset", "minHeight", "urgent", "signal"], 'balance({ account, asset: "USD" })');
+  checkKeys(options, ["account", "asset", "minHeight", "linearizable", "urgent", "signal"], 'balance({ account, asset: "USD" })');
   const { signal } = options;
   const account = accountOf(session, options.account);
   const asset = await resolveAsset(options.asset);

@@ -8,6 +8,7 @@ import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
 import { type Signer, signatureOf } from "../signer.ts";
 import { DEFAULT_URL } from "../testnet.ts";
 import { type CheckModules, createModuleCheck } from "./activation.ts";
+import type { Barrier } from "./barrier.ts";
 import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
 import { createNodes, type Node, type Nodes } from "./nodes.ts";
@@ -44,6 +45,7 @@ export interface Session {
   readonly checkProgress: ReturnType<typeof createProgressCheck>;
   readonly checkModules: CheckModules;
   readonly seen: SeenHeights;
+  readonly barrier: Barrier;
   /** For extensions of earlier releases: `seen.written`. */
   writtenHeight: number;
   /** For extensions of earlier releases: each node's `progress.height`. */
@@ -73,7 +75,7 @@ const REQUEST_DEADLINE_MS = 5_000;
 const DEADLINE_MS_MAX = 2 ** 31 - 1;
 
 /** Throws ClientError "badInput". Makes no request. */
-export function createSession(given: ClientOptions): Session {
+export function createSession(given: ClientOptions, barrier: Barrier): Session {
   // A misspelt `chainId` would otherwise switch verification off.
   checkKeys(given, OPTION_KEYS, "createClient({ url, account })");
   const { deadlineMs = SEND_DEADLINE_MS, requestDeadlineMs = REQUEST_DEADLINE_MS } = given;
@@ -97,6 +99,7 @@ export function createSession(given: ClientOptions): Session {
     checkProgress: createProgressCheck(nodes),
     checkModules: createModuleCheck(),
     seen,
+    barrier,
     get writtenHeight() {
       return seen.written;
     },

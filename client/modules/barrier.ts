@@ -1,0 +1,78 @@
+/** CL48: a barrier finds a height that includes every block that was final when it was called. It is an empty transaction, whose block
+ *  cannot have been final before the transaction existed. */
+
+import { toHex } from "../../types/bytes.ts";
+import type { Height } from "../../types/ids.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { pause } from "../events.ts";
+import { transfer } from "../operations.ts";
+import { type Failure, fail, unanswered } from "./failures.ts";
+import type { OperationResult, TransactionOptions } from "./interface.ts";
+
+type BarrierResult = { readonly ok: true; readonly height: Height } | Failure;
+export type Barrier = (signal: AbortSignal | undefined) => Promise<BarrierResult>;
+
+interface BarrierOptions {
+  send(operations: readonly Operation[], options: TransactionOptions): Promise<OperationResult>;
+  readonly deadlineMs: number;
+}
+
+/** The callers that share one transaction. */
+interface Round {
+  readonly waiters: Set<(result: BarrierResult) => void>;
+  readonly abandoned: AbortController;
+}
+
+const RETRY_MS = 50;
+
+/** A transfer of nothing, which fails as `amountZero`. Its payee is random, since a node could otherwise lead the client to sign the bytes
+ *  of an earlier transaction, and show that one's receipt (CL20). */
+export const emptyOperation = (): Operation => transfer({ to: toHex(crypto.getRandomValues(new Uint8Array(32))), asset: 0, amount: 0n });
+
+export function createBarrier(options: BarrierOptions): Barrier {
+  /** The round whose transaction does not exist yet. */
+  let next: Round | undefined;
+  let last: Promise<void> = Promise.resolve();
+
+  function openRound(): Round {
+    const round: Round = { waiters: new Set(), abandoned: new AbortController() };
+    last = last.then(async () => {
+      // The transaction may be final before a later caller arrives, so that caller needs the next one.
+      if (next === round) next = undefined;
+      if (round.waiters.size === 0) return;
+      const result = await sendEmpty(options, round.abandoned.signal).catch((cause) => ({ ...fail("behind", String(cause)), cause }));
+      for (const finish of round.waiters) finish(result);
+    });
+    return round;
+  }
+
+  return (signal) =>
+    new Promise((resolve) => {
+      if (signal?.aborted === true) return resolve(unanswered({ type: "aborted" }));
+      next ??= openRound();
+      const round = next;
+      function finish(result: BarrierResult): void {
+        signal?.removeEventListener("abort", leave);
+        round.waiters.delete(finish);
+        resolve(result);
+      }
+      function leave(): void {
+        finish(unanswered({ type: "aborted" }));
+        if (round.waiters.size === 0 && round !== next) round.abandoned.abort();
+      }
+      round.waiters.add(finish);
+      signal?.addEventListener("abort", leave, { once: true });
+    });
+}
+
+/** An empty transaction may run twice, so a new one follows a refusal, as when another program has taken the nonce. It is sealed if
+ *  the chain can seal, since the proof of an open one waits for an idle chain's heartbeat (CL32). */
+async function sendEmpty({ send, deadlineMs }: BarrierOptions, signal: AbortSignal): Promise<BarrierResult> {
+  for (const endMs = performance.now() + deadlineMs; ; await pause(RETRY_MS, signal)) {
+    const result = await send([emptyOperation()], { prove: true, signal });
+    if (result.type === "executed") return { ok: true, height: result.height };
+    if (result.type === "notSent") return result;
+    if (signal.aborted || performance.now() >= endMs)
+      return fail("behind", `The barrier's transaction has no proven result (${result.reason}). ${result.advice}`);
+  }
+}
