@@ -110,6 +110,17 @@ export {
   type NamespaceView,
   namespace,
 } from "../modules/namespaces/client/index.ts";
+export { replicate } from "../modules/namespaces/client/replicate/index.ts";
+export {
+  type DigestOptions,
+  type EntryOutcome,
+  type Replica,
+  ReplicaError,
+  type ReplicatedEntry,
+  type ReplicateOptions,
+  type StateMachine,
+  type SubmitOptions,
+} from "../modules/namespaces/client/replicate/interface.ts";
 export type { Expiry } from "../modules/options/client/context.ts";
 export { type ChainFilter, type OptionsClient, options } from "../modules/options/client/index.ts";
 export type { CoverPreview, CoverRequest } from "../modules/options/client/orders.ts";
@@ -309,6 +320,7 @@ export type {
   OperationResult,
   ProofResult,
   ProvableReceipt,
+  ProvenReadOptions,
   ReadOptions,
   ReadResult,
   Receipt,

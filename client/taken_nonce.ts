@@ -39,7 +39,10 @@ export function isNonceRefused(result: FollowResult): boolean {
 }
 
 /** False if there is no proof in time, or the node has no history of accounts. */
-export async function isNonceTaken(query: NonceQuery): Promise<boolean> {
+export const isNonceTaken = async (query: NonceQuery): Promise<boolean> => (await findNonceUse(query)) !== undefined;
+
+/** The proven height of the block in which a transaction that is not among `own` has used the nonce. */
+export async function findNonceUse(query: NonceQuery): Promise<number | undefined> {
   const { rpc, light, sender, signal } = query;
   const endMs = performance.now() + SEARCH.withinMs;
   const isOver = (): boolean => performance.now() >= endMs || signal?.aborted === true;
@@ -48,7 +51,7 @@ export async function isNonceTaken(query: NonceQuery): Promise<boolean> {
   while (!isOver()) {
     if (other === undefined) {
       const page = await rpc.history({ account: sender, count: SEARCH.pageCount }, { signal });
-      if (!page.ok) return false;
+      if (!page.ok) return undefined;
       for (const { hash, sender: from, code } of page.value.transactions) {
         if (other !== undefined || read.size === SEARCH.readsMax || isOver()) break;
         if (from !== sender || !hasRun(code) || read.has(hash)) continue;
@@ -57,11 +60,11 @@ export async function isNonceTaken(query: NonceQuery): Promise<boolean> {
       }
     }
     const receipt = other === undefined ? undefined : await light.receipt(other);
-    if (receipt?.ok === true) return hasRun(receipt.value.codes?.code);
-    if (receipt !== undefined && receipt.reason !== "notCertified" && receipt.reason !== "notFinal") return false;
+    if (receipt?.ok === true) return hasRun(receipt.value.codes?.code) ? receipt.value.height : undefined;
+    if (receipt !== undefined && receipt.reason !== "notCertified" && receipt.reason !== "notFinal") return undefined;
     await new Promise((resolve) => setTimeout(resolve, SEARCH.pauseMs));
   }
-  return false;
+  return undefined;
 }
 
 async function hasNonce(hash: TransactionHash, { rpc, sender, key = sender, nonce, own, signal }: NonceQuery): Promise<boolean> {

@@ -100,7 +100,7 @@ async function prove({ logs, name, signal, retry }: Reader, minHeight: number | 
 }
 
 /** An unproven read is much cheaper than a certificate. It only says when to prove. */
-async function awaitMore({ logs, name, signal }: Reader, { count }: Proven): Promise<void> {
+export async function awaitMore({ logs, name, signal }: Omit<Reader, "retry">, { count }: Pick<Proven, "count">): Promise<void> {
   for (const untilMs = performance.now() + PROVE_MS; performance.now() < untilMs; ) {
     await pause(POLL_MS, signal);
     const reported = await logs.get({ name }, { minHeight: 0, signal });
@@ -190,7 +190,7 @@ function createRetry({ isLive, signal }: { readonly isLive: boolean; readonly si
   };
 }
 
-function isPassing(error: unknown): boolean {
+export function isPassing(error: unknown): boolean {
   if (!(error instanceof ClientError)) return false;
   if (error.reason === "unanswered") return canRetry(error.cause as RpcFailure);
   return ["behind", "stale", "notCertified", "wrongEpoch", "replacedValidators"].includes(error.reason);

@@ -3,7 +3,7 @@
 
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
-import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import type { ModuleOperation, OperationOptions, ProvenReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { ANYBODY, namespaces as api } from "../api.ts";
@@ -47,7 +47,7 @@ export interface NamespaceClient {
   /** The `bundleHash` that the entries of these parts have. */
   bundleHash(parts: readonly NamespacePart[]): string;
   /** Undefined: it is proven that there is no such namespace. */
-  show(name: string, options?: ReadOptions): Promise<NamespaceView | undefined>;
+  show(name: string, options?: ProvenReadOptions): Promise<NamespaceView | undefined>;
   /** Yields the entries in order, each only after it is verified, and waits for more. It passes over a node that lies or has pruned, and
    *  waits out later outages. If no node is left, the error's reason is "wrongEntries" or "pruned". */
   follow(name: string, options?: NamespaceFollowOptions): AsyncGenerator<NamespaceEntry, void, undefined>;

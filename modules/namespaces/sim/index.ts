@@ -12,6 +12,10 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   model,
   genesis: (keys) => (namesModule(keys.scenario, namespaces.name) ? { spenders: writersOf(keys) } : undefined),
-  startWorkload: (context) => (namesModule(context.scenario, namespaces.name) ? startNamespaceWorkload(context) : undefined),
+  // The clients of `runScenario` are the module's only users.
+  startWorkload: (context) =>
+    namesModule(context.scenario, namespaces.name) && context.scenario.workload.hasOutsideClients !== true
+      ? startNamespaceWorkload(context)
+      : undefined,
   createTestOracle,
 };

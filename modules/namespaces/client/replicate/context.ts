@@ -1,0 +1,65 @@
+/** The options of `replicate` after validation, which its reader and its writer share. */
+
+import type { Client } from "../../../../client/modules/client.ts";
+import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
+import { idOf } from "../../../../client/modules/session.ts";
+import { type NamespaceClient, namespace } from "../index.ts";
+import { nameOf } from "../input.ts";
+import type { DigestOptions, ReplicateOptions, StateMachine } from "./interface.ts";
+import { type Digests, NAMED_REPLICAS_MAX } from "./position.ts";
+
+export interface Context {
+  readonly client: Client & { readonly namespace: NamespaceClient };
+  readonly name: string;
+  readonly machine: StateMachine;
+  isWriter(account: string): boolean;
+  readonly create: boolean;
+  readonly digests: Digests | undefined;
+  readonly deadlineMs: number;
+  /** Aborts when the replica ends, with a `ReplicaError` as its reason. */
+  readonly ending: AbortController;
+}
+
+const KEYS = ["client", "name", "machine", "writers", "create", "digests", "deadlineMs"] satisfies (keyof ReplicateOptions)[];
+/** Timers fire at once above this. */
+const MS_MAX = 2 ** 31 - 1;
+
+/** Throws ClientError "badInput". */
+export function contextOf(options: ReplicateOptions): Context {
+  checkKeys(options, KEYS, 'replicate({ client, name: "kv", machine, writers })');
+  const { client, machine, create = false, deadlineMs = 30_000 } = options;
+  if (typeof client?.barrier !== "function") throw inputError("`client` is the result of `createClient`.");
+  if (typeof machine?.cursor !== "function" || typeof machine.apply !== "function")
+    throw inputError("`machine` needs the methods `cursor()` and `apply(entries, cursor)`.");
+  if (options.digests !== undefined && typeof machine.digest !== "function") throw inputError("`digests` needs the machine's `digest()`.");
+  if (typeof create !== "boolean") throw inputError(`\`create\` must be true or false, not ${show(create)}.`);
+  if (create && client.account === undefined) throw inputError("`create` needs a client with an `account`.");
+  const writers = options.writers === "anybody" ? undefined : accountsOf(options.writers, "writers");
+  return {
+    client: client.use(namespace),
+    name: nameOf(options.name),
+    machine,
+    isWriter: (account) => writers?.has(account) ?? true,
+    create,
+    digests: options.digests === undefined ? undefined : digestsOf(options.digests),
+    deadlineMs: msOf(deadlineMs, "deadlineMs"),
+    ending: new AbortController(),
+  };
+}
+
+function digestsOf(given: DigestOptions): Digests {
+  checkKeys(given, ["replicas", "everyMs"], "digests: { replicas: [id, …] }");
+  const replicas = accountsOf(given.replicas, "digests.replicas");
+  if (replicas.size > NAMED_REPLICAS_MAX) throw inputError(`\`digests.replicas\` names at most ${NAMED_REPLICAS_MAX} accounts.`);
+  return { replicas, everyMs: msOf(given.everyMs ?? 60_000, "digests.everyMs") };
+}
+
+function accountsOf(given: readonly string[], name: string): ReadonlySet<string> {
+  if (Array.isArray(given as unknown) && given.length > 0) return new Set(given.map((id) => idOf(id, name)));
+  throw inputError(`\`${name}\` is a list of at least one account${name === "writers" ? ', or "anybody"' : ""}.`);
+}
+
+function msOf(ms: number, name: string): number {
+  if (Number.isInteger(ms) && ms > 0 && ms <= MS_MAX) return ms;
+  throw inputError(`\`${name}\` must be a whole number of ms above 0, not ${show(ms)}.`);
+}

@@ -1,0 +1,213 @@
+/** Feeds the machine. SM2 each entry once and in order. SM3 a throw stops the replica. SM7 it holds one batch, and reads no further until
+ *  the machine has applied it. SM8 it publishes and compares digests. */
+
+import { pause } from "../../../../client/events.ts";
+import { ClientError, show } from "../../../../client/modules/errors.ts";
+import { namespaces as api } from "../../api.ts";
+import { dataHashOf } from "../../crypto/namespace_log.ts";
+import { decodeFrame, encodeFrame } from "../../wire/frames.ts";
+import { awaitMore, isPassing } from "../follow.ts";
+import { bytesOf } from "../input.ts";
+import type { Context } from "./context.ts";
+import { ReplicaError, type ReplicatedEntry } from "./interface.ts";
+import { advance, cursorOf, findContradiction, hasReported, type Position, positionOf, START } from "./position.ts";
+
+/** Gets the machine's results for the entries of a frame. */
+export type OnApplied = (frame: { readonly id: string; readonly sender: string }, results: readonly unknown[]) => void;
+
+interface Batch {
+  readonly entries: ReplicatedEntry[];
+  readonly frames: { readonly id: string; readonly sender: string; readonly from: number; readonly to: number }[];
+  bytes: number;
+}
+
+const BATCH_BYTES_MAX = 1024 * 1024;
+/** What a frame and an entry count beside their data, so that empty ones fill a batch too. */
+const OVERHEAD_BYTES = 128;
+const RETRY_MS = 250;
+
+const emptyBatch = (): Batch => ({ entries: [], frames: [], bytes: 0 });
+
+export class Reader {
+  /** What the machine has stored. */
+  position = START;
+  /** Why the last attempt to read has failed, for the errors of calls that wait. */
+  obstacle: unknown;
+  readonly #context: Context;
+  readonly #onApplied: OnApplied;
+  readonly #waiters = new Set<{ readonly height: number; resolve(): void }>();
+  /** The machine has every entry up to this block. It is -1 until the log has been read to its end once. */
+  #reached = -1;
+  #wanted = 0;
+  #idle: AbortController | undefined;
+  /** The checkpoint whose digest is published, or on its way. */
+  #published: number | undefined;
+
+  constructor(context: Context, onApplied: OnApplied) {
+    this.#context = context;
+    this.#onApplied = onApplied;
+  }
+
+  get hasBegun(): boolean {
+    return this.#reached >= 0;
+  }
+
+  /** Resolves when the machine has every entry up to this block, which must be proven to exist. Rejects with the signal's reason. */
+  reach(height: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      if (height <= this.#reached) return resolve();
+      const leave = (): void => {
+        this.#waiters.delete(waiter);
+        reject(signal.reason);
+      };
+      const waiter = { height, resolve: () => resolve(signal.removeEventListener("abort", leave)) };
+      signal.addEventListener("abort", leave, { once: true });
+      this.#waiters.add(waiter);
+      this.#wanted = Math.max(this.#wanted, height);
+      this.#idle?.abort();
+    });
+  }
+
+  /** Runs until the replica is stopped. Throws ReplicaError. */
+  async run(): Promise<void> {
+    const { signal } = this.#context.ending;
+    signal.addEventListener("abort", () => this.#idle?.abort(), { once: true });
+    await this.#restore();
+    while (!signal.aborted) {
+      const height = Math.max(this.#wanted, this.position.height);
+      try {
+        await this.#catchUp(height);
+      } catch (error) {
+        await this.#recover(error);
+        continue;
+      }
+      // A follower that is aborted ends like one that has read everything.
+      if (signal.aborted) return;
+      this.#compareDigests();
+      this.obstacle = undefined;
+      this.#reached = Math.max(height, this.position.height);
+      for (const waiter of this.#waiters) if (waiter.height <= this.#reached && this.#waiters.delete(waiter)) waiter.resolve();
+      if (this.#wanted <= this.#reached) await this.#awaitMore();
+    }
+  }
+
+  async #restore(): Promise<void> {
+    const { machine, digests } = this.#context;
+    const cursor = await this.#call("cursor()", () => machine.cursor());
+    const position = cursor === undefined ? START : positionOf(cursor);
+    if (position === undefined)
+      throw new ReplicaError(
+        "unreadable",
+        `The machine's cursor() must return what apply() has stored, or undefined, not ${show(cursor)}.`,
+      );
+    this.position = digests === undefined ? { ...position, checkpoint: undefined } : position;
+    await this.#takeDigest();
+  }
+
+  async #catchUp(minHeight: number): Promise<void> {
+    const { client, name, isWriter, digests, ending } = this.#context;
+    let next = this.position;
+    let batch = emptyBatch();
+    for await (const entry of client.namespace.follow(name, { after: next.after, isLive: false, minHeight, signal: ending.signal })) {
+      const { sender, height, timeMs } = entry;
+      const decoded = decodeFrame(entry.data);
+      const frame = decoded?.type === "entries" && !isWriter(sender) ? undefined : decoded;
+      if (frame?.type === "entries") {
+        const from = batch.entries.length;
+        for (const [at, data] of frame.entries.entries()) batch.entries.push({ index: next.entries + at, data, sender, height, timeMs });
+        batch.frames.push({ id: frame.id, sender, from, to: batch.entries.length });
+        batch.bytes += OVERHEAD_BYTES * frame.entries.length;
+      }
+      batch.bytes += OVERHEAD_BYTES + entry.data.length;
+      next = advance(next, entry, frame, digests);
+      if (batch.bytes < BATCH_BYTES_MAX && next.checkpoint?.own !== null) continue;
+      await this.#apply(batch, next);
+      next = this.position;
+      batch = emptyBatch();
+    }
+    if (batch.bytes > 0 && !ending.signal.aborted) await this.#apply(batch, next);
+  }
+
+  async #apply({ entries, frames }: Batch, next: Position): Promise<void> {
+    const count = entries.length;
+    const results = await this.#call(`apply() of ${count} entries`, async () => {
+      const returned = await this.#context.machine.apply(entries, cursorOf(next));
+      if (Array.isArray(returned) && returned.length === count) return returned;
+      throw new Error("It must return a list with one result for each entry.");
+    });
+    this.position = next;
+    for (const frame of frames) this.#onApplied(frame, results.slice(frame.from, frame.to));
+    await this.#takeDigest();
+  }
+
+  /** The next cursor stores the digest. After a crash before that, the state is still that of the checkpoint. */
+  async #takeDigest(): Promise<void> {
+    const { checkpoint } = this.position;
+    if (checkpoint?.own !== null) return;
+    const own = await this.#call("digest()", async () => dataHashOf(bytesOf(await this.#context.machine.digest?.())));
+    this.position = { ...this.position, checkpoint: { ...checkpoint, own } };
+  }
+
+  /** Only the latest checkpoint counts, so a dispute that is over does not stop a replica that replays the log. */
+  #compareDigests(): void {
+    const { client, name, digests, ending } = this.#context;
+    const { checkpoint } = this.position;
+    if (digests === undefined || checkpoint === undefined || checkpoint.own === null) return;
+    const others = findContradiction(checkpoint, digests);
+    if (others !== undefined) {
+      const message =
+        `The state of "${name}" differs from that of ${others.length} of ${digests.replicas.size} replicas (${others.join(", ")}). ` +
+        `The entries ${checkpoint.agreed} to ${checkpoint.entries - 1} are in doubt. Make the machine deterministic, and then start ` +
+        "from an empty database, or from a copy of a correct one.";
+      throw new ReplicaError("diverged", message, { index: checkpoint.agreed });
+    }
+    const { account = "" } = client;
+    if (!digests.replicas.has(account) || hasReported(checkpoint, account) || this.#published === checkpoint.frame) return;
+    this.#published = checkpoint.frame;
+    const report = encodeFrame({ type: "digest", checkpoint: checkpoint.frame, digest: checkpoint.own });
+    // A report that is appended twice counts once, so any failure is left to the next pass.
+    client.namespace.send(name, report, { sealed: false, signal: ending.signal }).catch(() => {
+      if (this.#published === checkpoint.frame) this.#published = undefined;
+    });
+  }
+
+  async #awaitMore(): Promise<void> {
+    const { client, name } = this.#context;
+    this.#idle = new AbortController();
+    await awaitMore({ client, name, logs: client.use(api).namespaces.logs, signal: this.#idle.signal }, { count: this.position.frames });
+    this.#idle = undefined;
+  }
+
+  /** Throws if reading again cannot help. Once the log has been read, a node that lies is waited out like one that is down. */
+  async #recover(error: unknown): Promise<void> {
+    if (!(error instanceof ClientError)) throw error;
+    const { client, name, create, ending } = this.#context;
+    const index = this.position.entries;
+    this.obstacle = error;
+    if (error.reason === "pruned") {
+      const message =
+        `No node of this replica's client still has entry ${index} of "${name}". Add an archive to the client's \`url\`, or start from ` +
+        "a copy of another replica's database. Never skip entries.";
+      throw new ReplicaError("pruned", message, { index, cause: new Error(error.advice.replace(/ Or begin at .*/, ""), { cause: error }) });
+    }
+    if (error.reason === "namespaceNotFound" && create && this.position.after === undefined) {
+      await client.namespace.open({ name }, { signal: ending.signal }).catch((failure: unknown) => {
+        this.obstacle = failure;
+      });
+    } else if (error.reason === "wrongCursor" || !(this.hasBegun || isPassing(error))) {
+      throw new ReplicaError("unreadable", `The replica cannot read "${name}".`, { cause: error });
+    }
+    await pause(RETRY_MS, ending.signal);
+  }
+
+  async #call<Value>(what: string, method: () => Value | Promise<Value>): Promise<Value> {
+    const index = this.position.entries;
+    try {
+      return await method();
+    } catch (cause) {
+      const message = `The machine's ${what} failed at entry ${index}. Repair it and start again; the replica resumes at the stored cursor.`;
+      throw new ReplicaError("machineFailed", message, { index, cause });
+    }
+  }
+}

@@ -1,0 +1,262 @@
+/** Submits entries. SM4 calls that are due together share a frame, and get the local machine's results. SM5 an entry is signed anew only
+ *  after the proof that its last frame is never appended, and only while its caller waits. */
+
+import { envelopeOf } from "../../../../client/follow.ts";
+import { ClientError } from "../../../../client/modules/errors.ts";
+import type { PreparedTransaction } from "../../../../client/open.ts";
+import { hasRun } from "../../../../client/taken_nonce.ts";
+import { assert } from "../../../../types/assert.ts";
+import { toHex } from "../../../../types/bytes.ts";
+import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { encodeFrame, FRAME_ID_BYTES, FRAME_SPACE_BYTES, spaceOf } from "../../wire/frames.ts";
+import type { Context } from "./context.ts";
+import { type EntryOutcome, ReplicaError, type SubmitOptions } from "./interface.ts";
+import type { OnApplied, Reader } from "./reader.ts";
+import { locateFrame, type Signed, ticketOf } from "./tickets.ts";
+
+/** One `submit`, with all its retries. */
+interface Call extends Pick<SubmitOptions, "onTicket"> {
+  readonly data: Uint8Array;
+  /** The frame that may append it, or has. */
+  attempt?: Attempt | undefined;
+  waiter?: (PromiseWithResolvers<unknown> & { release(): void }) | undefined;
+}
+
+interface Attempt {
+  readonly id: string;
+  readonly sender: AccountId;
+  readonly calls: readonly Call[];
+  signed?: Signed;
+  results?: readonly unknown[];
+  /** Set while the frame is sent or searched for. */
+  driver?: AbortController | undefined;
+  obstacle?: unknown;
+}
+
+/** Few frames are under way unless they are full, so that calls gather behind them. */
+const IN_FLIGHT_MAX = { partial: 4, full: 16 } as const;
+const QUEUED_MAX = { calls: 65_536, bytes: 16 * 1024 * 1024 } as const;
+/** The frames whose results are kept for a retry. */
+const WATCHED_MAX = 1_024;
+
+export class Writer {
+  readonly #context: Context;
+  readonly #reader: Reader;
+  readonly #queue = new Set<Call>();
+  readonly #waiting = new Set<Call>();
+  readonly #inFlight = new Set<Attempt>();
+  readonly #drivers = new Set<AbortController>();
+  readonly #watched = createBoundedMap<string, Attempt>(WATCHED_MAX);
+  #queuedBytes = 0;
+  #isScheduled = false;
+
+  constructor(context: Context, reader: Reader) {
+    this.#context = context;
+    this.#reader = reader;
+    const { signal } = context.ending;
+    signal.addEventListener("abort", () => {
+      for (const call of this.#waiting) this.#giveUp(call, signal.reason);
+      for (const driver of this.#drivers) driver.abort();
+    });
+  }
+
+  submit(data: Uint8Array, { onTicket, signal }: SubmitOptions): Promise<unknown> {
+    return this.#wait({ data, onTicket }, signal);
+  }
+
+  readonly onApplied: OnApplied = ({ id, sender }, results) => {
+    const attempt = this.#watched.get(id);
+    // Anybody can copy an id into a frame of their own.
+    if (attempt?.sender !== sender) return;
+    attempt.results ??= results;
+    if (attempt.calls.length > 0 && attempt.calls.every(({ waiter }) => waiter !== undefined)) this.#watched.delete(id);
+    for (const [at, call] of attempt.calls.entries()) this.#release(call)?.resolve(attempt.results[at]);
+    // A search for the frame is needless now. A send ends by itself, and aborting it would make the client fetch its keys again.
+    if (attempt.obstacle !== undefined) attempt.driver?.abort();
+    this.#leaveFlight(attempt);
+  };
+
+  async outcomeOf(signed: Signed, offset: number, signal: AbortSignal): Promise<EntryOutcome<unknown>> {
+    const attempt = this.#watched.get(signed.id) ?? { id: signed.id, sender: signed.sender, calls: [] };
+    this.#watched.set(signed.id, attempt);
+    const isAppended = await this.#settle(attempt, signed, { signal }).catch((error: unknown) => {
+      const cause = this.#context.ending.signal.aborted ? error : (attempt.obstacle ?? this.#reader.obstacle ?? error);
+      const ticket = ticketOf(this.#context.name, signed, offset);
+      throw new ReplicaError("outcomeUnknown", "It is not known yet whether the entry is appended. Ask again.", { cause, ticket });
+    });
+    if (attempt.results !== undefined) return { type: "applied", result: attempt.results[offset] };
+    return { type: isAppended ? "resultLost" : "notAppended" };
+  }
+
+  #wait(call: Call, signal: AbortSignal | undefined): Promise<unknown> {
+    const { attempt } = call;
+    if (attempt?.results !== undefined) return Promise.resolve(attempt.results[attempt.calls.indexOf(call)]);
+    if (call.waiter !== undefined) return call.waiter.promise;
+    const { ending, deadlineMs } = this.#context;
+    const abort = (): void => this.#giveUp(call, signal?.reason);
+    const timer = setTimeout(() => this.#giveUp(call, call.attempt?.obstacle ?? this.#reader.obstacle), deadlineMs);
+    signal?.addEventListener("abort", abort, { once: true });
+    function release(): void {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    }
+    const waiter = { ...Promise.withResolvers<unknown>(), release };
+    call.waiter = waiter;
+    this.#waiting.add(call);
+    if (ending.signal.aborted || signal?.aborted === true) this.#giveUp(call, ending.signal.reason ?? signal?.reason);
+    else if (attempt !== undefined) void this.#drive(attempt);
+    else if (this.#queue.size < QUEUED_MAX.calls && this.#queuedBytes < QUEUED_MAX.bytes) this.#enqueue(call);
+    else this.#reject(call, "busy", "Too many entries wait for the chain or the machine, and this one was not appended. Slow down.");
+    return waiter.promise;
+  }
+
+  #release(call: Call): Call["waiter"] {
+    const { waiter } = call;
+    waiter?.release();
+    call.waiter = undefined;
+    this.#waiting.delete(call);
+    if (this.#queue.delete(call)) this.#queuedBytes -= spaceOf(call.data);
+    return waiter;
+  }
+
+  #reject(call: Call, reason: ReplicaError["reason"], message: string, details?: { cause?: unknown; ticket?: string }): void {
+    this.#release(call)?.reject(new ReplicaError(reason, message, { ...details, retry: (how) => this.#wait(call, how?.signal) }));
+  }
+
+  #giveUp(call: Call, cause: unknown): void {
+    const { attempt } = call;
+    if (attempt?.signed === undefined) {
+      call.attempt = undefined;
+      this.#reject(call, "notAppended", "The entry was not appended, and never will be. It may be submitted again.", { cause });
+    } else {
+      const ticket = ticketOf(this.#context.name, attempt.signed, attempt.calls.indexOf(call));
+      const message = "It is not known whether the entry is appended. Do not submit it again: call retry() on this error.";
+      this.#reject(call, "outcomeUnknown", message, { cause, ticket });
+    }
+    if (attempt?.calls.some((each) => isWaitingFor(attempt, each)) !== false) return;
+    attempt.driver?.abort();
+    attempt.driver = undefined;
+    this.#leaveFlight(attempt);
+  }
+
+  #enqueue(call: Call): void {
+    this.#queue.add(call);
+    this.#queuedBytes += spaceOf(call.data);
+    this.#schedule();
+  }
+
+  #leaveFlight(attempt: Attempt): void {
+    if (this.#inFlight.delete(attempt)) this.#schedule();
+  }
+
+  /** Nothing is sent before the reader has caught up once: the namespace may not exist yet. */
+  #schedule(): void {
+    if (this.#isScheduled || this.#queue.size === 0) return;
+    this.#isScheduled = true;
+    const { signal } = this.#context.ending;
+    void Promise.allSettled([this.#reader.reach(0, signal), pauseOneTurn()]).then(() => this.#flush());
+  }
+
+  #flush(): void {
+    this.#isScheduled = false;
+    const sender = this.#context.client.account as AccountId;
+    while (this.#queue.size > 0 && this.#inFlight.size < IN_FLIGHT_MAX[this.#queuedBytes < FRAME_SPACE_BYTES ? "partial" : "full"]) {
+      const calls: Call[] = [];
+      const attempt = { id: toHex(crypto.getRandomValues(new Uint8Array(FRAME_ID_BYTES))), sender, calls };
+      let bytes = 0;
+      for (const call of this.#queue) {
+        if (bytes + spaceOf(call.data) > FRAME_SPACE_BYTES) break;
+        bytes += spaceOf(call.data);
+        this.#queue.delete(call);
+        calls.push(call);
+        call.attempt = attempt;
+      }
+      this.#queuedBytes -= bytes;
+      this.#inFlight.add(attempt);
+      void this.#drive(attempt);
+    }
+  }
+
+  /** Takes a frame to its outcome, for as long as one of its callers waits. Never rejects. */
+  async #drive(attempt: Attempt): Promise<void> {
+    if (attempt.driver !== undefined) return;
+    const driver = new AbortController();
+    const { signal } = driver;
+    attempt.driver = driver;
+    this.#drivers.add(driver);
+    this.#watched.set(attempt.id, attempt);
+    try {
+      const sent = attempt.signed === undefined ? await this.#send(attempt, signal) : {};
+      const isAppended = attempt.signed !== undefined && (await this.#settle(attempt, attempt.signed, { ...sent, signal }));
+      if (attempt.results === undefined && !signal.aborted) this.#conclude(attempt, { isAppended, failure: sent.failure });
+    } catch (error) {
+      if (!signal.aborted) for (const call of attempt.calls) if (isWaitingFor(attempt, call)) this.#giveUp(call, error);
+    } finally {
+      this.#drivers.delete(driver);
+      if (attempt.driver === driver) attempt.driver = undefined;
+      this.#leaveFlight(attempt);
+    }
+  }
+
+  /** `failure` is set if another attempt would fail too. */
+  async #send(attempt: Attempt, signal: AbortSignal): Promise<{ readonly closedHeight?: number; readonly failure?: unknown }> {
+    const { client, name } = this.#context;
+    const frame = encodeFrame({ type: "entries", id: attempt.id, entries: attempt.calls.map(({ data }) => data) });
+    try {
+      const onSigned = (signed: PreparedTransaction) => this.#noteSigned(attempt, signed, signal);
+      const { height } = await client.namespace.send(name, frame, { signal, onSigned });
+      await this.#reader.reach(height, signal);
+      return { closedHeight: height };
+    } catch (error) {
+      if (error === CALLER_LEFT) return {};
+      attempt.obstacle = error;
+      if (!(error instanceof ClientError) || error.type === "notSent") return { failure: error };
+      const { receipt } = error;
+      // L4: other receipts may leave the nonce unused, and the transaction could then run in a later block.
+      if (receipt !== undefined && hasRun(receipt.status.code)) return { closedHeight: receipt.height, failure: error };
+      return receipt !== undefined && error.reason === "blockFull" ? { closedHeight: receipt.height } : {};
+    }
+  }
+
+  /** A throw keeps the transaction from being sent. A caller that has left could not learn its ticket. */
+  async #noteSigned(attempt: Attempt, { bytes }: PreparedTransaction, signal: AbortSignal): Promise<void> {
+    if (signal.aborted || !attempt.calls.every((call) => isWaitingFor(attempt, call))) throw CALLER_LEFT;
+    const envelope = envelopeOf(bytes);
+    assert(envelope !== undefined, "the client has signed this transaction");
+    const { id, sender, calls } = attempt;
+    const signed = { id, sender, nonce: envelope.nonce, expiryHeight: envelope.expiryHeight, from: this.#reader.position.frames };
+    attempt.signed = signed;
+    await Promise.all(calls.map(async ({ onTicket }, at) => onTicket?.(ticketOf(this.#context.name, signed, at))));
+  }
+
+  /** Whether the frame is appended. If so, the machine has applied it. */
+  async #settle(attempt: Attempt, signed: Signed, how: { readonly closedHeight?: number; readonly signal: AbortSignal }): Promise<boolean> {
+    if (attempt.results !== undefined) return true;
+    const onObstacle = (error: ClientError): void => {
+      attempt.obstacle ??= error;
+    };
+    const height = await locateFrame(this.#context, signed, { ...how, onObstacle });
+    if (height !== undefined) await this.#reader.reach(height, how.signal);
+    return height !== undefined;
+  }
+
+  #conclude(attempt: Attempt, { isAppended, failure }: { readonly isAppended: boolean; readonly failure: unknown }): void {
+    this.#watched.delete(attempt.id);
+    for (const call of attempt.calls.filter((each) => each.attempt === attempt)) {
+      if (isAppended) {
+        this.#reject(call, "resultLost", "The entry is applied, but its result is gone. Read the state.");
+        continue;
+      }
+      call.attempt = undefined;
+      if (failure !== undefined) this.#giveUp(call, failure);
+      else if (call.waiter !== undefined) this.#enqueue(call);
+    }
+  }
+}
+
+const CALLER_LEFT = new Error("A caller has left before its entry was sent.");
+
+const isWaitingFor = (attempt: Attempt, call: Call): boolean => call.attempt === attempt && call.waiter !== undefined;
+
+const pauseOneTurn = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 0));

@@ -1,0 +1,160 @@
+/** The outcomes of `submit` against a real validator, behind a node that refuses, withholds or loses transactions. Each case ends by
+ *  reading the namespace itself, so an entry that was appended twice shows. */
+
+import t from "tap";
+import { failureResponse } from "../../../node/rpc/http/errors.ts";
+import { isSubmission, listMachine, runBlock, startChain } from "./replicas.ts";
+
+t.setTimeout(600_000);
+
+const REFUSAL = { status: 422, code: "nonceConflict", message: "refused", canRetry: false, advice: "Sign again." };
+
+t.test("a validator behind a faulty node", async (t) => {
+  const { ids, open, connect, toNode, framesOf } = await startChain(t);
+
+  /** While `isActive`, it refuses each submission and keeps the bytes. `release` hands the first to the validator. */
+  function createWithholder() {
+    const kept = [];
+    const first = Promise.withResolvers();
+    const node = {
+      isActive: false,
+      hasOne: first.promise,
+      release: () => toNode(...kept[0]),
+      async fetch(url, init) {
+        if (!node.isActive || !isSubmission(url, init)) return toNode(url, init);
+        kept.push([url, { ...init, signal: undefined }]);
+        first.resolve();
+        return failureResponse(REFUSAL);
+      },
+    };
+    return node;
+  }
+
+  /** Returns the error of a submission that the node has refused and kept. */
+  async function leaveInDoubt(t, name, options = {}) {
+    const node = createWithholder();
+    const replica = open(t, { name, via: { fetch: node.fetch } });
+    await replica.barrier();
+    node.isActive = true;
+    const leaving = new AbortController();
+    const failing = replica.submit("x", { ...options, signal: leaving.signal }).catch((error) => error);
+    await node.hasOne;
+    for (let round = 0; round < 2; round++) await connect(4).barrier();
+    leaving.abort();
+    const error = await failing;
+    node.isActive = false;
+    t.match(error, { reason: "outcomeUnknown", ticket: String });
+    return { node, replica, error };
+  }
+
+  await t.test("SM5: a refusal proves nothing: the node passes the bytes on later, and retries get that result", async (t) => {
+    const { node, replica, error } = await leaveInDoubt(t, "late");
+    await node.release();
+    await framesOf("late");
+    t.same(await Promise.all([error.retry(), error.retry()]), ["0:x", "0:x"]);
+    t.equal(await error.retry(), "0:x");
+    t.same(await replica.outcomeOf(error.ticket), { type: "applied", result: "0:x" });
+    t.same(await framesOf("late"), [["x"]]);
+  });
+
+  await t.test("SM5: a retry signs anew only once the first transaction can no longer run", async (t) => {
+    const { node, error } = await leaveInDoubt(t, "lost");
+    t.same(await Promise.all([error.retry(), error.retry()]), ["0:x", "0:x"]);
+    await node.release();
+    t.equal(await error.retry(), "0:x");
+    t.same(await framesOf("lost"), [["x"]]);
+  });
+
+  await t.test("SM5: the manual's retry appends once", async (t) => {
+    const node = createWithholder();
+    const replica = open(t, { name: "manual", via: { fetch: node.fetch } });
+    await replica.barrier();
+    node.isActive = true;
+    const leaving = new AbortController();
+    const running = runBlock("error.retry()", "result", { replica, data: "x", onTicket: undefined, signal: leaving.signal });
+    await node.hasOne;
+    node.isActive = false;
+    leaving.abort();
+    t.equal(await running, "0:x");
+    await node.release();
+    t.same(await framesOf("manual"), [["x"]]);
+  });
+
+  await t.test("SM5: a node that refuses what it has passed on gets no second transaction, however slow the machine is", async (t) => {
+    let isLying = false;
+    async function fetch(url, init) {
+      const response = await toNode(url, init);
+      return isLying && isSubmission(url, init) ? failureResponse(REFUSAL) : response;
+    }
+    const machine = listMachine(undefined, { before: () => framesOf("lie").then(() => framesOf("lie")) });
+    const replica = open(t, { name: "lie", machine, via: { fetch } });
+    await replica.barrier();
+    isLying = true;
+    t.equal(await replica.submit("x"), "0:x");
+    t.same(await framesOf("lie"), [["x"]]);
+  });
+
+  await t.test("SM5: after a restart, the stored ticket tells the outcome", async (t) => {
+    for (const [name, type, frames] of [
+      ["never", "notAppended", []],
+      ["before", "resultLost", [["x"]]],
+    ]) {
+      let ticket = "";
+      const onTicket = (given) => {
+        ticket = given;
+      };
+      const { node, replica, error } = await leaveInDoubt(t, name, { onTicket });
+      t.equal(ticket, error.ticket);
+      if (name === "before") await node.release().then(() => framesOf(name).then(() => replica.barrier()));
+      await replica.stop();
+      const restarted = open(t, { name, machine: listMachine(replica.disk) });
+      t.same(await restarted.outcomeOf(ticket), { type });
+      await node.release();
+      t.same(await framesOf(name), frames);
+      await t.rejects(restarted.outcomeOf(`other${ticket}`), { reason: "badInput" });
+    }
+  });
+
+  await t.test("SM5: an entry whose ticket could not be stored, or whose caller left before signing, is never appended", async (t) => {
+    const replica = open(t, { name: "unsent" });
+    const onTicket = () => Promise.reject(new Error("disk full"));
+    await t.rejects(replica.submit("x", { onTicket }), { reason: "notAppended", message: /disk full/ });
+    const leaving = new AbortController();
+    let isArmed = false;
+    const fetch = (url, init) => {
+      if (isArmed && url.includes("/accounts/")) leaving.abort();
+      return toNode(url, init);
+    };
+    const other = open(t, { name: "unsent", account: 1, via: { fetch } });
+    await other.barrier();
+    isArmed = true;
+    const [left, stayed] = [other.submit("y", { signal: leaving.signal }), other.submit("z")];
+    await t.rejects(left, { reason: "notAppended" });
+    t.equal(await stayed, "0:z");
+    t.same(await framesOf("unsent"), [["z"]]);
+  });
+
+  await t.test("SM5: another program with the same key takes the nonce, and each entry is appended once", async (t) => {
+    const [replica, twin] = [open(t, { name: "shared" }), connect(0)];
+    const tickets = [];
+    async function onTicket(ticket) {
+      if (tickets.push(ticket) === 1) await twin.namespace.send("shared", "twin", { nonce: Number(ticket.split(":")[3]) });
+    }
+    t.equal(await replica.submit("x", { onTicket }), "0:x");
+    t.same([tickets.length, await framesOf("shared")], [2, [[], ["x"]]]);
+  });
+
+  await t.test("SM4: a stranger's copy of a frame's id gives its callers no result", async (t) => {
+    const replica = open(t, { name: "copied", writers: "anybody" });
+    async function onTicket(ticket) {
+      await connect(4).namespace.send("copied", Buffer.from(`534d4531${ticket.split(":")[1]}010079`, "hex"));
+      await replica.barrier();
+    }
+    t.equal(await replica.submit("x", { onTicket }), "1:x");
+  });
+
+  await t.test("SM5: a transaction that fails is reported, and not sent again", async (t) => {
+    await connect(1).namespace.open({ name: "owned", writer: ids[1] });
+    await t.rejects(open(t, { name: "owned" }).submit("x"), { reason: "notAppended", message: /notWriter/ });
+  });
+});
