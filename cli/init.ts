@@ -23,10 +23,10 @@ import { PROJECT_ROOT } from "../node/command/paths.ts";
 import { printResult } from "../node/command/result.ts";
 import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
-import { APPLICATION, BOTS, BUILDER, type Project, ROLLUP } from "./init_projects.ts";
+import { APPLICATION, BOTS, BUILDER, type Project, REPLICA, ROLLUP } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
-type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true; readonly venue?: true; readonly builder?: true };
+type InitChoice = { readonly json?: boolean } & Partial<Readonly<Record<"bots" | "rollup" | "venue" | "builder" | "replica", true>>>;
 
 /** In the package, the compiled project lies in `dist/`. */
 const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
@@ -59,11 +59,15 @@ export function addInit(program: Command): void {
     .addOption(
       new Option("--builder", "write a block builder that backruns, and a sandwich attack, instead").conflicts(["bots", "rollup", "venue"]),
     )
-    .action(async (directory: string | undefined, { json, bots, rollup, venue, builder }: InitChoice) => {
+    .addOption(
+      new Option("--replica", "write a replicated SQLite key-value store instead").conflicts(["bots", "rollup", "venue", "builder"]),
+    )
+    .action(async (directory: string | undefined, { json, bots, rollup, venue, builder, replica }: InitChoice) => {
       const path = directory ?? ".";
       const ofVenue =
         venue && (await (await import("./init_venue.ts")).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
-      const result = initProject(path, ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? APPLICATION);
+      const chosen = ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? (replica && REPLICA);
+      const result = initProject(path, chosen ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text: [text, ofVenue?.advice ?? []].flat().join("\n\n"), pipe: "text" });
     });
@@ -149,7 +153,8 @@ function exampleText(name: string): string {
   return readFileSync(join(PROJECT_ROOT, "examples", name), "utf8")
     .replace(/"\.\.\/scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
     .replaceAll('"../client/index.ts"', '"sealstone"')
-    .replaceAll("./names_scenario.yaml", "./scenario.yaml");
+    .replaceAll("./names_scenario.yaml", "./scenario.yaml")
+    .replaceAll('"./kv_', '"./');
 }
 
 function readManifest(file: string, project: Project): Json {

@@ -124,3 +124,28 @@ export const BUILDER: Project = {
 The guide is \`node_modules/sealstone/docs/build/writing-builders.md\`.
 `,
 };
+
+export const REPLICA: Project = {
+  examples: { "store.ts": "kv_store.ts", "start.ts": "kv_start.ts", "chaos.ts": "kv_chaos.ts", "scenario.yaml": "kv_scenario.yaml" },
+  ignored: ["network/"],
+  scripts: { check: "tsc", start: "node start.ts", test: "node --test chaos.ts" },
+  first: ["start"],
+  readme: `# A replicated key-value store on Sealstone
+
+\`store.ts\` keeps keys in SQLite, and serves them over HTTP. It needs Node 24.15 or later, or Deno.
+
+| Command | What it does |
+|---|---|
+| \`npm start\` | runs four replicas on the ports 7000 to 7003, each with its own validator. With Deno: \`deno run -A start.ts\` |
+| \`curl -X PUT localhost:7000/lock -d '{"value":"ada","expected":null}'\` | writes the key if it is absent. Without \`expected\` it always writes |
+| \`curl localhost:7001/lock\` | reads it at another replica, linearizably |
+| \`npm test\` | checks that the store is linearizable under the faults of \`scenario.yaml\` |
+| \`npm run check\` | checks the types |
+
+Keys and data are in \`network/\`. \`API_PORT\` moves the API, and \`NODE_PORT\` moves the validators' eight ports before the
+first start. The API has no authentication, and listens on loopback.
+
+Validators order the writes, and do not check the state. The guide is
+\`node_modules/sealstone/docs/build/cluster-alone.md\`.
+`,
+};

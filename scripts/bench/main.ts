@@ -29,6 +29,7 @@ import { STEPS } from "./orders/steps.ts";
 import { PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
+import { REPLICATE_BENCH } from "./replicate_bench.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 import { SIGNERS_BENCH } from "./signers_bench.ts";
@@ -47,6 +48,7 @@ const CLUSTERS = [
   ...RECOVERY_BENCHES,
   ...FAST_FINALITY_BENCHES,
   SIGNERS_BENCH,
+  REPLICATE_BENCH,
 ];
 const PAGES_BENCH = { name: "pages", about: "what an open trading page costs a full node on one core, polling and with the feed" };
 const PAGES = { name: "--pages", min: 100, max: 10_000, fallback: 5_000 } as const;

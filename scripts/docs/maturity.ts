@@ -61,6 +61,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["the SDK", "build/client", "stable"],
   ["applications", "build/applications", "beta"],
   ["a node inside your program", "build/embedded-node", "beta"],
+  ["your own state machine", "build/cluster-alone", "beta"],
   ["the dashboard", "build/dashboard", "beta"],
   ["the customers' site", "venue/site", "beta"],
   ["the gateway", "build/gateway", "experimental"],

@@ -64,7 +64,7 @@ export async function portReplacer(shown: readonly number[], { defaultPort }: Sa
   return (text) => text.replace(/(?<![\w.])\d{4,5}\b/g, (number) => replacements.get(number) ?? number);
 }
 
-async function choosePortRange(): Promise<number> {
+export async function choosePortRange(): Promise<number> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const first = PORTS.min + RANGE_STEP * randomInt((PORTS.max - PORTS.min) / RANGE_STEP);
     if (!(await holdPort(first + PORTS_IN_RANGE))) continue;

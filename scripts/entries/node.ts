@@ -1,5 +1,6 @@
 /** `sealstone/node`: runs a validator or a full node inside your program. */
 
+import type { ReplicaNetworkOptions } from "../../cli/replica_network.ts";
 import type { Client } from "../../client/modules/client.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import type { HostedNode } from "../../node/embedded/host.ts";
@@ -8,6 +9,7 @@ import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 
 export type { ConfigFile as NodeConfig } from "../../node/config/config.ts";
 export type { NodeEnd, NodeLogger } from "../../node/embedded/interface.ts";
+export type { ReplicaNetworkOptions };
 
 export interface NodeOptions extends EmbeddedOptions {
   /** Signs and pays for `client`, as in `createClient`. Without it the client only reads. */
@@ -30,4 +32,11 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   createClient({ account });
   const node = await hostNode(ofNode);
   return { ...node, client: createClient({ url: node.url, chainId: node.chainId, account }), [Symbol.asyncDispose]: node.stop };
+}
+
+/** Writes a new network for `replicate` into an empty directory: `HOST/genesis.json`, and `HOST/vN/` for each replica. That folder has a
+ *  validator's files, and `replica.json` with the seed of an `account` that never runs out of fees, and the ids of all `replicas`. */
+export async function createReplicaNetwork(directory: string, options: ReplicaNetworkOptions = {}): Promise<void> {
+  await requireSupportedPlatform();
+  await (await import("../../cli/replica_network.ts")).writeReplicaNetwork(directory, options);
 }

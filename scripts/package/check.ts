@@ -15,6 +15,7 @@ import { checkEmbeddedNode } from "./embedded_node.ts";
 import { deadLinksOf } from "./links.ts";
 import { requireSmallPage } from "./page_size.ts";
 import { createProject, type Project } from "./project.ts";
+import { checkReplicas } from "./replica_check.ts";
 import { withVenue } from "./venue.ts";
 
 /** Installed by the check, so that `npm ci` does not have to. */
@@ -59,6 +60,7 @@ async function checkCommand(project: Project, node: string): Promise<void> {
   // This loads all that a running signer imports.
   await project.run(node, [command, "signer", "--help"]);
   requirePeersFolder(project.folder, await project.run(node, [command, "install", "--json"], tmpdir()));
+  await checkReplicas(project, { node, command });
 }
 
 function requireManual(root: string): void {

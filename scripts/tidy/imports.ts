@@ -49,7 +49,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   // The large commands are scripts, which the command line lists. The examples use the package's entries.
   cli: { values: [...UP_TO_TESTNET, "integrations", "integrations/indexer", "scripts"], typesOnly: [] },
   examples: { values: ["client", "scripts"], typesOnly: [] },
-  scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli"], typesOnly: [] },
+  scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli", "examples"], typesOnly: [] },
   test: {
     values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli", "examples", "scripts"],
     typesOnly: [],
