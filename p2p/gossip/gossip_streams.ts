@@ -69,7 +69,7 @@ export function createGossipStreams(gossip: unknown): GossipStreams {
       void router.streamsOutbound.get(remotePeer.toString())?.close();
       router.streamsOutbound.delete(remotePeer.toString());
       router.addPeer(remotePeer, direction, remoteAddr);
-      // Not through gossipsub's queue: that opens one stream at a time, so one silent stranger would hold up all validators.
+      // Not through gossipsub's queue: there it may wait behind another connection of this peer that does not respond.
       opening.add(connection);
       void router.createOutboundStream(remotePeer, connection).finally(() => opening.delete(connection));
     },

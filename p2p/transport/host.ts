@@ -17,6 +17,7 @@ import type { PeerKey } from "../../types/sender.ts";
 import type { NetworkOptions } from "../options.ts";
 import { consensusTopic, transactionsTopic } from "../wire.ts";
 import { closeLockChannelOnDeno } from "./deno_fixes.ts";
+import { forgetDepartedPeers, storeOnlyOwnRecord } from "./departed_peers.ts";
 import { leanMuxer } from "./internals.ts";
 import { createListeners, type Listeners } from "./listeners.ts";
 import { boundedMuxer } from "./muxer_bounds.ts";
@@ -87,10 +88,11 @@ export async function createHost(
       denyDialMultiaddr: () => false,
     },
     nodeInfo: { userAgent: isClosed ? AGENTS.closed : AGENTS.open },
-    services: { identify: identify(), gossip: gossipService(options), listener: listenerService },
+    services: { identify: identify(), gossip: gossipService(options), listener: listenerService, stores: storeOnlyOwnRecord },
   };
   const host = await createLibp2p(settings);
   watchAgents(host);
+  forgetDepartedPeers(host, host.services.gossip);
   return Object.assign(host, { ownAddresses: () => filter.ownOf(host), listeners });
 }
 
@@ -212,8 +214,7 @@ function gossipService(options: NetworkOptions): ReturnType<typeof gossipsub> {
       maxIdontwantMessageIDs: 0,
       maxPeerInfos: 0,
     },
-    // The IP colocation score counts every peer id of the last hour, which punishes restarting full nodes behind one address. Our own
-    // limits count connections.
+    // The IP colocation score would punish full nodes behind one address. Our own limits count connections.
     scoreParams: { IPColocationFactorWeight: 0 },
   });
 }
