@@ -6,6 +6,7 @@ import { FEED_PATH } from "../types/feed/messages.ts";
 import { modulesRoute } from "../types/rpc/module_routes.ts";
 import { PROGRESS_HEADERS, type Progress, writeProgress } from "../types/rpc/progress.ts";
 import { createFeedRelay, type PageSocket } from "./feed/relay.ts";
+import { createRequestBodyReader } from "./request_body.ts";
 import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
@@ -15,10 +16,10 @@ import { createChainKnowledge } from "./chain_knowledge.ts";
 import { isModuleRead, proveModuleRead } from "./gateway_modules.ts";
 import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
-import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
+import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
-import { type ClientSocket, createLinkRelay, upgrade } from "./links/gateway.ts";
+import { type ClientSocket, clientIpOf, createLinkRelay, upgrade } from "./links/gateway.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { proveCheckpoint } from "./proven_checkpoint.ts";
 import { createRpc } from "./rpc.ts";
@@ -89,6 +90,9 @@ const RETIRED_SET = {
 const RATE_LIMITED: JsonObject = {
   error: { code: "busy", message: "the nodes limit this gateway's requests", canRetry: true, advice: "ask again later" },
 };
+const TOO_MANY_BODIES: JsonObject = {
+  error: { code: "busy", message: "too many large requests are arriving; nothing was forwarded", canRetry: true, advice: "send it again" },
+};
 /** Reasons that every honest node causes if the gateway is misconfigured. */
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
@@ -97,6 +101,7 @@ export function createGateway(options: GatewayOptions): Gateway {
   const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const knowledge = createChainKnowledge();
+  const readBody = createRequestBodyReader(BODY_BYTES_MAX);
   const { upgradeAt, ...relays } = createRelays(options, deadlineMs);
   const search = createNodeSearch(
     nodes.map((node) => node.replace(/\/+$/, "")),
@@ -163,9 +168,10 @@ export function createGateway(options: GatewayOptions): Gateway {
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
         return answerOf(404, { error: { code: "notFound", message: `this gateway answers ${ROUTES}` } });
-      const bytes = await readBody(request, BODY_BYTES_MAX).catch(() => "broken" as const);
+      const bytes = await readBody(request, clientIpOf(info));
+      if (bytes === "dropped") return answerOf(503, TOO_MANY_BODIES);
       if (bytes === "broken") return answerOf(400, { error: { code: "badRequest", message: "the body broke off; nothing was forwarded" } });
-      if (bytes === undefined) return answerOf(413, { error: { code: "tooLarge", message: `at most ${BODY_BYTES_MAX} bytes` } });
+      if (bytes === "tooLarge") return answerOf(413, { error: { code: "tooLarge", message: `at most ${BODY_BYTES_MAX} bytes` } });
       const contentType = request.headers.get("content-type") ?? "application/octet-stream";
       return firstGood(url, { body: { contentType, bytes }, signal });
     },

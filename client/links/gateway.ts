@@ -103,6 +103,10 @@ export function createLinkRelay(nodes: readonly string[], deadlineMs: number, li
   return { pass, upgrade: (request, info) => (urls.length === 0 ? undefined : upgrade(request, info, pass)) };
 }
 
+/** `info` is what `Deno.serve` passes to a handler. */
+export const clientIpOf = (info: unknown): string | undefined =>
+  (info as { readonly remoteAddr?: { readonly hostname?: string } } | undefined)?.remoteAddr?.hostname;
+
 /** Upgrades within a `fetch` handler, and gives `pass` the open socket. Undefined if the request or the runtime does not allow it. */
 export function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]): Response | undefined {
   if (request.headers.get("upgrade")?.toLowerCase() !== "websocket") return undefined;
@@ -116,7 +120,7 @@ export function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]
     return new Response(null, { status: 101, webSocket } as ResponseInit);
   }
   try {
-    const clientIp = (info as { readonly remoteAddr?: { readonly hostname?: string } } | undefined)?.remoteAddr?.hostname;
+    const clientIp = clientIpOf(info);
     const upgraded = Deno?.upgradeWebSocket(request);
     upgraded?.socket.addEventListener("open" as "close", () => pass(upgraded.socket, url, clientIp));
     return upgraded?.response;

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES }
 import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
 import { keepAccepting } from "../../node/command/accepting.ts";
+import { readIncomingToEnd } from "../../node/rpc/http/incoming_body.ts";
 import { type ApiVersion, LIMITS, parseJson, Refused } from "./requests.ts";
 import { type Api, Session } from "./socket.ts";
 
@@ -84,17 +85,12 @@ async function serve(api: Api, request: IncomingMessage, response: ServerRespons
   if (foreign !== undefined) response.setHeader("connection", "close");
   const rejection = foreign ?? whyRejected(request);
   if (rejection !== undefined) return reply(...rejection);
-  const chunks: Buffer[] = [];
-  let length = 0;
-  // The rest of a large body is read and dropped, or the client would see a reset in place of the response.
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length <= LIMITS.requestBytes) chunks.push(chunk);
-  }
-  if (length > LIMITS.requestBytes) return reply(413, `A request has at most ${LIMITS.requestBytes} bytes.`);
+  const bytes = await readIncomingToEnd(request, LIMITS.requestBytes);
+  if (bytes === "tooLarge") return reply(413, `A request has at most ${LIMITS.requestBytes} bytes.`);
+  if (typeof bytes === "string") return reply(429, "Too many large requests are arriving. Send this one again.");
   try {
     const { path, version } = routeOf(request);
-    const { status, body } = await api.respond(KINDS[path] as "info" | "action", parseJson(Buffer.concat(chunks).toString()), version);
+    const { status, body } = await api.respond(KINDS[path] as "info" | "action", parseJson(Buffer.from(bytes).toString()), version);
     reply(status, body);
   } catch (error) {
     if (!(error instanceof Refused)) throw error;

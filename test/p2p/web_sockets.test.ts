@@ -87,3 +87,24 @@ t.test("Z2: GuardedSocket, many pings at once get fewer pongs, and the newest is
   await until("the last ping is answered", () => pongs.at(-1) === "1000");
   t.ok(pongs.length < 1_000, `${pongs.length} pongs`);
 });
+
+t.test("Z11: GuardedSocket, a message in very many fragments, or among many pongs, ends the connection", async (t) => {
+  const server = new WebSocketServer({ ...GUARDED_OPTIONS, WebSocket: GuardedSocket, host: "127.0.0.1", port: 0 });
+  server.on("connection", (socket) => socket.on("message", () => socket.send("whole")));
+  t.teardown(() => void server.close());
+  await once(server, "listening");
+  for (const [fragments, pongs, outcome] of [
+    [1_024, 64, "whole"],
+    [1_025, 0, "closed"],
+    [2, 65, "closed"],
+  ] as const) {
+    const client = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`).on("error", () => undefined);
+    await once(client, "open");
+    const result = new Promise((resolve) => client.on("message", () => resolve("whole")).on("close", () => resolve("closed")));
+    for (let fragment = 1; fragment < fragments; fragment++) client.send("x", { fin: false });
+    for (let pong = 0; pong < pongs; pong++) client.pong();
+    client.send("x");
+    t.equal(await result, outcome);
+    client.terminate();
+  }
+});

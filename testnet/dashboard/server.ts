@@ -12,8 +12,9 @@ import { failureOf, messageOf } from "../../node/command/failure.ts";
 import { loopbackUrl } from "../../node/command/testnet_registry.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/responses.ts";
 import { RPC_LIMITS } from "../../node/limits.ts";
+import { readIncomingToEnd } from "../../node/rpc/http/incoming_body.ts";
 import { RpcRequest } from "../../node/rpc/http/server.ts";
-import { concatBytes, toHex } from "../../types/bytes.ts";
+import { toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { faucetRoute } from "../../types/rpc/faucet.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
@@ -272,14 +273,9 @@ async function command(request: IncomingMessage, response: ServerResponse, contr
 
 /** Undefined if the body exceeds `bytesMax`. */
 async function readBody(request: IncomingMessage, bytesMax: number): Promise<Uint8Array<ArrayBuffer> | undefined> {
-  const parts: Uint8Array[] = [];
-  let byteCount = 0;
-  for await (const part of request as AsyncIterable<Uint8Array>) {
-    byteCount += part.length;
-    // Reads to the end anyway, since a client that is still sending would not see the response.
-    if (byteCount <= bytesMax) parts.push(part);
-  }
-  return byteCount > bytesMax ? undefined : new Uint8Array(concatBytes(parts));
+  const body = await readIncomingToEnd(request, bytesMax);
+  if (body === "dropped" || body === "broken") throw new Error("the body did not arrive whole");
+  return body === "tooLarge" ? undefined : new Uint8Array(body);
 }
 
 /** Undefined if the body is too long or is not JSON. */

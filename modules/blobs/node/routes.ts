@@ -2,6 +2,7 @@
 
 import type { Context } from "hono";
 import type { ModuleView } from "../../../node/modules/interface.ts";
+import { readBody, refusalOf } from "../../../node/rpc/http/body.ts";
 import { badRequest, busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
@@ -14,13 +15,10 @@ import { disperse } from "./dispersal.ts";
 import { type Peers, peersOf } from "./peers.ts";
 import { gather, type Retrieved, sample } from "./retrieval.ts";
 import type { BlobService } from "./service.ts";
-import { createUploads, type Uploads } from "./uploads.ts";
 
 /** For each route. The bytes are those that a request may make this node hash, at about 3 ms a MiB. */
 export const REQUESTS_MAX = 8;
 const BYTES_PER_SECOND = 32 * 2 ** 20;
-/** Of all bodies that are still arriving. */
-const UPLOAD_BYTES_MAX = 64 * 2 ** 20;
 /** Fetching and checking the chunks of a sample costs about as much as hashing this. */
 const SAMPLE_BYTES = 512 * 1_024;
 
@@ -34,13 +32,12 @@ export function blobRoutes(view: ModuleView<BlobService>): readonly ServedRoute[
   const limitedPut = limited(view, ({ pieces, size }) => pieces * chunkBytesOf(size));
   const limitedGet = limited(view, ({ size }) => DATA_CHUNKS * chunkBytesOf(size));
   const limitedSample = limited(view, () => SAMPLE_BYTES);
-  const uploads = createUploads(UPLOAD_BYTES_MAX);
   return [
     serve(putRoute, async ({ number }, context) => {
       await view.service?.untilAnnounced(number);
       const found = findBlob(view, number);
       // A request takes its place and its bytes of the budget only once its body is here.
-      const body = found instanceof Response ? found : await chunksIn(context, found, uploads);
+      const body = found instanceof Response ? found : await chunksIn(context, found);
       return body instanceof Response ? body : await limitedPut(number, (call) => put(call, body));
     }),
     serve(getRoute, ({ number }) =>
@@ -89,14 +86,13 @@ const tooLate = ({ number }: Blob): Response =>
   refusal(422, "tooLate", `the time to certify blob ${number} has passed`, "announce it again");
 
 /** The request's body, if it has the length of all chunks. */
-async function chunksIn({ req }: Context, { blob, service }: Omit<Call, "peers">, uploads: Uploads): Promise<Uint8Array | Response> {
+async function chunksIn(context: Context, { blob, service }: Omit<Call, "peers">): Promise<Uint8Array | Response> {
   if (hasLapsed(blob, service.chain)) return tooLate(blob);
   const bytes = blob.pieces * chunkBytesOf(blob.size);
-  const body = Number(req.header("content-length") ?? 0) > bytes ? "tooLarge" : await uploads.read(req.raw.body, bytes);
+  const body = await readBody(context, bytes);
   if (body === "tooLarge") return refusal(413, "tooLarge", `the body exceeds ${bytes} bytes`, adviceOf(blob));
-  if (body === "dropped") return failureResponse(busy("this node is receiving too many blobs, and this one was the oldest"));
-  if (body === "broken") return failureResponse(badRequest("the connection ended before the body was complete", "send the request again"));
-  return body.length === bytes ? body : wrongPieces(blob);
+  if (body === "dropped" || body === "broken") return refusalOf(body, bytes);
+  return body !== "empty" && body.length === bytes ? body : wrongPieces(blob);
 }
 
 async function put({ blob, service: { chain, bls }, peers }: Call, body: Uint8Array): Promise<Response | { certificate: Uint8Array }> {

@@ -14,7 +14,6 @@ import { revisionModuleOf } from "../../revision/api.ts";
 import { revisionStateOf } from "../../revision/state/index.ts";
 import { blobs } from "../api.ts";
 import { blobRoutes, REQUESTS_MAX } from "../node/routes.ts";
-import { createUploads } from "../node/uploads.ts";
 import { model } from "../sim/model.ts";
 import { state } from "../state/index.ts";
 import { BLOB_BYTES_MAX, KEPT_KIB_MAX } from "../wire/layout.ts";
@@ -107,24 +106,4 @@ t.test("DA10: requests without a body take no place, and a lapsed blob is refuse
   t.match(await put(1, idle()), /tooLate/);
   for (const controller of controllers) controller.error(new Error("reset"));
   for (const text of await Promise.all(waiting)) t.match(text, /the connection ended/);
-});
-
-t.test("DA10: beyond the bound on memory, the oldest body that is still arriving is dropped", async (t) => {
-  const uploads = createUploads(10);
-  async function begin(length) {
-    const started = Promise.withResolvers();
-    const result = uploads.read(new ReadableStream({ start: started.resolve }), 8);
-    const controller = await started.promise;
-    controller.enqueue(new Uint8Array(length));
-    await nextTurn();
-    function end() {
-      controller.close();
-      return result;
-    }
-    return { end, result };
-  }
-  const [first, second, third] = [await begin(4), await begin(4), await begin(4)];
-  t.same([await first.result, await second.end()], ["dropped", new Uint8Array(4)]);
-  const fourth = await begin(6);
-  t.same([await third.end(), await fourth.end(), await first.end()], [new Uint8Array(4), new Uint8Array(6), "dropped"]);
 });

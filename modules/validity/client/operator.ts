@@ -2,9 +2,9 @@
  *  reads: a lie can only spoil a proof. Nothing that it reports shows an amount or a payee. */
 
 import { pause } from "../../../client/events.ts";
-import { readBody } from "../../../client/http.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../client/modules/interface.ts";
+import { createRequestBodyReader } from "../../../client/request_body.ts";
 import { proofIntervalOf } from "../api.ts";
 import { buildBatch } from "../crypto/batch_builder.ts";
 import type { CircuitValues } from "../crypto/circuit.ts";
@@ -58,10 +58,11 @@ export function createOperator(context: Context, rollup: Rollup, store: Operator
   const book = new SheetBook(rollup, store);
   const service: Service = { ...context, book, keyOf: createKeyReader(context.client) };
   const serve = createServing(service);
+  const readBody = createRequestBodyReader(REQUEST_BYTES_MAX);
 
   async function respond(request: Request): Promise<OperatorResponse> {
-    const bytes = await readBody(request, REQUEST_BYTES_MAX).catch(() => undefined);
-    const asked = bytes && requestSchema.read(parseJson(new TextDecoder().decode(bytes)));
+    const bytes = await readBody(request);
+    const asked = typeof bytes === "string" ? undefined : requestSchema.read(parseJson(new TextDecoder().decode(bytes)));
     return asked?.rollup === rollup.rollup ? serve(asked) : refused("badRequest");
   }
 

@@ -20,7 +20,7 @@ const HEAVY_SHARE = 1 / 8;
 export function limitConnections(server: Server, connectionsMax: number): Connections {
   const open = new Set<Socket>();
   const shares = new AddressShares<Socket>();
-  /** Connections without a request under way, oldest first. */
+  /** Connections without a complete request under way, oldest first. */
   const idle = new Set<Socket>();
   const exempted = new Set<Socket>();
 
@@ -52,9 +52,17 @@ export function limitConnections(server: Server, connectionsMax: number): Connec
     socket.once("finish", onEnd).once("close", onEnd).on("error", onEnd);
     if (replaced !== undefined) close(replaced);
   });
-  server.prependListener("request", ({ socket }, response) => {
+  server.prependListener("request", (request, response) => {
+    const { socket, headers, method } = request;
     idle.delete(socket);
     shares.noteUsed(socket);
+    if (open.has(socket) && ("transfer-encoding" in headers || Number(headers["content-length"]) > 0)) {
+      // Until its body is complete, a connection still waits for its request (Z11).
+      idle.add(socket);
+      request.once("end", () => response.writableEnded || idle.delete(socket));
+      // No route reads this body, so it would stay in the stream's buffer while the response lasts.
+      if (method !== "POST") request.resume();
+    }
     response.on("finish", () => {
       if (open.has(socket)) idle.add(socket);
     });

@@ -101,7 +101,7 @@ function serverOfSixteen() {
 
 t.test("Z3: others' idle connections neither end a proxy's requests nor keep it out", async (t) => {
   const { server, closed, connect } = serverOfSixteen();
-  for (let index = 0; index < 8; index++) server.emit("request", { socket: connect(FIRST, "proxy") }, new EventEmitter());
+  for (let index = 0; index < 8; index++) server.emit("request", { socket: connect(FIRST, "proxy"), headers: {} }, new EventEmitter());
   for (let index = 0; index < 10; index++) connect(`127.0.1.${index}`, `idle ${index}`);
   connect(FIRST, "proxy");
   t.strictSame(closed, ["idle 0", "idle 1", "idle 2"]);
@@ -109,7 +109,8 @@ t.test("Z3: others' idle connections neither end a proxy's requests nor keep it 
 
 t.test("Z3: one address has a request under way on every connection, others get in and stay", async (t) => {
   const { server, closed, connect } = serverOfSixteen();
-  for (let index = 0; index < 16; index++) server.emit("request", { socket: connect(FIRST, `slow ${index}`) }, new EventEmitter());
+  for (let index = 0; index < 16; index++)
+    server.emit("request", { socket: connect(FIRST, `slow ${index}`), headers: {} }, new EventEmitter());
   connect(SECOND, "other");
   connect(SECOND, "another");
   connect(FIRST, "again");
