@@ -111,7 +111,7 @@ class CheckedLease {
       if (isReported) tenure.reportedUs = atUs;
       else tenure.mayEnd = true;
       if (isReported && sinceUs + minMs * 1_000 <= knownReadyUs) this.#extendPause(Math.min(atUs, knownReadyUs));
-      const knownUs = Math.max(knownReadyUs, holder.changedUs + REPORTS_US, tenure.sinceUs + REPORTS_US);
+      const knownUs = Math.max(knownReadyUs, Math.max(holder.changedUs, isReported ? holder.silentUs : NEVER, tenure.sinceUs) + REPORTS_US);
       const dueUs = Math.max(sinceUs + maxMs * 1_000, knownUs, isReported ? this.#pauseMaxUs : NEVER);
       if (atUs <= dueUs) continue;
       const what = `Node ${holder.node} kept the lease beyond ${milliseconds(dueUs)}, despite ${cause} since ${milliseconds(sinceUs)}`;
