@@ -38,7 +38,8 @@ export async function payAndIndex(t: Test, { directory, nodes, account, cursor }
   const { height } = await client.pay({ to: accountsOf(directory)[4].account, amount: "1 USD", sealed: false });
   await blockOfAll(t, nodes, height);
 
+  const check = () => runSealstone("index", "check", "--json", "--sqlite", join(directory, "index.sqlite"), "--node", nodes[0].rpcUrl);
+  t.hasStrict(await check(), { code: 0, json: { differenceCount: 0 } }, "IX5: the release's index equals the chain, before any migration");
   await continueIndex(t, directory, nodes[0], { from: cursor, toMin: height });
-  const checked = await runSealstone("index", "check", "--json", "--sqlite", join(directory, "index.sqlite"), "--node", nodes[0].rpcUrl);
-  t.hasStrict(checked, { code: 0, json: { differenceCount: 0 } }, "the index equals the chain");
+  t.hasStrict(await check(), { code: 0, json: { differenceCount: 0 } }, "the index equals the chain");
 }

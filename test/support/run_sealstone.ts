@@ -9,10 +9,11 @@ export async function runSealstone(...args: readonly string[]) {
   const { stdout, stderr } = process;
   const originals = [stdout.write, stderr.write] as const;
   const printed = { stdout: "", stderr: "" };
-  stdout.write = (text) => {
+  stdout.write = (text, onWritten) => {
     if (!args.includes("--text") && !/^(\{|Usage:|\nMaturity|\nErrors|\nExamples|\nBeside the fee)/.test(String(text)))
       return originals[0].call(stdout, text);
     printed.stdout += String(text);
+    if (typeof onWritten === "function") onWritten();
     return true;
   };
   stderr.write = (text) => {

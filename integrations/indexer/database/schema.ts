@@ -29,12 +29,12 @@ export function migrate(database: Database, chainId: string, schema: Schema = { 
   });
 }
 
-/** Throws CommandFailure "usage" unless the database has an index in this release's schema. */
+/** Throws CommandFailure "usage" unless the database has an index in this release's schema or an earlier one. IX5: reports and the check
+ *  read only what the first schema has. */
 export async function readProgress(database: Database): Promise<Progress> {
   const found = await findProgress(database);
   if (found === undefined) throw usageFailure("this database has no index. Write it with `sealstone index`");
   if (found.schema_version > SCHEMA_VERSION) throw laterSchema(found.schema_version);
-  if (found.schema_version < SCHEMA_VERSION) throw usageFailure("this index has an earlier schema. `sealstone index` migrates it");
   return found;
 }
 
