@@ -42,7 +42,8 @@ export function addOperatorCommands(network: Command, ending: Ending): void {
     .option("--no-metrics", "your programs open no port for metrics")
     .option("--ipv6", "containers reach the other hosts over IPv6; a validator's IPv6 address implies it")
     .option("--application <FILE>", "the code of the chain's own application, as given to `sealstone genesis`");
-  withOptions(join, { source: TARGET_OPTIONS.source, ...FINALITY_OPTION, ...REVISION_OPTION }).action(
+  const revision = { ...REVISION_OPTION.revision, about: "require this revision of the rules (default: that of the genesis)" };
+  withOptions(join, { source: TARGET_OPTIONS.source, ...FINALITY_OPTION, revision }).action(
     async (directory: string, files: string[], options: JoinOptions) => (await import("./join.ts")).runJoin(directory, files, options),
   );
   network

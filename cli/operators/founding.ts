@@ -1,10 +1,11 @@
 /** VF8: assembles a genesis from a venue file and the operators' public files. It makes no key, and the result depends on no clock. */
 
+import { revisionOf } from "../../crypto/planned_revision.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { isHost, isLoopback } from "../../node/command/hosts.ts";
-import { revisionChoiceOf } from "../../node/command/revision_option.ts";
+import { type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { withLatestVersions } from "../../node/config/template_modules.ts";
 import { createGenesis } from "../../node/operator/new_genesis.ts";
 import { requireRevision, venueGenesisOf } from "../../node/venue_file/genesis.ts";
@@ -50,10 +51,10 @@ export function requireDialable(host: string, where: string): void {
     );
 }
 
-/** Throws CommandFailure. */
-export async function assemble(files: readonly string[], options: FoundingOptions): Promise<Founding> {
+/** VF8: without `--revision`, it takes that of `existing`, so that a later release repeats a genesis. Throws CommandFailure. */
+export async function assemble(files: readonly string[], options: FoundingOptions, existing?: Genesis): Promise<Founding> {
   if (files.length === 0) throw usageFailure('name the public file of every operator, as "sealstone network keys --out" writes it');
-  const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
+  const chosen = { ...finalityChoiceOf(options), ...earlierRevisionOf(existing), ...revisionChoiceOf(options) };
   const modules = await foundingModulesOf(chosen.revision, options.application);
   const operators = await readOperators(files);
   const { venue, unheld } = await readVenueOf(operators, options.venue, modules);
@@ -77,6 +78,19 @@ export async function assemble(files: readonly string[], options: FoundingOption
     defaultRevision: LATEST_REVISION,
   });
   return { venue, operators, genesis };
+}
+
+function earlierRevisionOf(existing: Genesis | undefined): RevisionChoice {
+  const revision = existing && revisionOf(existing);
+  return revision === undefined || revision >= LATEST_REVISION ? {} : { revision };
+}
+
+/** Undefined unless the revision came from `file` and is not the latest, which its assembler may have chosen alone. */
+export function earlierRevisionWarning({ genesis }: Founding, options: FoundingOptions, file: string): string | undefined {
+  const revision = revisionOf(genesis);
+  if (options.revision !== undefined || revision >= LATEST_REVISION) return undefined;
+  const advice = "A running chain keeps its genesis. Begin a new chain with the latest, unless all operators have agreed otherwise";
+  return `${file} has revision ${revision} of the rules, and the latest is ${LATEST_REVISION}. ${advice}.`;
 }
 
 /** An account without a key gets a placeholder, so that one message can list all of them. */

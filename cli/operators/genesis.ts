@@ -2,12 +2,14 @@
 
 import { existsSync } from "node:fs";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
+import { warn } from "../../node/cli/outcome.ts";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { readOptionsAndWords, required } from "../../node/command/options.ts";
 import { chooseFormat, formatTable, printResult } from "../../node/command/result.ts";
 import { readGenesis, writeGenesis } from "../../node/config/genesis_file.ts";
 import { GENESIS_OPTIONS } from "../../node/operator/command_line.ts";
-import { assemble, type Founding, roleNamesOf } from "./founding.ts";
+import { assemble, earlierRevisionWarning, type Founding, roleNamesOf } from "./founding.ts";
 
 /** Returns the exit code. Throws CommandFailure. */
 export async function runVenueGenesis(args: readonly string[]): Promise<number> {
@@ -16,14 +18,19 @@ export async function runVenueGenesis(args: readonly string[]): Promise<number> 
   const out = required(values.out, "--out FILE");
   const other = (["name", "template", "from-store"] as const).find((option) => values[option] !== undefined);
   if (other !== undefined) throw usageFailure(`--venue describes the whole chain; leave --${other} out`);
-  const founding = await assemble(words, { ...values, venue: required(values.venue, "--venue FILE") });
+  const options = { ...values, venue: required(values.venue, "--venue FILE") };
+  const existing = existsSync(out) ? await readGenesis(out).catch(() => undefined) : undefined;
+  const founding = await assemble(words, options, existing);
   const chainId = chainIdOf(founding.genesis);
-  if (existsSync(out) && (await readGenesis(out).then(chainIdOf, () => undefined)) !== chainId)
+  if (existsSync(out) && (existing && chainIdOf(existing)) !== chainId)
     throw usageFailure(`${out} exists, and is not the genesis of this chain; delete it, or name another with --out`);
+  const warning = earlierRevisionWarning(founding, options, out);
+  if (warning !== undefined) warn(warning);
+  const revision = revisionOf(founding.genesis);
   await writeGenesis(out, founding.genesis);
   const { validators } = founding.venue;
-  const text = `${holdersText(founding)}\n\nWrote ${out} for ${validators} validators. All operators must see this chain id:\n${chainId}`;
-  printResult({ chainId, validators, out }, { json: values.json, text });
+  const text = `${holdersText(founding)}\n\nWrote ${out} for ${validators} validators, at revision ${revision}. All operators must see this chain id:\n${chainId}`;
+  printResult({ chainId, validators, out, revision }, { json: values.json, text });
   return EXIT_CODES.ok;
 }
 

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { quoted } from "../../chaos/modules/choice_options.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
@@ -15,7 +16,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { type DeploymentOptions, deploymentOf, type OwnDeployment } from "./deployment.ts";
 import { canonicalOf, fingerprintOf, variablesOf } from "./fingerprint.ts";
-import { assemble, type Founding, type FoundingOptions, roleNamesOf } from "./founding.ts";
+import { assemble, earlierRevisionWarning, type Founding, type FoundingOptions, roleNamesOf } from "./founding.ts";
 import { holdersText } from "./genesis.ts";
 import { PUBLIC_FILE, publicKeysIn } from "./key_folder.ts";
 
@@ -25,6 +26,7 @@ export interface JoinOptions extends FoundingOptions, DeploymentOptions, JsonCho
 
 export interface Joined extends Omit<OwnDeployment, "files"> {
   readonly chainId: ChainId;
+  readonly revision: number;
   readonly fingerprint: string;
   readonly roles: readonly string[];
   /** Relative to the directory. */
@@ -40,9 +42,13 @@ export async function runJoin(directory: string, files: readonly string[], optio
 /** Writes nothing unless all checks pass. Throws CommandFailure. */
 export async function joinNetwork(directory: string, files: readonly string[], options: JoinOptions): Promise<Joined> {
   requireEmpty(directory);
-  const founding = await assemble(files, options);
+  const given = await readGenesis(options.genesis, warn);
+  const founding = await assemble(files, options, given);
   const own = await findOwn(founding, options.keys);
-  requireSame(await readGenesis(options.genesis, warn), founding, options);
+  requireSame(given, founding, options);
+  const warning = earlierRevisionWarning(founding, options, options.genesis);
+  if (warning !== undefined) warn(warning);
+  const revision = revisionOf(given);
   const fingerprint = await fingerprintOf(founding, options.venue);
   const deployment = await deploymentOf(founding, own, options);
   // It is copied as it is, and a service reads its configuration as another user.
@@ -53,12 +59,12 @@ export async function joinNetwork(directory: string, files: readonly string[], o
   const held = [...(own.validator === undefined ? [] : [deployment.node]), ...roles];
   const text = [
     holdersText(founding),
-    `The genesis follows from these files, which have your keys: ${held.join(", ")}.`,
+    `The genesis has revision ${revision}, and follows from these files, which have your keys: ${held.join(", ")}.`,
     `Wrote ${directory}. Before you start, compare both with every operator:\nChain id     ${chainId}\nFingerprint  ${fingerprint}`,
     ...variablesOf(founding, roles).map((name) => `Warning: your reporter sends the variable ${name} to a source of the venue file.`),
     ...stepsOf(directory, deployment, options),
   ].join("\n\n");
-  return { ...deployment, chainId, fingerprint, roles, files: deployment.files.map(({ path }) => path), text };
+  return { ...deployment, chainId, revision, fingerprint, roles, files: deployment.files.map(({ path }) => path), text };
 }
 
 const differingKeysOf = (left: object, right: object): readonly string[] =>
@@ -87,9 +93,12 @@ async function findOwn({ operators }: Founding, folder: string): Promise<Operato
 function requireSame(given: Genesis, { genesis }: Founding, options: JoinOptions): void {
   const differing = differingKeysOf(genesisToJson(given), genesisToJson(genesis));
   if (differing.length === 0) return;
+  const revision = revisionOf(given);
+  if (options.revision !== undefined && revision !== revisionOf(genesis))
+    throw usageFailure(`${options.genesis} has revision ${revision}, and --revision asks for ${revisionOf(genesis)}; correct one of them`);
   throw usageFailure(
     `${options.genesis} does not follow from ${options.venue} and these public files: it differs in ${differing.join(", ")}. ` +
-      "Do not start it. All operators need the same files and release, and the same --finality, --revision and --application",
+      "Do not start it. All operators need the same files, and the same --finality and --application",
   );
 }
 

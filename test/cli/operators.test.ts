@@ -17,7 +17,8 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { revisionOf } from "../../crypto/planned_revision.ts";
 import { addSection, contractRolesOf, readOpenVenue } from "../../modules/custody/commands/deploy_files.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
+import { LATEST_REVISION, REVISIONS } from "../../types/revisions.ts";
+import { said } from "../released/local_nodes.ts";
 
 t.setTimeout(240_000);
 
@@ -134,6 +135,33 @@ t.test("VF9: an operator refuses a replaced key, and a genesis with other terms"
   const backdated = changed((json) => Object.assign(json, { createdAtMs: 0 }));
   await t.rejects(joined("b", {}, backdated), /differs from your keys in .*: the time\./);
   t.notOk(existsSync(at(`net${count}`)));
+});
+
+t.test("VF8, VF9: without --revision, `join` and `genesis` repeat the genesis of every earlier revision", async (t) => {
+  const plain = fileOf(`feeds: { prices: { BTC/USD: { decimals: 2 } } }\nperpetuals: { contracts: { BTC/USD: { tick: 1 } } }`);
+  const given = files
+    .filter((file) => file !== at("watcher.json"))
+    .with(
+      0,
+      fileOf(
+        JSON.stringify({
+          ...made.a,
+          roles: made.a.roles.map((role) => (role.name === "relayer-1" ? { name: "issuer", account: "7".repeat(64) } : role)),
+        }),
+      ),
+    );
+  for (const revision of REVISIONS) {
+    const out = at(`genesis-${revision}.json`);
+    const founded = (await assemble(given, { venue: plain, revision: `${revision}` })).genesis;
+    await writeGenesis(out, founded);
+    const written = read(out);
+    const options = { venue: plain, genesis: out };
+    t.match(await joined("b", options, given), { chainId: chainIdOf(founded), revision, text: `The genesis has revision ${revision},` });
+    const { text } = await said(() => runVenueGenesis(["--json", "--venue", plain, "--out", out, ...given]));
+    t.same([read(out), text.includes(`has revision ${revision} of the rules`)], [written, revision < LATEST_REVISION]);
+    const other = `${(revision + 1) % REVISIONS.length}`;
+    await t.rejects(joined("b", { ...options, revision: other }, given), { message: `has revision ${revision}, and --revision asks for` });
+  }
 });
 
 t.test("VF9: each engine gets one operator's node and programs, and no other key of it", async (t) => {
