@@ -24,6 +24,8 @@ export const DEV_EXTRA_ASSETS = 2;
 /** By asset, from the fee asset on. There is one for each market that `--markets` can open. */
 const SYMBOLS = "USD ETH BTC SOL AVAX LINK DOT ATOM ADA XRP LTC UNI ARB OP NEAR APT SUI".split(" ");
 
+export const testnetSymbolOf = (asset: number): string | undefined => SYMBOLS[asset - FEE_ASSET];
+
 /** The accounts that users sign with. The testnet's own workload never uses them, except that account 0 opens the markets.
  *  TN22: commands recognise a development chain by their balances in its genesis. */
 export function createDevAccounts(): readonly FundedAccount[] {
@@ -45,6 +47,6 @@ export function withTestnetSymbols(
   { assets, registrar }: Pick<Genesis, "assets"> & { readonly registrar: AccountId },
 ): UpgradePlan {
   if (plan?.modules.some(({ id }) => id === symbols.id) === true) return plan;
-  const named = assets.slice(0, SYMBOLS.length).map(({ asset }) => ({ asset, symbol: SYMBOLS[asset - FEE_ASSET] ?? "" }));
+  const named = assets.slice(0, SYMBOLS.length).map(({ asset }) => ({ asset, symbol: testnetSymbolOf(asset) ?? "" }));
   return withSymbols(plan, { registrar, assets: named });
 }

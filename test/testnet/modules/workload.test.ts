@@ -1,6 +1,8 @@
 /** What `--workload all` plans, how its workload starts and ends, and the trend of memory. No process is started. */
 
 import t from "tap";
+import { collateralOf } from "../../../modules/lending/sim/testnet/run.ts";
+import { walkingFeeds } from "../../../modules/oracles/sim/testnet/price_paths.ts";
 import { hostPlanOf } from "../../../testnet/control/up_options.ts";
 import { lightPauseMs } from "../../../testnet/modules/light_pace.ts";
 import {
@@ -90,4 +92,16 @@ t.test("TN39: warm-up and a sawtooth are flat, a leak grows, and a restart begin
   t.match(describeMemory(trendOf((minute) => 200 + 4 * minute, 52)), /too short to tell \(2[34]\d MB an hour/);
   const afterRestart = (minute: number): number => (minute < 45 ? 200 : 300);
   t.same([trendOf(afterRestart).trend, trendOf(afterRestart, 45).trend, trendOf(afterRestart, 56).trend], ["growing", "flat", null]);
+});
+
+t.test("the collateral of the lenders follows its own feed, whichever assets the markets take", async (t) => {
+  for (const [line, symbol] of [
+    ["--workload all", "SOL/USD"],
+    ["--workload lending", "BTC/USD"],
+    ["--workload lending --workload markets:count=4", "LINK/USD"],
+  ]) {
+    const settingsOf = (module: string) => optionsOf(line).modulePlans.find(({ name }) => name === module).settings;
+    const feeds = walkingFeeds({ ...settingsOf("oracles"), calmSeconds: 1, random: () => 0 });
+    t.match(collateralOf(settingsOf("lending").asset, feeds), { feed: { symbol }, text: new RegExp(`^${symbol}$`) }, line);
+  }
 });

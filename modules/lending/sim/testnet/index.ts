@@ -2,7 +2,7 @@
 
 import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
-import { LENDERS_MAX, lendersOf } from "../../../oracles/sim/testnet/options.ts";
+import { collateralAssetOf, LENDERS_MAX, lendersOf } from "../../../oracles/sim/testnet/options.ts";
 import type { LendingSettings } from "./run.ts";
 
 export const testnet: ModuleTestnet<LendingSettings> = {
@@ -14,10 +14,10 @@ export const testnet: ModuleTestnet<LendingSettings> = {
   plan(values) {
     const lenders = lendersOf(values);
     if (lenders === 0) return undefined;
-    // The markets' workload has its own prices for the assets before this one. The second is BTC, like the first feed.
-    const extraAssets = Math.max(2, 1 + (Number(values.markets) || 0));
+    const asset = collateralAssetOf(values);
+    const extraAssets = asset - FEE_ASSET;
     const traffic = `${lenders} lender${lenders === 1 ? "" : "s"} and as many debtors`;
-    const settings = { lenders, asset: FEE_ASSET + extraAssets };
+    const settings = { lenders, asset };
     return { settings, accounts: 2 * lenders + 1, extraAssets, activates: true, offOption: "--lenders 0", traffic };
   },
   workload: () => ({ options: { lenders: "1" } }),

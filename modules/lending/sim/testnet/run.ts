@@ -10,6 +10,7 @@ import { checkBooks, describeMoney, isHeld } from "../../../../testnet/modules/c
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
+import { testnetSymbolOf } from "../../../../testnet/network/dev_chain.ts";
 import { operatorOf } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -61,7 +62,8 @@ export async function startLending({ lenders: count, asset }: LendingSettings, c
   assert(venue !== undefined && maker !== undefined, "the plan asks for these accounts");
   const lenders = others.slice(0, count);
   const debtors = others.slice(count);
-  const spot = await listCollateral({ senders, venue, asset, feed: feeds.feeds[0] }, context);
+  const { feed, text } = collateralOf(asset, feeds.feeds);
+  const spot = await listCollateral({ senders, venue, asset, feed }, context);
   const funds = deposit({ asset: FEE_ASSET, grains: 10 * count * COLLATERAL_UNITS * UNIT });
   await Promise.all([
     senders.require(maker, [openSubaccount(), funds], ["subaccountExists"]),
@@ -78,12 +80,20 @@ export async function startLending({ lenders: count, asset }: LendingSettings, c
   for (const debtor of debtors) senders.repeat(8_000, () => borrow(senders, debtor, spot));
   for (const lender of lenders) senders.repeat(2_000, () => turnOver(senders, lender));
   feeds.release();
-  context.say(`${count} lenders supply a pool, and ${count} debtors borrow against ${feeds.feeds[0].symbol}`);
+  context.say(`${count} lenders supply a pool, and ${count} debtors borrow against ${text}`);
   return {
     openTransactions: () => senders.executed,
     stop: () => senders.stop(),
     conclude: () => conclude(venue, spot, { before, users: others.length }),
   };
+}
+
+/** The asset's own feed. A price file may have none, and its first feed then stands in. */
+export function collateralOf<Feed extends Pick<RunningFeed, "symbol">>(asset: number, feeds: readonly Feed[]) {
+  const name = testnetSymbolOf(asset) ?? `asset ${asset}`;
+  const own = feeds.find(({ symbol }) => symbol === `${name}/USD`);
+  const feed = own ?? (feeds[0] as Feed);
+  return { feed, text: own === undefined ? `${name}, at the price of ${feed.symbol}` : feed.symbol };
 }
 
 /** Opens a spot market in which a lot is worth 10 to 100 units, lists its asset, and waits for its first value. */

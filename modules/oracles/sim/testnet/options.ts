@@ -7,12 +7,16 @@ import { integerOf, type OptionValues } from "../../../../node/command/options.t
 import { readWithinSync } from "../../../../storage/files/read_within.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
+import { testnetSymbolOf } from "../../../../testnet/network/dev_chain.ts";
+import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { decodePriceFile } from "../../node/price_file.ts";
 import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
 
 export interface FeedSettings {
   readonly feeds: number;
+  /** A random walk also has the feed of this asset, for the lenders. */
+  readonly collateral?: string | undefined;
   /** The first reporters lie. */
   readonly lying: number;
   /** Undefined: a random walk. */
@@ -39,7 +43,7 @@ export const FEED_OPTIONS = {
 } as const;
 
 type Values = OptionValues<typeof FEED_OPTIONS> &
-  Partial<Readonly<Record<"perps" | "options" | "lenders", string> & { "no-receipts": boolean }>>;
+  Partial<Readonly<Record<"perps" | "options" | "lenders" | "markets", string> & { "no-receipts": boolean }>>;
 
 /** Options belong to a perpetual, and the guards' bots trade one, so their flags bring one. */
 export function perpsOf({
@@ -54,6 +58,9 @@ export function perpsOf({
 
 export const lendersOf = ({ lenders }: Pick<Values, "lenders">): number =>
   integerOf(lenders, { name: "--lenders", min: 0, max: LENDERS_MAX, fallback: 0 });
+
+/** The markets' workload has its own prices for the assets before this one. Without it, this is BTC, like the first feed. */
+export const collateralAssetOf = ({ markets }: Pick<Values, "markets">): number => FEE_ASSET + Math.max(2, 1 + (Number(markets) || 0));
 
 /** Returns undefined without feeds. Reads the price file, so that its mistakes show before any validator starts. Throws CommandFailure. */
 export function planFeeds(values: Values, { application }: PlannedNetwork): ModuleNeeds<FeedSettings> | undefined {
@@ -76,8 +83,9 @@ export function planFeeds(values: Values, { application }: PlannedNetwork): Modu
   if (mistake !== undefined) throw usageFailure(mistake);
   if (feeds === 0) return undefined;
   const reporters = Math.max(REPORTERS_MIN, 3 * lying + 1);
+  const collateral = hasLenders ? { collateral: testnetSymbolOf(collateralAssetOf(values)) } : {};
   return {
-    settings: { feeds, lying, replay: replayOf(values, feeds), holds: Number(perps > 0) + Number(hasLenders) },
+    settings: { feeds, ...collateral, lying, replay: replayOf(values, feeds), holds: Number(perps > 0) + Number(hasLenders) },
     accounts: reporters,
     extraAssets: 0,
     activates: true,

@@ -51,14 +51,17 @@ const decimalsOf = (price: number): number => Math.max(2, 5 - Math.floor(Math.lo
 /** After each `calmSeconds`, a price jumps for three seconds, back toward where it began. */
 export function walkingFeeds({
   feeds,
+  collateral,
   calmSeconds,
   random,
 }: {
   readonly feeds: number;
+  /** An asset that gets its feed also if it is not among the first. */
+  readonly collateral?: string | undefined;
   readonly calmSeconds: number;
   readonly random: () => number;
 }): readonly PricePath[] {
-  return FIRST_PRICES.slice(0, feeds).map(([name, first]) => {
+  return FIRST_PRICES.filter(([name], index) => index < feeds || name === collateral).map(([name, first]) => {
     let [price, now, direction] = [first, 0, -1];
     function at(second: number): number {
       for (; now < second; now++) {

@@ -125,10 +125,18 @@ async function summarize(
   };
 }
 
-async function pathsOf({ feeds, replay, holds }: FeedSettings, { isMeasured, isLight }: ModuleContext): Promise<readonly PricePath[]> {
+async function pathsOf(
+  { feeds, collateral, replay, holds }: FeedSettings,
+  { isMeasured, isLight }: ModuleContext,
+): Promise<readonly PricePath[]> {
   if (replay !== undefined) return replayedFeeds(await readPriceFile(replay.file), replay, feeds);
   const isLiquidating = isMeasured && holds > 0 && isLight !== true;
-  return walkingFeeds({ feeds, calmSeconds: isLiquidating ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
+  return walkingFeeds({
+    feeds,
+    collateral,
+    calmSeconds: isLiquidating ? CALM_SECONDS.liquidating : CALM_SECONDS.other,
+    random: Math.random,
+  });
 }
 
 /** The liars agree on a side, which changes every ten seconds. */
