@@ -3,7 +3,7 @@
 import type { ConsensusStatus } from "../../consensus/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Block } from "../../types/blocks/block.ts";
-import type { BlockHash, TransactionHash } from "../../types/ids.ts";
+import { type BlockHash, Height, type TransactionHash } from "../../types/ids.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
@@ -23,6 +23,7 @@ export function statusOf(context: Context): ReplicaStatus {
   const isCatchingUp =
     obstacle !== undefined ||
     isSeekingHeaders(context) ||
+    isFarBehind(context) ||
     (isRequested(context, "blocks", undefined) && context.blocks.finalQueue.length > LEAD_AT_ONCE);
   return {
     epoch: status.epoch,
@@ -62,6 +63,15 @@ export function statusOf(context: Context): ReplicaStatus {
     ...(context.lease === undefined ? {} : { lease: leaseStatusOf(context.lease) }),
     ...(obstacle === undefined ? {} : { obstacle }),
   };
+}
+
+/** EL6: execution is what counts, so this also holds while downloaded blocks wait, and between two requests. */
+function isFarBehind(context: Context): boolean {
+  const { execution, finalQueue, catchUp, syncPeers } = context.blocks;
+  const near = Height.of(execution.final.height + LEAD_AT_ONCE);
+  const proven = [finalQueue.at(-1)?.header.executedHeight, catchUp.commit?.ballot.height, catchUp.final?.certificate.ballot.height];
+  if (proven.some((height) => height !== undefined && height > near)) return true;
+  return isPassedByClaims(context, near) && syncPeers.claimedHeight(context.nowMs) > near;
 }
 
 /** Below a certificate, or because enough peers claim more. A few liars make us ask, and are no reason to call ourselves behind. */

@@ -109,6 +109,22 @@ t.test("EL3: a downloaded block that is with the ledger is not downloaded again"
   t.ok(cluster.run({ forMs: 1_000, until: () => late.replica.status.executedHeight > 20 }));
 });
 
+t.test("EL6: a node is catching up until it has executed the downloaded blocks", async (t) => {
+  const { cluster, hold, release } = start(createCluster);
+  const [late, other] = cluster.nodes;
+  cluster.crash(0);
+  const stop = keepBusy(cluster);
+  cluster.run({ forMs: 5_000, until: () => other.replica.status.executedHeight > 30 });
+  stop();
+  hold(late);
+  cluster.restart(0);
+  t.ok(cluster.run({ forMs: 3_000, until: () => late.application.height === 1 }));
+  t.notOk(cluster.run({ forMs: 1_000, until: () => !late.replica.status.isCatchingUp }));
+  release(late);
+  t.ok(cluster.run({ forMs: 1_000, until: () => !late.replica.status.isCatchingUp }));
+  t.ok(late.replica.status.executedHeight > 20);
+});
+
 t.test("EL6: beyond the look-ahead, blocks are requested in whole batches", async (t) => {
   const finalQueue = Array.from({ length: 400 }, (_, index) => ({ blockHash: `${index}`, header: { height: index + 1, bodyBytes: 1 } }));
   function requestedWith(free: number) {
