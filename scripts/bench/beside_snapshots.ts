@@ -42,14 +42,19 @@ export async function statusOf(url: string): Promise<Status> {
 }
 
 /** Sends to the validators in rotation, without waiting for responses. Returns the accepted transfers per second. */
-export async function sendTransfers(urls: readonly string[], size: ChainSize, signal: AbortSignal): Promise<number> {
+export async function sendTransfers(
+  urls: readonly string[],
+  size: ChainSize,
+  signal: AbortSignal,
+  perSecond = TRANSFERS_PER_SECOND,
+): Promise<number> {
   const rpcs = urls.map((baseUrl) => createRpc({ baseUrl, deadlineMs: DEADLINE_MS }));
   const [first, startMs] = [transactionCountAt(size, endOf(size)), performance.now()];
   const answers: Promise<number>[] = [];
   let status = await statusOf(urls[0] ?? "");
   for (let sent = 0; !signal.aborted; await sleep(TICK_MS)) {
     if (answers.length % 200 === 0) status = await statusOf(urls[0] ?? "");
-    const length = Math.floor(((performance.now() - startMs) * TRANSFERS_PER_SECOND) / 1_000) - sent;
+    const length = Math.floor(((performance.now() - startMs) * perSecond) / 1_000) - sent;
     const place = { chainId: status.chainId, height: status.executedHeight };
     const batch = Array.from({ length }, () => transactionAt(size, first + sent++, place));
     const answer = length === 0 ? undefined : rpcs[answers.length % rpcs.length]?.submitMany(batch);

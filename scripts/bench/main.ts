@@ -10,6 +10,7 @@ import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
+import { CATCH_UP_BENCH } from "./catch_up.ts";
 import { CLOSED_BENCH } from "./closed_bench.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
 import { type Comparison, describeComparison, describeRows, ROWS } from "./comparison.ts";
@@ -46,6 +47,7 @@ const CLUSTERS = [
   CLOSED_BENCH,
   FLOODED_PERPS_BENCH,
   ...RECOVERY_BENCHES,
+  CATCH_UP_BENCH,
   ...FAST_FINALITY_BENCHES,
   SIGNERS_BENCH,
   REPLICATE_BENCH,

@@ -17,15 +17,19 @@ export interface NodePlan {
   readonly configFile: string;
   /** Stands in for a node on another machine: it gets only idle CPU time, and ends when it has loaded a snapshot. */
   readonly isOnlyReader?: boolean;
+  /** It reports each save that raises its final height. */
+  readonly reportsHeights?: boolean;
 }
 
 export interface NodeEvent {
-  readonly type: "started" | "loading" | "loaded" | "making" | "made";
+  readonly type: "started" | "loading" | "loaded" | "making" | "made" | "stored";
   /** The time since its process started. */
   readonly ms: number;
   /** The CPU time of all its threads so far. */
   readonly processorMs: number;
   readonly rpcUrl: string;
+  /** The final height for "stored", and otherwise 0. */
+  readonly height: number;
 }
 
 export interface WatchedNode {
@@ -67,9 +71,9 @@ export function watchProcess(script: string, plan: Pick<NodePlan, "configFile">,
   };
 }
 
-export function notifyEvent(type: NodeEvent["type"], rpcUrl = ""): void {
+export function notifyEvent(type: NodeEvent["type"], rpcUrl = "", height = 0): void {
   const { user, system } = process.cpuUsage();
-  process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
+  process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl, height })}\n`);
 }
 
 /** On Linux each thread has its own priority, which the threads that it starts inherit. A thread of the lowest priority still finishes
@@ -81,7 +85,7 @@ export function takeLowestPriority(): void {
   spawnSync("chrt", ["--idle", "--all-tasks", "--pid", "0", String(process.pid)], { stdio: "ignore" });
 }
 
-async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void> {
+async function run({ configFile, isOnlyReader = false, reportsHeights = false }: NodePlan): Promise<void> {
   let rpcUrl = "";
   const notify = (type: NodeEvent["type"]): void => notifyEvent(type, rpcUrl);
   const { log } = createLogger({ level: "error", name: configFile });
@@ -96,6 +100,12 @@ async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void
       notify("making");
       return save(...given).finally(() => notify("made"));
     };
+    const saveStep = store.save.bind(store);
+    if (reportsHeights)
+      store.save = async (durable) => {
+        await saveStep(durable);
+        if (durable.finality.length > 0) notifyEvent("stored", rpcUrl, store.finalHeight);
+      };
     return store;
   };
   const options = {
