@@ -13,7 +13,7 @@ import { inspectStore, type StoreSummary } from "../storage/inspection.ts";
 
 /** R17: both ways back need a quorum of the other validators. A store does not hold the genesis, so the advice names every case. */
 const AFTER_RESTORE =
-  "make sure that no other process has the key. A full node, or a node with a remote signer: just start it. " +
+  "make sure that no other process has the key. A full node, also with a new key, or a node with a remote signer: just start it. " +
   "A validator with its own keys and a third of the weight or more, as among 1 to 3 equal ones, cannot sign on this chain again: " +
   "put the newest data directory back, or begin a new chain with `sealstone genesis --from-store`. " +
   "Any other, on a chain with members: start the node (with --resume-signing if it has a counterFile), and run " +

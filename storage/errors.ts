@@ -101,7 +101,7 @@ export function unreadableError({ name, next }: { readonly name: string; readonl
       ? "The file is still written to, so no copy can replace it: stop the node,"
       : `If a backup of this very directory has both ${name} and ${next}, stop the node, put ${name} back from it, and start it again; files of other nodes do not fit. Otherwise stop the node,`;
   const message =
-    `${name}: ${fault}. This part of the history cannot be shown or served, and pruning may stop at it; everything newer is unharmed, and the node goes on. ` +
+    `${name}: ${fault}. This part of the history cannot be shown or served, and pruning may stop at it; everything newer is unharmed. A running node goes on, but a start that needs this part fails. ` +
     `It is the operator's move: check the disk. ${putBack} ${BEGIN_AGAIN}`;
   return new StoreError({ code: "corrupt", message });
 }

@@ -7,6 +7,7 @@ import type { StoreIdentity } from "./interface.ts";
 import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
 import type { RecoveryOptions, StoreParts } from "./recovery.ts";
 import { openPartsFor, type SignerChoice } from "./signer_mark.ts";
+import { takeOverRestored } from "./takeover.ts";
 
 export interface FileStoreOptions extends SignerChoice {
   /** Created when it does not exist. One node per directory. */
@@ -19,6 +20,8 @@ export interface FileStoreOptions extends SignerChoice {
   readonly acceptMissingCounter?: boolean | undefined;
   /** Opens a store that is known to be an old copy, or to have been lost, with signing stopped (R17), instead of refusing it. */
   readonly acceptOldCopy?: boolean | undefined;
+  /** E32: a restored backup of another key of this chain is bound to `identity`, instead of being refused. */
+  readonly isFullNode?: boolean | undefined;
   /** What is verified at opening. tail (default): the last segment of each log and the headers of all. all: every byte. Reads verify
    *  their data in both cases. */
   readonly verify?: "tail" | "all" | undefined;
@@ -47,5 +50,9 @@ export function recoveryOf(options: FileStoreOptions): {
     verifiesAll: options.verify === "all",
     limits: { ...STORE_LIMITS, ...options.limits },
   };
-  return { recovery, openParts: () => openPartsFor(recovery, options), closeAll };
+  const openParts = (): StoreParts => {
+    if (options.isFullNode === true) takeOverRestored(recovery);
+    return openPartsFor(recovery, options);
+  };
+  return { recovery, openParts, closeAll };
 }

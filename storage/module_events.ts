@@ -7,6 +7,7 @@ import { type ChainId, Height, TimestampMs } from "../types/ids.ts";
 import type { EventPosition } from "../types/rpc/values.ts";
 import { ChainDatabase, inTransaction, openChainDatabase } from "./indexes/chain_database.ts";
 import { sqliteSettings } from "./indexes/sqlite.ts";
+import { deletionByHeight, type Rewinding } from "./indexes/undo_log.ts";
 
 export interface StoredEvent extends EventPosition {
   readonly timeMs: TimestampMs;
@@ -22,6 +23,7 @@ export interface EventsOfBlock {
 }
 
 export const MODULE_EVENTS_FILE = "events.sqlite";
+export const MODULE_EVENTS_REWINDING: Rewinding = { deletions: ["events", "keys"].map(deletionByHeight), loggedTables: [] };
 
 const VERSION = 1;
 const HEIGHTS_FORGOTTEN_AT_ONCE = 16;
@@ -38,7 +40,7 @@ export class ModuleEvents extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database);
+    super(database, MODULE_EVENTS_REWINDING);
     this.#database = database;
     this.#statements = prepareStatements(database);
   }

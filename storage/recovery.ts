@@ -303,7 +303,7 @@ const STOPPED: JournalChange = {
   shares: [],
   stop: { type: "stopped", stop: { kind: "store", view: View.ZERO } },
 };
-const COUNTER_FILE = "counter";
+export const COUNTER_FILE = "counter";
 const LOG_NAMES = ["journal", "blocks", "finality", "operations", "evidence"] as const satisfies readonly LogName[];
 const OWN_NAME = /^(?:(?:journal|blocks|finality|operations|evidence)-\d{8}\.log|counter|identity)(?:\.tmp)?$/;
 

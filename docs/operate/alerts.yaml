@@ -44,7 +44,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} computed another state than a quorum has certified."
-          action: Keep its data directory, and restore the node from a healthy one.
+          action: Keep its data directory, and follow "After a divergence" in the manual.
       - alert: SignatureTablesDisagree
         expr: sealstone_signature_table_differences_total > 0
         labels: { severity: page }

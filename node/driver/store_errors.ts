@@ -1,6 +1,7 @@
 /** Maps store errors to exit codes. The store's messages are kept, since they already include advice. */
 
 import { readError, StoreError, type StoreErrorCode, sqliteCorruptError } from "../../storage/errors.ts";
+import { foreignOwnerHint } from "../../storage/files/foreign_owner.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
 import { isSqliteCorrupt, isSqliteIoError } from "../../storage/indexes/sqlite.ts";
 import { CommandFailure, type FailureCode, messageOf, systemCodeOf } from "../command/failure.ts";
@@ -31,7 +32,9 @@ export function openFailure(cause: unknown, directory: string): unknown {
   if (!(cause instanceof StoreError)) {
     const full = fullDiskOf(cause);
     const advice =
-      full === undefined ? "check the disk and permissions" : `free space on ${describeDisk(full.path ?? directory)}, then start again`;
+      full === undefined
+        ? (foreignOwnerHint(cause, directory) ?? "check the disk and permissions")
+        : `free space on ${describeDisk(full.path ?? directory)}, then start again`;
     return new CommandFailure("environment", `the data directory ${directory} cannot be used (${messageOf(cause)}); ${advice}`, { cause });
   }
   const code = NODE_CODES[cause.code];

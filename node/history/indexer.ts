@@ -26,6 +26,9 @@ export interface IndexedStore extends Pick<Store, "finalHeight" | "oldestHeight"
   blockAt(height: Height, use: { readonly isForIndex: boolean }): ExecutedBlock["block"] | undefined;
 }
 
+/** The base name of its files. */
+export const ACCOUNTS_INDEX = "history";
+
 const CHUNK_TRANSACTIONS = 32;
 
 interface Reading {
@@ -46,7 +49,13 @@ export function startHistory(options: {
 }): HistoryIndexer {
   const { directory, store, log } = options;
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
-  const history = HistoryRanges.open({ name: "history", directory, blockHashAt, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS });
+  const history = HistoryRanges.open({
+    name: ACCOUNTS_INDEX,
+    directory,
+    blockHashAt,
+    oldestHeight: store.oldestHeight,
+    limits: HISTORY_LIMITS,
+  });
   let reading: Reading | undefined;
 
   /** Begins the next block. Returns false if there is none. */

@@ -48,7 +48,7 @@ export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal"
 export interface LedgerEnd
   extends Omit<LedgerHost, "startModules" | "serve" | "outcomes" | "onFinal">,
     Pick<OutcomeListener, "onExecuted"> {
-  startModules(access: Shared<ChainAccess>): ReturnType<LedgerHost["startModules"]>;
+  startModules(access: Shared<ChainAccess>, trustedHeight: Height): ReturnType<LedgerHost["startModules"]>;
   serve(core: Shared<SharedCore>, builder: Shared<BuilderAccess> | undefined): Promise<string>;
   onFinal(blocks: Parameters<LedgerHost["onFinal"]>[0], snapshotHeights: readonly Height[]): void;
   onRequests(requests: readonly SentRequest[]): void;

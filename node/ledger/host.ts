@@ -9,6 +9,8 @@ import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
 import { startFeed } from "../feed/setup.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import { lastHeightsOf } from "../history/last_heights.ts";
+import { replayStartsOf } from "../history/replay_starts.ts";
+import { dropUncertified } from "../history/rewind.ts";
 import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
 import { HISTORY_THREAD_LIMITS, startHistoryThread } from "../history/thread/start.ts";
@@ -126,7 +128,7 @@ export class Host implements LedgerHost, LedgerFacts {
   }
 
   /** The modules listen from the first replayed block on. */
-  async startModules(access: ChainAccess): Promise<readonly Height[]> {
+  async startModules(access: ChainAccess, trustedHeight: Height): Promise<readonly Height[]> {
     this.#cleanupBefore.set("startModules", this.#cleanups.at(-1)?.name);
     const { config, bls, log, fail } = this.#options;
     const { parts, chain, application } = this.started;
@@ -134,6 +136,8 @@ export class Host implements LedgerHost, LedgerFacts {
     const { genesis, chainId, switches } = chain;
     const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
     const { store, own } = access;
+    const nodes = parts.map(({ node }) => node);
+    dropUncertified(nodes, { dataDirectory, height: trustedHeight, replayStarts: replayStartsOf(store), log });
     this.#historyThread = await this.#startHistoryThread(access);
     const shared = {
       historyThread: this.#historyThread,
@@ -157,7 +161,6 @@ export class Host implements LedgerHost, LedgerFacts {
     if (!config.rpc.history || ledger === undefined) return [];
     const newest = store.snapshots.heights.at(-1);
     const manifest = newest === undefined ? undefined : store.snapshots.at(newest)?.manifest;
-    const nodes = parts.map(({ node }) => node);
     return lastHeightsOf(nodes, { dataDirectory, known: ledger.modules.known, manifest });
   }
 

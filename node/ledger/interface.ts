@@ -59,8 +59,8 @@ export interface ModuleProtocols {
 
 /** The first three methods are the steps of a start, in order. The replay comes after the first. */
 export interface LedgerHost {
-  /** HK6: resolves to the last height of each history that only execution produces. */
-  startModules(access: ChainAccess): Promise<readonly Height[]>;
+  /** HK9: first takes the histories back to `trustedHeight`. HK6: resolves to the last height of each that only execution produces. */
+  startModules(access: ChainAccess, trustedHeight: Height): Promise<readonly Height[]>;
   endReplay(): Promise<ModuleProtocols>;
   /** Resolves to the URL of the RPC server. */
   serve(core: EngineCore, builder: BuilderAccess | undefined): Promise<string>;
@@ -90,6 +90,8 @@ export interface NodeLedger {
   poll(isSettled: boolean): void;
   /** EL6: whether its thread waits for a response that is held back. */
   isBlocked?(): boolean;
+  /** EL6: waits briefly for the result of the running block, and submits it. False if it has not come. */
+  readonly waitForResult?: () => boolean;
   /** Resolves with the first failure. The node must stop then. */
   readonly failed: Promise<unknown>;
   /** For tools and injected faults. Undefined if the ledger has its own thread. */

@@ -75,7 +75,7 @@ function ledgerEndOf(
   /** After a request that threw, a reply would be taken for that request's. */
   let isReplyOwed = false;
   return {
-    startModules(shared) {
+    startModules(shared, trustedHeight) {
       access = stubOf(calls, shared);
       const stored = extend(access.store.snapshots, {
         get heights() {
@@ -83,7 +83,7 @@ function ledgerEndOf(
         },
       });
       const store = extend(access.store, { snapshots: stored });
-      return host.startModules({ ...access, store, sealingPublicKey: withLastKey(access.sealingPublicKey) });
+      return host.startModules({ ...access, store, sealingPublicKey: withLastKey(access.sealingPublicKey) }, trustedHeight);
     },
     replay: (request) => replay(requestOf(request, application, engine.chunkAt)),
     endReplay: () => host.endReplay(),

@@ -15,7 +15,7 @@ import type { ApplicationView } from "../../types/application_view.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { usageFailure } from "../command/failure.ts";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { requireCheckpoint } from "../config/checkpoint.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { type NodeIdentity, readIdentity } from "../config/identity.ts";
@@ -34,11 +34,11 @@ import { socketBudget } from "../operator/open_files.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
-import type { Cleanup } from "../shutdown.ts";
+import { type Cleanup, runCleanups } from "../shutdown.ts";
 import { createThreads, type Threads } from "../threads/threads.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
-import { type OpenStore, openStoreAt, recoverFromStore, replayForHistories } from "./recovery_start.ts";
+import { chooseSnapshot, type OpenStore, openStoreAt, recoverFromStore, replayForHistories } from "./recovery_start.ts";
 import { createSealingOptions, sealingKeyInUse } from "./sealing_setup.ts";
 
 export interface MachineOptions {
@@ -98,26 +98,11 @@ export interface Machine {
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
-  const { genesis, chainId, bls, keys, self } = identity;
+  const { genesis, bls, keys, self } = identity;
   const remoteSigner = await remoteSignerOf(identity, options);
-  // TH4: a thread imports the modules anew, so a caller's own list stays in use unless threads are asked for.
-  const count = config.threads ?? (options.mayPart === undefined ? 0 : undefined);
-  const threads = createThreads({ count, modules: options.modules, log, program: options.threadProgram });
-  const ledger = await startLedger({ config, identity, options, threads }, cleanups);
+  const { recovered, epochMachine, sealing, ...parts } = await replayUntilUnchanged({ config, options, identity, remoteSigner }, cleanups);
+  const { ledger, store, validators, domain } = parts;
   const application = ledger.client.view;
-  const meters = createMeters(() => performance.now());
-  const store = await openOwnStore(config, { identity, options, meters });
-  cleanups.push({ name: "store", run: () => store.close() });
-  requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
-  const domain = domainOf(chainId, validators);
-  const sealing =
-    identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
-  cleanups.push({ name: "modules", run: () => ledger.host.stopFrom("startModules") });
-  const recorded = await ledger.host.startModules(chainAccessOf({ identity, store, remoteSigner, keygen: sealing?.keygen }));
-  replayForHistories(store, recorded, log);
-  const epochMachine = startEpochMachine(application, genesis, sealing?.keygen.custody);
-  const recovered = await recover({ config, log, distances, identity, ledger, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, application, genesis: validators.set, store, remoteSigner });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, () => ledger.host.facts.wantsEachProof);
@@ -139,24 +124,67 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const protocols = await ledger.host.endReplay();
   reportInactivity({ application, epochs, replica }, log);
   const signer = identity.isValidator ? keys && createSigner({ ...keys, domain, self, bls, signEd25519 }) : undefined;
+  const keygen = sealing?.keygen;
   return options.wrapMachine({
+    ...parts,
     identity,
-    domain,
-    validators,
     application,
-    store,
     replica,
     signer,
     remoteSigner,
     epochs,
-    ledger,
     protocols,
     pacing,
     unproven,
-    meters,
-    threads,
-    keygen: sealing?.keygen,
+    keygen,
   });
+}
+
+interface Start extends Pick<Machine, "identity" | "remoteSigner"> {
+  readonly config: NodeConfig;
+  readonly options: MachineOptions;
+}
+
+/** HK9: a replay that replaces results has closed the histories. A second one writes them again. */
+async function replayUntilUnchanged(start: Start, cleanups: Cleanup[]): Promise<Awaited<ReturnType<typeof openAndReplay>>["parts"]> {
+  const before = cleanups.at(-1)?.name;
+  const first = await openAndReplay(start, cleanups);
+  if (!first.hasReplaced) return first.parts;
+  await runCleanups(cleanups, start.options.log, before);
+  const second = await openAndReplay(start, cleanups);
+  if (!second.hasReplaced) return second.parts;
+  const advice = "a handler of the application may read a clock or a random number; keep the data directory, and do not start the node";
+  throw new CommandFailure("safety", `two replays of the same blocks gave different results: ${advice}`);
+}
+
+/** Opens the store, and brings the ledger, the modules and the DKG to its final head. */
+async function openAndReplay({ config, options, identity, remoteSigner }: Start, cleanups: Cleanup[]) {
+  const { log, modules, distances = HEIGHT_DISTANCES } = options;
+  const { genesis, chainId, keys } = identity;
+  // TH4: a thread imports the modules anew, so a caller's own list stays in use unless threads are asked for.
+  const count = config.threads ?? (options.mayPart === undefined ? 0 : undefined);
+  const threads = createThreads({ count, modules, log, program: options.threadProgram });
+  const ledger = await startLedger({ config, identity, options, threads }, cleanups);
+  const meters = createMeters(() => performance.now());
+  const store = await openOwnStore(config, { identity, options, meters });
+  cleanups.push({ name: "store", run: () => store.close() });
+  requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
+  const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
+  const domain = domainOf(chainId, validators);
+  const sealing =
+    identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
+  cleanups.push({ name: "modules", run: () => ledger.host.stopFrom("startModules") });
+  const access = chainAccessOf({ identity, store, remoteSigner, keygen: sealing?.keygen });
+  replayForHistories(store, await ledger.host.startModules(access, chooseSnapshot(store)), log);
+  const epochMachine = startEpochMachine(ledger.client.view, genesis, sealing?.keygen.custody);
+  let hasReplaced = false;
+  const onReplacing = (): Promise<void> => {
+    hasReplaced = true;
+    return ledger.host.stopFrom("startModules");
+  };
+  const parts = { threads, ledger, meters, store, validators, domain, sealing, epochMachine };
+  const recovered = await recover({ ...parts, config, log, modules, distances, identity, onReplacing });
+  return { parts: { ...parts, recovered }, hasReplaced };
 }
 
 function openOwnStore(
@@ -170,6 +198,7 @@ function openOwnStore(
     acceptMissingCounter: options.acceptMissingCounter,
     acceptOldCopy: options.resumeSigning,
     hasRemoteSigner: identity.signerAccess !== undefined,
+    isFullNode: !identity.isValidator,
     files: meters.around(createRealFiles()),
   });
 }
@@ -236,6 +265,8 @@ async function recover(
     readonly config: NodeConfig;
     readonly distances: HeightDistances;
     readonly log: Logger;
+    readonly modules: MachineOptions["modules"];
+    readonly onReplacing: () => Promise<void>;
     readonly sealing: SealingOptions | undefined;
     readonly epochMachine: EpochMachine | undefined;
   },
@@ -262,10 +293,14 @@ async function recover(
     commonHeightsApart: parts.distances.commonHeightsApart,
     directory,
     log,
+    modules: parts.modules,
+    onReplacing: parts.onReplacing,
   }).catch((cause: unknown) => {
     // Damage that shows only during replay is reported like any other store error.
     throw cause instanceof StoreError ? openFailure(cause, directory) : cause;
   });
   requireUnopened(config.returnedLanes, (height) => store.operation(height));
-  return recovered;
+  if (identity.isValidator) return recovered;
+  // E32: a full node signs nothing, so the records, the shares and the signing stop of a restored store are not its own.
+  return { ...recovered, shares: [], consensus: { ...recovered.consensus, records: [], stop: undefined } };
 }

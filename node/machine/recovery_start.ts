@@ -17,12 +17,13 @@ import type { LedgerReply, LedgerRequest } from "../../engine/replica/ledger/mes
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
-import { REPLAY_BLOCKS_MAX } from "../../storage/limits.ts";
 import type { Application } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
+import { type ReplayedStore, replayStartsOf } from "../history/replay_starts.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { ModuleGate } from "./module_gate.ts";
 
@@ -35,6 +36,8 @@ export interface OpenStoreOptions {
   readonly acceptOldCopy: boolean;
   /** RS15: the store is marked, or is to be marked, as that of a node with a remote signer. */
   readonly hasRemoteSigner?: boolean | undefined;
+  /** E32: it also opens a restored backup of another key. */
+  readonly isFullNode?: boolean | undefined;
   /** Default: the real file system, unmetered. */
   readonly files?: Files | undefined;
 }
@@ -60,6 +63,10 @@ interface StoreRecoveryOptions extends ReplayOptions {
   readonly store: Store;
   readonly directory: string;
   readonly log: Logger;
+  /** HK9: those whose histories go back when results are replaced. */
+  readonly modules: readonly NodeModuleEntry[];
+  /** Called before that, to close the histories. */
+  readonly onReplacing?: () => Promise<void>;
 }
 
 export async function recoverFromStore(options: StoreRecoveryOptions): Promise<RecoveredReplica> {
@@ -71,11 +78,12 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
   const result = await replay(options);
   if (!result.ok) throw new CommandFailure("safety", `store ${directory}: ${failureText(result.failure)}`);
   const { replaced, derived } = result;
-  if (replaced.length > 0) {
-    log.warn(
-      { from: replaced[0]?.height, count: replaced.length },
-      "results that were never certified came out otherwise and are replaced",
-    );
+  if (replaced[0] !== undefined) {
+    const from = replaced[0].height;
+    log.warn({ from, count: replaced.length }, "results that were never certified came out otherwise and are replaced");
+    await options.onReplacing?.();
+    // HK9: the histories go first, because after a crash only the old results show that they must.
+    await dropWrongHistories(options, Height.previous(from));
     await written(store.replaceOperations(replaced));
   }
   if (derived.length > 0) {
@@ -89,29 +97,39 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
   return result.recovered;
 }
 
+async function dropWrongHistories({ modules, directory, log }: StoreRecoveryOptions, height: Height): Promise<void> {
+  // With threads, the main thread needs this code for nothing else.
+  const [{ loadNodeParts }, { dropWrong }] = await Promise.all([import("../modules/host.ts"), import("../history/rewind.ts")]);
+  const nodes = (await loadNodeParts(modules)).map(({ node }) => node);
+  try {
+    dropWrong(nodes, { dataDirectory: directory, height, log });
+  } catch (cause) {
+    throw openFailure(cause, directory);
+  }
+}
+
 /** Makes recovery begin at or below the executed height that the final head names. A later snapshot may hold a state that no other node
- *  has. FF13: the replay then passes through every state that a header above the final head can name. */
-export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "recoverBelow">): void {
+ *  has. FF13: the replay then passes through every state that a header above the final head can name. Returns the height up to which
+ *  the replay changes no result. */
+export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "recoverBelow">): Height {
   const { finalHead } = store.recovered;
-  if (finalHead === undefined) return;
+  if (finalHead === undefined) return Height.ZERO;
   const certifiedHeight = certifiedHeightOf({ finalHead, blockAt: (height) => store.blockAt(height) });
   store.recoverBelow(certifiedHeight);
   // A pruned store may have no snapshot that old. A block with content looks back only so far (R2).
   store.recoverBelow(Height.of(Math.max(certifiedHeight, finalHead.height + 1 - EXECUTION_LAG_MAX)));
+  return Height.of(Math.max(certifiedHeight, store.recovered.snapshot?.height ?? 0));
 }
 
 /** HK6: makes recovery begin at a snapshot that every history has reached. `recorded` has their last heights. A history that ends below all
  *  snapshots is left out, and gets a gap. One without rows is rebuilt from the earliest. */
 export function replayForHistories(
-  store: Pick<Store, "recovered" | "recoverBelow" | "oldestHeight" | "finalHeight"> & {
-    readonly snapshots: Pick<Store["snapshots"], "heights">;
-  },
+  store: Pick<Store, "recovered" | "recoverBelow"> & ReplayedStore,
   recorded: readonly Height[],
   log: Pick<Logger, "warn">,
 ): void {
   const newest = store.recovered.snapshot?.height ?? 0;
-  const starts = [...(store.finalHeight <= REPLAY_BLOCKS_MAX ? [0] : []), ...store.snapshots.heights];
-  const earliest = starts.find((height) => height + 1 >= store.oldestHeight) ?? newest;
+  const earliest = replayStartsOf(store)[0] ?? newest;
   const reached = Math.min(...recorded.map((height) => height || earliest).filter((height) => height >= earliest));
   if (reached >= newest) return;
   log.warn({ height: reached, snapshot: newest }, "a history ends below the newest snapshot, and is completed by a longer replay");
@@ -165,7 +183,7 @@ function failureText(failure: RecoveryFailure): string {
   const restore = 'restore a backup or begin with an empty data directory (see "Restoring a node" in the manual)';
   // X8, E38, E41: with different or missing markets or members, a healthy store looks damaged.
   const compare =
-    'see whether "members" and "markets" in the configuration and in the genesis file, and "plan" there, are as on the other nodes; only then';
+    'see whether "members" and "markets" in the configuration and in the genesis file, "plan" there, the release and the file of --application are as on the other nodes; only then';
   switch (failure.reason) {
     case "snapshotRefused":
       return `the snapshot at height ${failure.height} does not reach its own state root; ${compare} ${restore}`;

@@ -2,6 +2,7 @@
  *  The rules stand in SPEC.md. */
 
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
+import type { Rewinding } from "../../storage/indexes/undo_log.ts";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
@@ -34,6 +35,10 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
     isDue(snapshot: { readonly modules: readonly Pick<ModuleApi, "name" | "legacy">[]; readonly hasReceiptHistory: boolean }): boolean;
     /** Releases up to 0.5.0 appended only the blocks that had rows. */
     readonly wasSparse?: boolean;
+    /** HK9: how results that are replaced leave them. */
+    readonly rewinding: Rewinding;
+    /** HK9: the base names of the `HistoryRanges` that are derived from them. */
+    readonly indexes?: readonly string[];
   };
   /** Routes are served on every chain. While there is no service they should respond with "notFound". */
   routes?(view: ModuleView<Service>): readonly ServedRoute[];

@@ -108,6 +108,7 @@ export async function replay(
     log,
     validators: validators.set,
     directory: config.dataDirectory,
+    modules: chain.modules,
     genesisTimeMs: genesis.timeMs,
     genesisRules: genesis.parameters.rules,
     commonHeightsApart: COMMON_HEIGHTS_APART,

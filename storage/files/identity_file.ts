@@ -106,7 +106,8 @@ export function checkIdentity(found: StoreIdentity, expected: StoreIdentity, whe
     code: "foreign",
     message:
       `${where} belongs to ${what}. Nothing was changed. ` +
-      "It is the operator's move: correct the data directory, the genesis file or the key file in the configuration so that they belong together.",
+      "It is the operator's move: correct the data directory, the genesis file or the key file in the configuration so that they belong together." +
+      (isSameChain ? " A full node can begin with a copy of any key's store, which `sealstone store restore` has written." : ""),
   });
 }
 

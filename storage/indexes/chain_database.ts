@@ -1,5 +1,5 @@
 /** SQLite files that hold what executing one chain produced. Each has a table `marks` with its format version, chain id, first and last height.
- *  HK7: the table `gaps` has the heights that are missing between its rows. */
+ *  HK7: the table `gaps` has the heights that are missing between its rows. HK9: the newest blocks can be taken back. */
 
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
@@ -7,6 +7,7 @@ import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
 import { rewriteLog, syncDatabase } from "./sqlite.ts";
 import { openDatabase } from "./sqlite_damage.ts";
+import { lowestUndoneTo, type Rewinding, startUndoLog, type UndoLog, undoAbove } from "./undo_log.ts";
 
 const USED_BYTES_SQL =
   "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
@@ -42,9 +43,13 @@ export abstract class ChainDatabase {
   #gaps: readonly HeightGap[];
   #hasGapsTable: boolean;
   readonly #wasSparse: boolean;
+  readonly #rewinding: Rewinding;
+  /** It starts with the first block, since a subclass may still add tables. */
+  #undoLog: UndoLog | undefined;
 
   /** `wasSparse`: releases up to 0.5.0 appended only the blocks that had rows, so their last height shows no gap. */
-  protected constructor(database: DatabaseSync, { wasSparse } = { wasSparse: false }) {
+  protected constructor(database: DatabaseSync, rewinding: Rewinding, { wasSparse } = { wasSparse: false }) {
+    this.#rewinding = rewinding;
     this.#wasSparse = wasSparse;
     this.#database = database;
     this.#measure = database.prepare(USED_BYTES_SQL);
@@ -94,17 +99,21 @@ export abstract class ChainDatabase {
   protected append<Block extends AppendedBlock>(blocks: readonly Block[], insert: (block: Block) => void): void {
     if (blocks.length === 0) return;
     let [first, height] = [this.#first, this.#height];
+    this.#undoLog ??= startUndoLog(this.#database, this.#rewinding, height);
+    const undoLog = this.#undoLog;
     inTransaction(this.#database, () => {
       if (!this.#hasGapsTable) this.#database.exec(GAPS_SCHEMA);
       for (const block of blocks) {
         assert(block.height > height, "heights are written in order");
-        if (block.height !== height + 1) {
-          first = block.height;
-          this.#noteGap(height > 0 ? height + 1 : Math.max(1, block.since ?? first), first - 1);
-        }
+        const isGap = block.height !== height + 1 && (this.#hasGapsTable || !this.#wasSparse);
+        const beforeGap = `UPDATE marks SET first = ${first}, height = ${height}; DELETE FROM gaps WHERE from_height > ${height}`;
+        undoLog.begin(block.height, isGap ? beforeGap : `UPDATE marks SET height = ${block.height - 1}`);
+        if (block.height !== height + 1) first = block.height;
+        if (isGap) this.#noteGap(height > 0 ? height + 1 : Math.max(1, block.since ?? first), first - 1);
         height = block.height;
         insert(block);
       }
+      undoLog.end(height);
       this.#setMarks.run(first, height);
     });
     const hasSkipped = first !== this.#first;
@@ -113,7 +122,7 @@ export abstract class ChainDatabase {
   }
 
   #noteGap(from: number, to: number): void {
-    if (from <= to && (this.#hasGapsTable || !this.#wasSparse)) this.#database.prepare("INSERT INTO gaps VALUES (?, ?)").run(from, to);
+    if (from <= to) this.#database.prepare("INSERT INTO gaps VALUES (?, ?)").run(from, to);
   }
 
   #readGaps(): readonly HeightGap[] {
@@ -147,7 +156,7 @@ export function openChainDatabase(options: {
   });
   if (opened !== undefined) return opened;
   // A new file has no marks. A damaged one is kept, because events cannot be rebuilt from blocks.
-  if (contentError !== undefined && !contentError.message.includes("no such table")) keepDamaged(file);
+  if (contentError !== undefined && !contentError.message.includes("no such table")) setAside(file);
   for (const end of FILE_ENDS) rmSync(`${file}${end}`, { force: true });
   const fresh = new DatabaseSync(file);
   try {
@@ -160,8 +169,37 @@ export function openChainDatabase(options: {
   return fresh;
 }
 
-/** HK7: the copy replaces an earlier one. */
-function keepDamaged(file: string): void {
+/** HK9: takes a closed file back to the height, or as near to it as it can go, atomically and durably. Returns its last height then.
+ *  `isLastDropped`: whether its last block goes in any case, if the undo log has it. */
+export function rewindChainDatabase(
+  file: string,
+  { deletions, loggedTables }: Rewinding,
+  goal: { readonly height: Height; readonly isLastDropped?: (last: number) => boolean },
+): number {
+  if (!existsSync(file)) return 0;
+  const database = new DatabaseSync(file);
+  try {
+    const marks = database.prepare("SELECT first, height FROM marks").get();
+    const last = Number(marks?.height);
+    const undoneTo = lowestUndoneTo(database, last);
+    const wanted = Math.min(goal.height, undoneTo < last && goal.isLastDropped?.(last) === true ? last - 1 : last);
+    // Without logged tables, only a gap needs the log.
+    const height = Math.max(wanted, loggedTables.length === 0 ? Math.min(undoneTo, Number(marks?.first)) : undoneTo);
+    if (height >= last) return last;
+    database.exec("PRAGMA fullfsync = ON; PRAGMA synchronous = FULL");
+    inTransaction(database, () => {
+      if (undoneTo < last) undoAbove(database, height);
+      for (const deletion of deletions) database.prepare(deletion).run(height);
+      database.prepare("UPDATE marks SET height = min(height, ?)").run(height);
+    });
+    return height;
+  } finally {
+    database.close();
+  }
+}
+
+/** HK7: renames a file that cannot be used. The copy replaces an earlier one. */
+export function setAside(file: string): void {
   for (const end of FILE_ENDS) rmSync(`${file}.damaged${end}`, { force: true });
   for (const end of FILE_ENDS) if (existsSync(`${file}${end}`)) renameSync(`${file}${end}`, `${file}.damaged${end}`);
 }

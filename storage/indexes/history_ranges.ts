@@ -10,6 +10,7 @@ import type { TransactionLocation } from "../interface.ts";
 import { AccountHistory, type AccountHistoryOptions, type HistoryLimits } from "./account_history.ts";
 import type { AccountSink } from "./pending_history.ts";
 import { type RangeFile, rangeFileFrom, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
+import { openDatabase } from "./sqlite_damage.ts";
 
 export interface HistoryRangesOptions extends Pick<AccountHistoryOptions, "positionsMax"> {
   /** The base name of its files. */
@@ -147,6 +148,19 @@ export class HistoryRanges {
     const { bytes } = this.#newest.history;
     if (bytes < this.#options.limits.rangeBytes || bytes < this.bytes / RANGES_WANTED) return false;
     return !this.#ranges.slice(0, -1).some(({ history }) => history.isWorkDue);
+  }
+}
+
+/** HK9: deletes the closed ranges that have indexed a later height, since merged runs cannot be cut. They are then built again. */
+export function removeRangesAbove(options: Pick<HistoryRangesOptions, "directory" | "name"> & { readonly height: Height }): void {
+  const { directory, name, height } = options;
+  for (const range of rangeFilesAmong(readdirSync(directory), name).reverse()) {
+    const file = join(directory, range.name);
+    const { opened } = openDatabase(file, (database) =>
+      range.first <= height && Number(database.prepare("SELECT height FROM marks").get()?.height) <= height ? database : undefined,
+    );
+    if (opened !== undefined) return opened.close();
+    removeDatabase(createRealFiles(), file);
   }
 }
 

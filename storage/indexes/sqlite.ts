@@ -34,6 +34,11 @@ export function isSqliteIoError(error: unknown): boolean {
   return hasResult(error, RESULTS.io);
 }
 
+/** True when a file could not be opened or written, as for a lack of permission. */
+export function isSqliteDenied(error: unknown): boolean {
+  return hasResult(error, RESULTS.cannotOpen) || hasResult(error, RESULTS.readOnly);
+}
+
 /** True when the error, or its cause, says that a database is damaged. A read that fails with EIO during a statement gives the same error. */
 export function isSqliteCorrupt(error: unknown): boolean {
   return hasResult(error, CORRUPT) || (error instanceof Error && isSqliteCorrupt(error.cause));

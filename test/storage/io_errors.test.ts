@@ -131,7 +131,7 @@ class Heights extends ChainDatabase {
   constructor(file: string) {
     const settings = sqliteSettings(64);
     const schema = `${settings}; CREATE TABLE marks (version INTEGER, chain TEXT, first INTEGER, height INTEGER)`;
-    super(openChainDatabase({ file, chainId: CHAIN_ID, version: 1, settings, schema }));
+    super(openChainDatabase({ file, chainId: CHAIN_ID, version: 1, settings, schema }), { deletions: [], loggedTables: [] });
   }
 
   add(height: number): void {

@@ -4,6 +4,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { ChainDatabase, inTransaction, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import { deletionByHeight, type Rewinding } from "../../../storage/indexes/undo_log.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../../types/ids.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.ts";
@@ -15,6 +16,10 @@ import { FUNDING_SCHEMA, FundingStore, firstHourOf } from "./funding_store.ts";
 import { type TriggerUpdates, updatePayloadsOf } from "./trigger_log.ts";
 
 export const MARGIN_FILE = "margin.sqlite";
+export const MARGIN_REWINDING: Rewinding = {
+  deletions: ["blocks", "fills", "triggers", "trigger_updates"].map(deletionByHeight),
+  loggedTables: ["known", "open_triggers", "hours", "funding"],
+};
 
 const VERSION = 1;
 const HEIGHTS_FORGOTTEN_AT_ONCE = 16;
@@ -47,7 +52,7 @@ export class MarginHistory extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database);
+    super(database, MARGIN_REWINDING);
     this.#database = database;
     database.exec(UPDATES_SCHEMA);
     this.#statements = prepareStatements(database);

@@ -1,7 +1,7 @@
 /** Margin in a node: the history of its accounts, and metrics by which a venue watches its contracts, funds and liquidations. */
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
-import { MARGIN_FILE } from "./history_store.ts";
+import { MARGIN_FILE, MARGIN_REWINDING } from "./history_store.ts";
 import { type AssetTotals, type Contract, queryMargin } from "./queries.ts";
 import { marginRoutes, marginTopics } from "./routes.ts";
 import { type MarginNodeService, startMargin } from "./service.ts";
@@ -46,7 +46,7 @@ export const node: NodeModule<MarginNodeService> = {
   start: startMargin,
   fileKinds: ["margin"],
   databases: [MARGIN_FILE],
-  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin") },
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin"), rewinding: MARGIN_REWINDING },
   routes: marginRoutes,
   topics: marginTopics,
   triggerEvents: ({ triggers: { at, first }, history }) => ({ at, first: () => Math.min(first, history?.call.heights.first ?? first) }),

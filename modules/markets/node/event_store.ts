@@ -7,6 +7,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { type AppendedBlock, ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import { deletionByHeight, deletionByRowId, type Rewinding } from "../../../storage/indexes/undo_log.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height, TimestampMs } from "../../../types/ids.ts";
@@ -55,6 +56,18 @@ export interface WrittenBlock extends MarketBlock, AppendedBlock {
 }
 
 export const MARKETS_FILE = "markets.sqlite";
+/** The base names of the indexes that point into its events. */
+export const MARKETS_INDEXES = { orders: "orders", trading: "trading" } as const;
+export const MARKETS_REWINDING: Rewinding = {
+  deletions: [
+    deletionByHeight("blocks"),
+    deletionByHeight("start"),
+    deletionByRowId("places"),
+    // A node goes with the last entry that it covers.
+    "DELETE FROM nodes WHERE ((position + 1) << level) - 1 > ?",
+  ],
+  loggedTables: ["slots", "candles", "candle_values"],
+};
 
 /** The complete nodes of every eighth level are kept, so each covers 256 kept nodes of the level below. */
 export const KEPT_LEVELS = 8;
@@ -90,7 +103,7 @@ export class MarketEvents extends ChainDatabase {
   readonly #tradedHeights = new Map<number, number>();
 
   private constructor(database: DatabaseSync) {
-    super(database);
+    super(database, MARKETS_REWINDING);
     database.exec(PLACES);
     database.exec(VALUES);
     database.exec(START);

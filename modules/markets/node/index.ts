@@ -8,7 +8,7 @@ import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES } from "../../
 import { marketParameter } from "../../../types/markets/routes.ts";
 import { parameter } from "../../../types/rpc/route.ts";
 import { eventJson, ownersOf } from "./event_json.ts";
-import { MARKETS_FILE } from "./event_store.ts";
+import { MARKETS_FILE, MARKETS_INDEXES, MARKETS_REWINDING } from "./event_store.ts";
 import { historyRoutes } from "./history_routes.ts";
 import { otherPlansOf } from "./other_plans.ts";
 import { proofRoutes } from "./proof_routes.ts";
@@ -22,7 +22,7 @@ export const node: NodeModule<MarketsService> = {
   start: startMarkets,
   fileKinds: ["markets", "orders", "trading"],
   databases: [MARKETS_FILE],
-  recorded: { isDue: ({ hasReceiptHistory }) => hasReceiptHistory },
+  recorded: { isDue: ({ hasReceiptHistory }) => hasReceiptHistory, rewinding: MARKETS_REWINDING, indexes: Object.values(MARKETS_INDEXES) },
   routes: (view) => [...marketRoutes(view), ...historyRoutes(view), ...proofRoutes(view)],
   status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
   addMetrics({ gauge }, view) {

@@ -15,7 +15,7 @@ import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { type AccountHistory, createAccountHistory } from "./account_history.ts";
 import { type AccountIndex, startAccountIndex } from "./account_index.ts";
 import { namesIn } from "./event_scan.ts";
-import { MARKETS_FILE, type MarketBlock, MarketEvents } from "./event_store.ts";
+import { MARKETS_FILE, MARKETS_INDEXES, type MarketBlock, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
 import { createMarketRecorder } from "./recorder.ts";
@@ -51,7 +51,7 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: 
   // The index of orders points into the events, so it starts anew when they do.
   const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
   const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };
-  const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
+  const places = HistoryRanges.open({ name: MARKETS_INDEXES.orders, positionsMax: EVENTS_MAX, ...shared });
   const recorder = createMarketRecorder({ events, directory, oldestHeight, log, fail, waitingBytesMax: WAITING_BYTES_MAX });
   const index = startOrderIndex({ places, directory, recorder, blockHashAt, oldestHeight, log, fail });
   let traders: { readonly places: HistoryRanges; readonly index: AccountIndex; readonly history: AccountHistory } | undefined;
@@ -76,7 +76,7 @@ function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: 
     },
     openAccounts() {
       try {
-        const trading = HistoryRanges.open({ name: "trading", positionsMax: EVENTS_MAX, ...shared });
+        const trading = HistoryRanges.open({ name: MARKETS_INDEXES.trading, positionsMax: EVENTS_MAX, ...shared });
         const accounts = startAccountIndex({ places: trading, directory, recorder, blockHashAt, oldestHeight, log, fail });
         traders = { places: trading, index: accounts, history: createAccountHistory({ events, recorder, index, accounts }) };
       } catch (error) {

@@ -3,6 +3,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import { deletionByRowId, type Rewinding } from "../../../storage/indexes/undo_log.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId, ChainId, Height } from "../../../types/ids.ts";
 import { PAGE_DATA_BYTES_MAX, type ServedEntry } from "../wire/entries_route.ts";
@@ -28,6 +29,7 @@ export interface EntryRange {
 export type StoredEntry = ServedEntry & { readonly index: number; readonly previous: string };
 
 export const ENTRY_FILE = "namespaces.sqlite";
+export const ENTRY_REWINDING: Rewinding = { deletions: [deletionByRowId("entries")], loggedTables: [] };
 
 const VERSION = 1;
 const SETTINGS = sqliteSettings(4_096);
@@ -42,7 +44,7 @@ export class EntryFile extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database, { wasSparse: true });
+    super(database, ENTRY_REWINDING, { wasSparse: true });
     this.#statements = prepareStatements(database);
   }
 

@@ -7,7 +7,7 @@ import { serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
 import { namespaces } from "../api.ts";
 import { type EntriesPage, entriesRoute } from "../wire/entries_route.ts";
-import { ENTRY_FILE, type EntryRange } from "./entry_file.ts";
+import { ENTRY_FILE, ENTRY_REWINDING, type EntryRange } from "./entry_file.ts";
 import { type Recorder, startRecorder } from "./recorder.ts";
 
 /** In milliseconds of the main thread, which also runs consensus. */
@@ -17,7 +17,7 @@ export const node: NodeModule<Recorder> = {
   start: (context) => (context.keepsHistory ? startRecorder(context) : undefined),
   fileKinds: ["namespaces"],
   databases: [ENTRY_FILE],
-  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "namespaces"), wasSparse: true },
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "namespaces"), wasSparse: true, rewinding: ENTRY_REWINDING },
   routes(view) {
     const budget = createBudget({ ...READ_TIME, nowMs: performance.now() });
     return [

@@ -4,6 +4,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { RowsOfBlock } from "../../../node/history/block_recorder.ts";
 import { ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain_database.ts";
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import { deletionByRowId, type Rewinding } from "../../../storage/indexes/undo_log.ts";
 import type { ChainId, Height } from "../../../types/ids.ts";
 
 export interface BatchRow {
@@ -14,6 +15,7 @@ export interface BatchRow {
 }
 
 export const BATCH_FILE = "rollups.sqlite";
+export const BATCH_REWINDING: Rewinding = { deletions: [deletionByRowId("batches")], loggedTables: [] };
 
 const VERSION = 1;
 const SETTINGS = sqliteSettings(4_096);
@@ -26,7 +28,7 @@ export class BatchFile extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
-    super(database, { wasSparse: true });
+    super(database, BATCH_REWINDING, { wasSparse: true });
     this.#statements = prepareStatements(database);
   }
 

@@ -13,7 +13,7 @@ import { rollups } from "../api.ts";
 import { encodeBatch } from "../wire/batch_bytes.ts";
 import type { InboxEntry } from "../wire/entries.ts";
 import { batchesRoute } from "../wire/routes.ts";
-import { BATCH_FILE, type BatchRow } from "./batch_file.ts";
+import { BATCH_FILE, BATCH_REWINDING, type BatchRow } from "./batch_file.ts";
 import { type BatchReads, history } from "./keeper.ts";
 
 type Recorder = BlockRecorder<BatchReads>;
@@ -28,7 +28,7 @@ export const node: NodeModule<Recorder> = {
   },
   fileKinds: ["rollups"],
   databases: [BATCH_FILE],
-  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "rollups"), wasSparse: true },
+  recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "rollups"), wasSparse: true, rewinding: BATCH_REWINDING },
   routes(view) {
     const budget = createBudget({ ...READ_TIME, nowMs: performance.now() });
     return [

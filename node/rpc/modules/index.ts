@@ -1,7 +1,7 @@
 /** The node part that all declared modules share: their routes, and the history of their events. The node hosts it like a module's own part. */
 
 import { createBudget } from "../../../p2p/rate_limiter.ts";
-import { MODULE_EVENTS_FILE } from "../../../storage/module_events.ts";
+import { MODULE_EVENTS_FILE, MODULE_EVENTS_REWINDING } from "../../../storage/module_events.ts";
 import { openKeeper } from "../../history/keeper.ts";
 import { EVENTS_KEEPER } from "../../history/module_events.ts";
 import { activeSince } from "../../history/recording.ts";
@@ -21,7 +21,7 @@ const EVENT_BYTES = 256;
 
 export const kernelNode: NodeModule<ModulesCore> = {
   databases: [MODULE_EVENTS_FILE],
-  recorded: { isDue: ({ modules }) => modules.some(({ legacy }) => legacy === undefined) },
+  recorded: { isDue: ({ modules }) => modules.some(({ legacy }) => legacy === undefined), rewinding: MODULE_EVENTS_REWINDING },
   start,
   routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
 };

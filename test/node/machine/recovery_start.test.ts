@@ -10,6 +10,7 @@ import { recoverFromStore, replayingWith } from "../../../node/machine/recovery_
 import { openFileStore } from "../../../storage/file_store.ts";
 import type { Store } from "../../../storage/interface.ts";
 import { Height, type StateRoot } from "../../../types/ids.ts";
+import { createFolder } from "../../applications/folder.ts";
 import { blockOf, EMPTY, finalityOf } from "../../storage/fixtures.ts";
 
 const HEIGHTS = 6;
@@ -22,6 +23,8 @@ const WRONG = {
   "markets too early": { genesis, marketsSwitch: { ...SWITCH, fromHeight: 3 } },
 };
 const IDENTITY = { chainId: new MarketFixture({ revision: 0, ...RIGHT }).ledger.chainId, validatorKey: "aa".repeat(32) };
+
+const NO_HISTORIES = createFolder(t).path;
 
 type Configuration = ConstructorParameters<typeof MarketFixture>[0];
 
@@ -115,7 +118,8 @@ function recover(store: Store, application: Ledger): ReturnType<typeof recoverFr
     genesisTimeMs: genesis.timeMs,
     genesisRules: 1,
     commonHeightsApart: 4_096,
-    directory: "v0/data",
+    directory: NO_HISTORIES,
+    modules: [],
     log: { warn: () => undefined, info: () => undefined } as unknown as Parameters<typeof recoverFromStore>[0]["log"],
   });
 }
