@@ -16,15 +16,14 @@ import type { ReplicaStatus, SealingStatus } from "./interface.ts";
 import { leaseStatusOf } from "./lease/lease.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
+/** Final blocks that a node in step may lack. Peers report their heights only periodically, and a ledger may lag under load. */
+export const BEHIND_MAX = 32;
+
 export function statusOf(context: Context): ReplicaStatus {
   const { status } = context.consensus;
   const { final, proven } = context.blocks.execution;
   const obstacle = context.blocks.checkpoint.obstacleAt(final.height, context.wallMs);
-  const isCatchingUp =
-    obstacle !== undefined ||
-    isSeekingHeaders(context) ||
-    isFarBehind(context) ||
-    (isRequested(context, "blocks", undefined) && context.blocks.finalQueue.length > LEAD_AT_ONCE);
+  const isCatchingUp = obstacle !== undefined || isSeekingHeaders(context) || isTakingBlocks(context) || isFarBehind(context);
   return {
     epoch: status.epoch,
     finalHeight: status.finalHeight,
@@ -65,10 +64,16 @@ export function statusOf(context: Context): ReplicaStatus {
   };
 }
 
-/** EL6: execution is what counts, so this also holds while downloaded blocks wait, and between two requests. */
+/** EL6: blocks that are downloaded count until they are executed. */
+function isTakingBlocks(context: Context): boolean {
+  const { finalQueue, catchUp } = context.blocks;
+  return finalQueue.length > LEAD_AT_ONCE && (catchUp.served.size > 0 || isRequested(context, "blocks", undefined));
+}
+
+/** It also holds between two requests. */
 function isFarBehind(context: Context): boolean {
   const { execution, finalQueue, catchUp, syncPeers } = context.blocks;
-  const near = Height.of(execution.final.height + LEAD_AT_ONCE);
+  const near = Height.of(execution.final.height + BEHIND_MAX);
   const proven = [finalQueue.at(-1)?.header.executedHeight, catchUp.commit?.ballot.height, catchUp.final?.certificate.ballot.height];
   if (proven.some((height) => height !== undefined && height > near)) return true;
   return isPassedByClaims(context, near) && syncPeers.claimedHeight(context.nowMs) > near;

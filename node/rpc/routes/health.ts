@@ -1,6 +1,7 @@
 /** Probes for supervisors and load balancers. `/health` says that the engine and the RPC run. `/ready` says that the node has peers and the
  *  newest final blocks, and that blocks become final. */
 
+import { BEHIND_MAX } from "../../../engine/replica/status.ts";
 import { healthRoute, notAlive, notReady, readyRoute } from "../../../types/rpc/status.ts";
 import { OVERDUE_MS_MAX } from "../../limits.ts";
 import { vouchedHeightOf } from "../../network/validator_links.ts";
@@ -11,8 +12,6 @@ import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { servePolled } from "../http/serve_polled.ts";
 
-/** Final blocks that a ready node may lack. Peers report their heights only periodically. */
-const BEHIND_MAX = 32;
 /** TH12: longer than any turn of a working engine, since a probe restarts the node. */
 export const ENGINE_SILENT_MS_MAX = 10_000;
 

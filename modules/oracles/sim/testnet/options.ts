@@ -6,9 +6,9 @@ import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
 import { readWithinSync } from "../../../../storage/files/read_within.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
-import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
 import { testnetSymbolOf } from "../../../../testnet/network/dev_chain.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
+import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
 import { decodePriceFile } from "../../node/price_file.ts";
 import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
