@@ -92,10 +92,11 @@ async function blocksPerSecond({
   fs.rmSync(path.join(path.dirname(configFile), "data"), { recursive: true, force: true });
   addToConfig(configFile, { threads, preferBlockSync: true, counterFile: undefined });
   const node = watchNode({ configFile, reportsHeights: true });
-  const deadline = setTimeout(() => void node.stop(), GIVE_UP_MS);
+  let deadline: ReturnType<typeof setTimeout> | undefined;
   let spinning: readonly Worker[] = [];
   try {
     await node.next("started");
+    deadline = setTimeout(() => void node.stop(), GIVE_UP_MS);
     spinning = Array.from({ length: loops }, () => new Worker("for (;;);", { eval: true }));
     const first = await node.next("stored");
     let last = await node.next("stored");
