@@ -72,8 +72,12 @@ export async function serve({ client, replicas, file, port }: { client: Client; 
     return replica.submit(JSON.stringify({ key, value, expected }));
   }
 
-  /** After 504 the write may still happen. After any other status it never will. */
-  const statusOf = (error: Error): number => (error instanceof ReplicaError ? (error.reason === "outcomeUnknown" ? 504 : 503) : 400);
+  /** After 504 the write may have happened, or still may. After any other error it never will. */
+  function statusOf(error: Error): number {
+    if (!(error instanceof ReplicaError)) return 400;
+    return error.reason === "outcomeUnknown" || error.reason === "resultLost" ? 504 : 503;
+  }
+
   const server = createServer(async (request, response) => {
     const [status, body] = await respond(request).catch((error: Error): Reply => [statusOf(error), { error: error.message }]);
     response.writeHead(status, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);

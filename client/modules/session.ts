@@ -11,6 +11,7 @@ import { type CheckModules, createModuleCheck } from "./activation.ts";
 import type { Barrier } from "./barrier.ts";
 import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
+import { fail } from "./failures.ts";
 import { createNodes, type Node, type Nodes } from "./nodes.ts";
 import { createProgressCheck } from "./progress.ts";
 
@@ -74,8 +75,8 @@ const REQUEST_DEADLINE_MS = 5_000;
 /** Timers fire at once above this. */
 const DEADLINE_MS_MAX = 2 ** 31 - 1;
 
-/** Throws ClientError "badInput". Makes no request. */
-export function createSession(given: ClientOptions, barrier: Barrier): Session {
+/** Throws ClientError "badInput". Makes no request. Without `barrier`, linearizable reads fail. */
+export function createSession(given: ClientOptions, barrier: Barrier = () => Promise.resolve(fail("noAccount"))): Session {
   // A misspelt `chainId` would otherwise switch verification off.
   checkKeys(given, OPTION_KEYS, "createClient({ url, account })");
   const { deadlineMs = SEND_DEADLINE_MS, requestDeadlineMs = REQUEST_DEADLINE_MS } = given;
