@@ -49,7 +49,7 @@ async function run(setup: NodeSetup, builtIn: readonly NodeModuleEntry[], thread
     if (isFirst) report({ type: "ready", facts: factsOf(node) });
   }
 
-  // `runNode` reports the first unhandled error. A second must not end this thread before the node's parts have stopped.
+  // `runNode` reports the first unhandled error. A second must not end this thread before the node's parts have stopped (EN2).
   process.on("uncaughtException", () => undefined).on("unhandledRejection", () => undefined);
   try {
     return await runNode(config, { ...setup, modules, parts: PRODUCTION_PARTS }, { log, asked, onReady });

@@ -42,7 +42,7 @@ async function writePlan(directory: string): Promise<Plan> {
   return { validator, fullNode, passphrase: TESTNET_PASSPHRASE, account: toHex(accounts[0].seed) };
 }
 
-t.test("startNode: a validator without threads and a full node with three, in one program", async (t) => {
+t.test("EN1, EN2, EN3: a validator without threads and a full node with three, in one program", async (t) => {
   const { path, write } = createFolder(t);
   const plan = write("plan.json", JSON.stringify(await writePlan(path)));
   const args = scriptArgs(OWN_RUNTIME, join(import.meta.dirname, "program.ts"), [plan]);
