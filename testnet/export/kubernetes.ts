@@ -217,7 +217,7 @@ function podOf(placed: PlacedValidator, { name, image }: { readonly name: string
         ],
         // There is no liveness or startup probe: a restart helps neither without a quorum nor on a full disk, and is forbidden after exit code 129.
         readinessProbe: { httpGet: { path: "/ready", port: "rpc" }, timeoutSeconds: 5 },
-        resources: { requests: { cpu: "500m", memory: "512Mi" } },
+        resources: { requests: { cpu: "500m", memory: "1Gi" } },
         volumeMounts: [
           { name: "settings", mountPath: SETTINGS, readOnly: true },
           { name: "secrets", mountPath: SECRETS, readOnly: true },

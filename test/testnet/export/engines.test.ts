@@ -3,6 +3,7 @@
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
 import { configSchema } from "../../../node/config/config.ts";
+import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { composeFiles } from "../../../testnet/export/compose.ts";
 import { kubernetesFiles } from "../../../testnet/export/kubernetes.ts";
 import type { Engine, NetworkParts } from "../../../testnet/export/parts.ts";
@@ -32,6 +33,13 @@ t.test("kubernetesFiles: pruning begins while a quarter of the volume is free", 
   const volumeGib = Number(/^(\d+)Gi$/.exec(set.volumeClaimTemplates[0].spec.resources.requests.storage)?.[1]);
   const share = (Number(config.history) * 1e9) / (volumeGib * 2 ** 30);
   t.ok(share > 0.5 && share < 0.75, `history takes ${share} of it`);
+});
+
+t.test("kubernetesFiles: a validator requests the memory that the manual allows, which is above its measured peak", async (t) => {
+  const { text } = blocksOf("docs/operate/node.md").find(({ markers }) => markers["tested-by"]?.endsWith("engines.test.ts"));
+  const figuresMib = /^Node .*/m.exec(text)[0].match(/\d+/g).map(Number);
+  const [container] = kubernetesObjects().set.template.spec.containers;
+  t.same([container.resources.requests.memory, Math.max(...figuresMib)], [`${figuresMib.at(-1) / 1_024}Gi`, figuresMib.at(-1)]);
 });
 
 t.test("kubernetesFiles: /ready decides readiness, and a pod that is not ready is found, replaced and never restarted", async (t) => {
