@@ -26,8 +26,6 @@ export interface DriverOptions {
   readonly onRound?: (isSettled: boolean) => void;
   /** EL6: true if the ledger can give no result before the write. */
   readonly isLedgerBlocked?: () => boolean;
-  /** EL6: blocks this thread for a short time, until the ledger's thread has submitted a result. False if none came. */
-  readonly waitForResult?: (() => boolean) | undefined;
   /** Called after each turn with its duration. */
   readonly onTurn?: (ms: number) => void;
   /** Called once, when the driver has halted permanently because of `error`. */
@@ -59,8 +57,6 @@ export const FEEDBACK_ROUNDS_MAX = 16;
 const TURN_MS = 10;
 /** EL6: how often a write that waits checks its deadline and the ledger. */
 const DELAY_POLL_MS = 2;
-/** EL6: the results that one turn may wait for, as many as one response has blocks, and for how long. */
-export const BURST = { resultsMax: 64, msMax: 250 } as const;
 
 export function createDriver(options: DriverOptions): Driver {
   const { replica, store, now, inputs: queue, perform } = options;
@@ -108,7 +104,6 @@ export function createDriver(options: DriverOptions): Driver {
       if (inputs.length === 0 && batch.isEmpty) return;
       for (const queued of inputs) stepOne(queued);
       if (!batch.isEmpty) {
-        if (batch.shouldWait(now().nowMs) && inputs.some(({ input }) => input.type === "ledger")) takeBurst();
         if (batch.shouldWait(now().nowMs) && options.isLedgerBlocked?.() !== true) return;
         const { durable, effects } = batch.take();
         if (durable !== undefined) await saveOrFail(durable);
@@ -117,15 +112,6 @@ export function createDriver(options: DriverOptions): Driver {
       isFedBack = feedback.length > 0;
       queue.pushFirst(feedback);
       feedback = [];
-    }
-  }
-
-  /** EL6: a turn of the event loop for each block would cost several times as much as the block, most of all on a busy machine. */
-  function takeBurst(): void {
-    const endMs = now().nowMs + BURST.msMax;
-    for (let count = 1; count < BURST.resultsMax && batch.isFarBehind && now().nowMs < endMs; count++) {
-      if (options.waitForResult?.() !== true) return;
-      for (const queued of queue.takeAll()) stepOne(queued);
     }
   }
 

@@ -18,11 +18,6 @@ export class DurableBatch {
     return this.#durables.length === 0;
   }
 
-  /** EL6: a result is on its way, and the node cannot vote for new blocks. */
-  get isFarBehind(): boolean {
-    return this.#blocksBehind > BEHIND_BLOCKS_MAX;
-  }
-
   /** Returns the effects that wait for no write. */
   add({ durable, effects, blocksBehind = 0 }: Step): readonly ReplicaEffect[] {
     this.#blocksBehind = blocksBehind;

@@ -90,8 +90,6 @@ export interface NodeLedger {
   poll(isSettled: boolean): void;
   /** EL6: whether its thread waits for a response that is held back. */
   isBlocked?(): boolean;
-  /** EL6: waits briefly for the result of the running block, and submits it. False if it has not come. */
-  readonly waitForResult?: () => boolean;
   /** Resolves with the first failure. The node must stop then. */
   readonly failed: Promise<unknown>;
   /** For tools and injected faults. Undefined if the ledger has its own thread. */

@@ -1,4 +1,4 @@
-/** TH7: starts the ledger's half on its own thread (thread.ts), and stands in for it on the main thread. Only a node that catches up waits for it (EL6). */
+/** TH7: starts the ledger's half on its own thread (thread.ts), and stands in for it on the main thread. Nothing here waits for it. */
 
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -34,14 +34,10 @@ import { HeldCalls } from "./held_calls.ts";
 import type { ChainAccess, LedgerHost, LedgerOptions, NodeLedger } from "./interface.ts";
 import { createRequestSender, replyOf, sentRequestOf } from "./sent_messages.ts";
 
-/** A block that takes longer is worth a turn of the event loop. */
-const RESULT_WAIT_MS = 30;
-
 export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
   const held = new HeldCalls(() => view.height);
   const { calls, port, failed, storeReads } = await startThread(options, held, cleanups);
   let submit: ((input: ReplicaInput) => void) | undefined;
-  let resultCount = 0;
   let restored: readonly Chunk[] = [];
   const sourceOf = (height: number): ChunkSource => ({
     read: (indices) => end.readChunks(height, indices),
@@ -51,7 +47,6 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     onReplies(replies) {
       for (const reply of replies) {
         if (reply.type === "executed") held.noteResult(view.height + 1);
-        if (reply.type === "executed") resultCount++;
         submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
       }
     },
@@ -75,12 +70,6 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
       submit = given;
     },
     isBlocked: () => held.hasBlocking,
-    waitForResult() {
-      const before = resultCount;
-      if (!held.hasBlocking) port.blockUntil("handled", RESULT_WAIT_MS);
-      port.poll();
-      return resultCount > before;
-    },
     poll(isSettled) {
       if (isSettled) held.noteRound();
       port.poll();

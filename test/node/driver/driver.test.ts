@@ -3,7 +3,7 @@
 import t from "tap";
 import type { Durable, ReplicaEffect, ReplicaInput, Step } from "../../../engine/replica/interface.ts";
 import { CommandFailure, exitCodeOf } from "../../../node/command/failure.ts";
-import { BURST, createDriver, type DriverEffect } from "../../../node/driver/driver.ts";
+import { createDriver, type DriverEffect } from "../../../node/driver/driver.ts";
 import { createInputQueue } from "../../../node/driver/input_queue.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { Epoch, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
@@ -36,7 +36,6 @@ function bench(
     readonly isSaveInstant?: boolean;
     readonly onRound?: (isSettled: boolean) => void;
     readonly isLedgerBlocked?: () => boolean;
-    readonly waitForResult?: () => boolean;
     readonly nowMs?: () => number;
   } = {},
 ): Bench {
@@ -67,7 +66,6 @@ function bench(
     perform: (effect) => performTraced(effect, trace),
     onRound: options.onRound,
     isLedgerBlocked: options.isLedgerBlocked,
-    waitForResult: options.waitForResult,
     onHalt: (error) => halts.push(error),
   });
   return {
@@ -336,34 +334,6 @@ t.test("EL6, R9: createDriver, far behind, several turns share a write, and noth
     for (let tries = 0; tries < 100 && savesWaiting() === 0; tries++) await new Promise((resolve) => setTimeout(resolve, 2));
     await finishSave();
     t.same(trace, ["step start", "step 2", "save 1+2", "synced", "effect 1", "effect 2"], end);
-    await driver.stop();
-  }
-});
-
-t.test("EL6: far behind, one turn takes a burst of results, which is bounded and ends near the tip or at a slow block", async (t) => {
-  for (const { lag, resultMs, resultsMax, taken } of [
-    { lag: 500, resultMs: 1, resultsMax: 500, taken: BURST.resultsMax },
-    { lag: 500, resultMs: 25, resultsMax: 500, taken: 1 + BURST.msMax / 25 },
-    { lag: 20, resultMs: 1, resultsMax: 500, taken: 12 },
-    { lag: 500, resultMs: 1, resultsMax: 3, taken: 3 },
-    { lag: 9, resultMs: 1, resultsMax: 500, taken: 1 },
-  ]) {
-    let count = 0;
-    const { driver, submit } = bench(
-      ({ type }) => (type === "ledger" ? { durable: recordOf(++count), effects: [], blocksBehind: lag - count } : { effects: [] }),
-      {
-        isSaveInstant: true,
-        nowMs: () => count * resultMs,
-        waitForResult() {
-          if (count < resultsMax) submit({ type: "ledger" });
-          return count < resultsMax;
-        },
-      },
-    );
-    submit({ type: "ledger" });
-    driver.start();
-    await turnOfLoop();
-    t.same([count, driver.statistics.turns], [taken, 1]);
     await driver.stop();
   }
 });
