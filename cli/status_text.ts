@@ -2,7 +2,7 @@
 
 import { formatTable } from "../node/command/result.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
-import { type signerStatus, statusRoute } from "../types/rpc/status.ts";
+import { type signerStatus, statusRoute, type Voting } from "../types/rpc/status.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 
 const statusSchema = select(statusRoute.response, [
@@ -19,16 +19,33 @@ const statusSchema = select(statusRoute.response, [
   "hasDiverged",
   "whyNotFinal",
   "whyNotLinked",
+  "voting?",
   "signer?",
   "whyNoOwnNodes?",
   { "closed?": [{ ownNodes: ["isConnected"] }] },
-  { peers: ["validator?"], unreachable: ["validator", "reason"], pool: ["transactions"], sealing: ["phase", "detail"] },
+  { peers: ["validator?", "clockAheadMs?"], unreachable: ["validator", "reason"], pool: ["transactions"], sealing: ["phase", "detail"] },
 ]);
 
 /** A sentence without its full stop. */
 export function describeSigner({ role, node, holder, why }: Infer<typeof signerStatus>): string {
   if (why !== null) return why;
   return role === "standby" ? `node ${node} is the standby, and ${holder ?? "no node"} is active` : `node ${node} is active`;
+}
+
+/** Z20: one sentence without its full stop for this node's validator, and one if others are silent. */
+export function describeVoting({ state, why, validators }: Voting, self: number | null | undefined): readonly string[] {
+  const own = { voting: "its votes reach quorums", silent: `its votes reach no quorum: ${why}`, unknown: `unknown: ${why}` }[state];
+  const silent = validators.flatMap((each, validator) => (each === "silent" && validator !== self ? [`v${validator}`] : []));
+  return silent.length === 0 ? [own] : [own, `no timely prepare votes arrive from ${silent.join(", ")}`];
+}
+
+function describeClocks(peers: Infer<typeof statusSchema>["peers"]): string | null {
+  const offsets = peers
+    .toSorted((left, right) => (left.validator ?? 0) - (right.validator ?? 0))
+    .flatMap(({ validator, clockAheadMs: ms }) =>
+      validator === undefined || ms === undefined ? [] : [`v${validator} ${ms < 0 ? "" : "+"}${ms} ms`],
+    );
+  return offsets.length === 0 ? null : offsets.join(", ");
 }
 
 /** Undefined if the response has another shape, as that of an older release. */
@@ -62,6 +79,8 @@ export function describeStatus(json: unknown): string | undefined {
       revision === undefined ? null : `${revision}${revision < LATEST_REVISION ? `, the latest is ${LATEST_REVISION}` : ""}`,
     ),
     ...rowIf("Signer", status.signer === undefined ? null : describeSigner(status.signer)),
+    ...(status.voting === undefined ? [] : describeVoting(status.voting, validator)).map((text) => ["Voting", text]),
+    ...rowIf("Clocks", describeClocks(peers)),
     ...rowIf("Waiting", status.whyNotFinal),
     ...rowIf("Links", status.whyNotLinked),
     ...rowIf("Warning", status.whyNoOwnNodes ?? null),

@@ -10,20 +10,23 @@ import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { statusRoute } from "../types/rpc/status.ts";
 import { viewsRoute } from "../types/rpc/views.ts";
 import { type Infer, select } from "../types/schema/index.ts";
-import { describeSigner } from "./status_text.ts";
+import { describeSigner, describeVoting } from "./status_text.ts";
 
-const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?", "signer?", "whyNoOwnNodes?"]);
+const statusSchema = select(statusRoute.response, [
+  "height",
+  "whyNotFinal",
+  "leaders?",
+  "signer?",
+  "whyNoOwnNodes?",
+  "validator?",
+  "voting?",
+]);
 const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
 
-interface Verdict {
+/** Nodes of earlier releases lack the optional fields. */
+interface Verdict extends Omit<Infer<typeof statusSchema>, "whyNotFinal"> {
   readonly isFinal: boolean;
-  readonly height: number;
   readonly why: string | null;
-  /** Nodes of release 0.3.0 and before do not report them. */
-  readonly leaders: Infer<typeof statusSchema>["leaders"];
-  /** Only of a node with a remote signer. */
-  readonly signer: Infer<typeof statusSchema>["signer"];
-  readonly whyNoOwnNodes: string | undefined;
 }
 
 /** An idle chain makes a block each second, and a failed leader costs a few views. */
@@ -45,13 +48,14 @@ export function addWhy(program: Command, ending: Ending): void {
         return printResult(views, { json, text: describeHeight(views) });
       }
       const verdict = await observe(options);
-      const { isFinal, height, why, leaders = [], signer, whyNoOwnNodes = [] } = verdict;
+      const { isFinal, height, why, leaders = [], signer, whyNoOwnNodes = [], validator, voting } = verdict;
       const state = isFinal
         ? `Blocks are becoming final. The chain is at height ${height}.`
         : `The chain is stuck at height ${height}: ${why}`;
       // The reason for a stall includes that of the signer.
       const ofSigner = signer === undefined || (!isFinal && signer.why !== null) ? [] : [`Signer: ${describeSigner(signer)}.`];
-      printResult(verdict, { json, text: [state, ofSigner, whyNoOwnNodes, describeLeaders(leaders)].flat().join("\n") });
+      const ofVoting = (voting === undefined ? [] : describeVoting(voting, validator)).map((text) => `Voting: ${text}.`);
+      printResult(verdict, { json, text: [state, ofSigner, ofVoting, whyNoOwnNodes, describeLeaders(leaders)].flat().join("\n") });
       if (!isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
 }
@@ -80,9 +84,9 @@ async function observe(options: NodeChoice): Promise<Verdict> {
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;
   for (let last = first; ; last = await look()) {
-    const { height, whyNotFinal: why, leaders, signer, whyNoOwnNodes } = last;
-    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders, signer, whyNoOwnNodes };
-    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders, signer, whyNoOwnNodes };
+    const { height, whyNotFinal: why, ...rest } = last;
+    if (why === null || height > first.height) return { isFinal: true, height, why: null, ...rest };
+    if (performance.now() > untilMs) return { isFinal: false, height, why, ...rest };
     await pause(LOOK_INTERVAL_MS);
   }
 }

@@ -4,13 +4,16 @@ import { createBuiltBlocks } from "./builder/built_blocks.ts";
 import { createBusyShare } from "./driver/busy_share.ts";
 import { createLatestMessages } from "./driver/latest_messages.ts";
 import { createViewLog } from "./driver/view_log.ts";
+import { createVoteArrivals } from "./driver/vote_arrivals.ts";
 import { createTransactionTracker } from "./ingress/transaction_tracker.ts";
 import { RECENT_SUMMARIES_MAX, SEALED_PROGRESS_LIMITS, TRACKER_LIMITS } from "./limits.ts";
+import type { Machine } from "./machine/machine.ts";
 import { createPeerBudgets } from "./network/peer_budgets.ts";
+import { indexOfLink } from "./network/validator_links.ts";
 import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
 import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
 
-export function createRecords() {
+export function createRecords({ identity, epochs }: Pick<Machine, "identity" | "epochs">) {
   const busy = createBusyShare();
   return {
     tracker: createTransactionTracker(TRACKER_LIMITS),
@@ -18,6 +21,11 @@ export function createRecords() {
     built: createBuiltBlocks(),
     latest: createLatestMessages(),
     views: createViewLog(),
+    voteArrivals: createVoteArrivals({
+      heartbeatMs: identity.genesis.parameters.heartbeatMs,
+      currentSet: () => epochs?.machine.state.set ?? identity.genesis,
+      indexOfLink: (link) => indexOfLink(epochs, link),
+    }),
     busy,
     budgets: createPeerBudgets(busy),
     summaries: createRecentSummaries(RECENT_SUMMARIES_MAX),

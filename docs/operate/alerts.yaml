@@ -26,6 +26,28 @@ groups:
         annotations:
           summary: No node serves metrics, so the chain may stand still.
           action: Look at the targets of Prometheus. Either all nodes fail, or none is listed any more.
+      # Chaos runs evaluate NodeDown and the next two rules, so these keep to one metric, one aggregation and one comparison.
+      - alert: NotVoting
+        expr: sealstone_voting == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The votes of the validator of {{ $labels.instance }} reach no quorum, so the chain tolerates one failure less."
+          action: Restart no other validator. Ask `sealstone why --node URL`, and see "Voting" in docs/operate/monitoring.md.
+      - alert: ValidatorSilent
+        expr: avg by (job, validator) (sealstone_validator_voting) <= 0.5
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Validator {{ $labels.validator }} sends no timely prepare votes, so the chain tolerates one failure less."
+          action: Restart no other validator, and tell its operator. See "Voting" in docs/operate/monitoring.md.
+      - alert: ClockOffset
+        expr: abs(quantile by (job, instance) (0.5, sealstone_peer_clock_offset_seconds)) > 1
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the validators' by {{ $value | humanizeDuration }}. Only 2 s are tolerated."
+          action: Check its NTP. See "Clocks" in docs/operate/monitoring.md.
       - alert: SigningStopped
         expr: sealstone_signing_stopped == 1
         labels: { severity: page }

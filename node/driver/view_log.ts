@@ -106,6 +106,8 @@ export function createViewLog(): ViewLog {
         if (record !== undefined)
           record.executed = { atMs: nowMs, transactionCount: receipts.length, sealedCount, isBuilt: built !== undefined };
         executedAtMs = nowMs;
+        // After a long outage, every proposal is too far ahead of the last one that was seen.
+        led = Math.max(led, header.view);
         executed.transactionCount += receipts.length;
         executed.sealedCount += sealedCount;
       }

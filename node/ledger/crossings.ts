@@ -136,6 +136,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   network: { closed: "value" },
   replica: "value",
   blockTimeAheadMs: "value",
+  voteArrivals: "value",
   epochState: "value",
   builtBlocks: "value",
   peers: "value",

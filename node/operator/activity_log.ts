@@ -28,6 +28,8 @@ export interface ActivityLogOptions {
     readonly isCatchingUp: boolean;
     readonly whyNotFinal: string | null;
     readonly whyNotLinked: string | undefined;
+    /** Z20: why this validator's prepare votes reach no quorum. */
+    readonly whySilent?: string | undefined;
     readonly hasStoppedSigning: boolean;
     readonly blockTimeAheadMs: number;
     readonly p50Ms: number | undefined;
@@ -64,24 +66,20 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   let transactions = 0;
   let lastHeight = state().height;
   let wasCatchingUp = false;
-  let wasUnlinked = false;
   let said: readonly string[] = [];
-  /** When each kind of warning was last logged, keyed by its code or the network's message, of which there are about a dozen. */
-  const warnedMs = new Map<string, number>();
+  const isWarningDue = createWarningLimit(elapsedMs);
+  const warnOfLasting = createLastingWarnings(log, isWarningDue);
 
   function summarize(): void {
-    const { height, view, peers, isCatchingUp, whyNotFinal, whyNotLinked, hasStoppedSigning, blockTimeAheadMs, p50Ms, p99Ms } = state();
+    const { height, view, peers, isCatchingUp, whyNotFinal, hasStoppedSigning, p50Ms, p99Ms, ...lasting } = state();
     const seconds = intervalMs / 1_000;
     const rates = { blocksPerSecond: blocks / seconds, transactionsPerSecond: transactions / seconds };
     if (hasStoppedSigning) log.error({ height, view }, whyNotFinal ?? "this validator has stopped signing");
     if (height === lastHeight && whyNotFinal !== null) log.warn({ height, view, peers, whyNotFinal }, "nothing became final");
     else log.info({ height, view, peers, ...rates, p50Ms, p99Ms }, "final");
     if (isCatchingUp !== wasCatchingUp) log.info({ height }, isCatchingUp ? "catching up" : "caught up");
-    // Links take a moment to come up, so only the second summary in a row warns.
-    if (whyNotLinked !== undefined && wasUnlinked && isWarningDue("notLinked")) log.warn({ code: "notLinked" }, whyNotLinked);
-    const ahead = blockTimeMessage(blockTimeAheadMs);
-    if (ahead !== undefined && isWarningDue("blockTimeAhead")) log.warn({ code: "blockTimeAhead", blockTimeAheadMs }, ahead);
-    wasUnlinked = whyNotLinked !== undefined;
+    // The error above already says why a validator that has stopped signing is silent.
+    warnOfLasting(hasStoppedSigning ? { ...lasting, whySilent: undefined } : lasting);
     wasCatchingUp = isCatchingUp;
     lastHeight = height;
     blocks = 0;
@@ -93,14 +91,6 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     const before = said;
     said = standing();
     for (const message of said) if (!before.includes(message)) log.info(message);
-  }
-
-  function isWarningDue(detail: string): boolean {
-    const atMs = elapsedMs();
-    const lastMs = warnedMs.get(detail);
-    if (lastMs !== undefined && atMs - lastMs < WARNING_REPEAT_MS) return false;
-    warnedMs.set(detail, atMs);
-    return true;
   }
 
   const timer = setInterval(summarize, intervalMs);
@@ -147,5 +137,34 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     stop() {
       clearInterval(timer);
     },
+  };
+}
+
+/** Returns whether a warning of this kind is due. The kinds are codes and the network's messages, of which there are about a dozen. */
+function createWarningLimit(elapsedMs: () => number): (kind: string) => boolean {
+  const warnedMs = new Map<string, number>();
+  return (kind) => {
+    const atMs = elapsedMs();
+    const lastMs = warnedMs.get(kind);
+    if (lastMs !== undefined && atMs - lastMs < WARNING_REPEAT_MS) return false;
+    warnedMs.set(kind, atMs);
+    return true;
+  };
+}
+
+type Lasting = Pick<ReturnType<ActivityLogOptions["state"]>, "whyNotLinked" | "whySilent" | "blockTimeAheadMs">;
+
+/** Call the result with each summary. Links and votes take a moment after a start, so they warn from the second summary in a row on. */
+function createLastingWarnings(log: Logger, isDue: (kind: string) => boolean): (lasting: Lasting) => void {
+  let before: Lasting | undefined;
+  return (lasting) => {
+    const { whyNotLinked, whySilent, blockTimeAheadMs } = lasting;
+    if (whyNotLinked !== undefined && before?.whyNotLinked !== undefined && isDue("notLinked"))
+      log.warn({ code: "notLinked" }, whyNotLinked);
+    if (whySilent !== undefined && before?.whySilent !== undefined && isDue("notVoting"))
+      log.warn({ code: "notVoting" }, `this validator's votes reach no quorum: ${whySilent}`);
+    const ahead = blockTimeMessage(blockTimeAheadMs);
+    if (ahead !== undefined && isDue("blockTimeAhead")) log.warn({ code: "blockTimeAhead", blockTimeAheadMs }, ahead);
+    before = lasting;
   };
 }

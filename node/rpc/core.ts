@@ -15,6 +15,7 @@ import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { Progress } from "../../types/rpc/progress.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
+import type { VotingState } from "../../types/rpc/status.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
@@ -158,6 +159,8 @@ export interface NodeCore {
   readonly replica: ReplicaStatus;
   /** R14: how far the last executed block is dated ahead of the engine's clock. */
   readonly blockTimeAheadMs: number;
+  /** Z20: by validator, whether its prepare votes arrive here in time. `votingOf` makes the measure of it. */
+  readonly voteArrivals: readonly VotingState[];
   /** Undefined with local keys. */
   readonly remoteSigner?: Pick<RemoteSigner, "connection" | "hasQuorum"> | undefined;
   readonly oldestHeight: Height;

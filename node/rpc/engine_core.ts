@@ -13,6 +13,7 @@ import type { BuiltBlocks } from "../builder/built_blocks.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import type { UnprovenBlocks } from "../driver/unproven_blocks.ts";
 import type { ViewLog } from "../driver/view_log.ts";
+import type { VoteArrivals } from "../driver/vote_arrivals.ts";
 import type { AdmissionControl } from "../ingress/admission_control.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
 import type { ClientBatches } from "../ingress/client_batches.ts";
@@ -76,6 +77,7 @@ interface NodeParts {
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
   readonly views: ViewLog;
+  readonly voteArrivals: Pick<VoteArrivals, "statesAt">;
   readonly epochs: NodeEpochs | undefined;
   readonly remoteSigner: NodeCore["remoteSigner"];
   readonly summaries: RecentSummaries;
@@ -122,6 +124,9 @@ export function createEngineCore(parts: NodeParts): EngineCore {
     },
     get blockTimeAheadMs() {
       return blockTimeAheadMsOf(replica.status);
+    },
+    get voteArrivals() {
+      return parts.voteArrivals.statesAt(performance.now());
     },
     remoteSigner: parts.remoteSigner,
     get oldestHeight() {

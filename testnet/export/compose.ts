@@ -17,6 +17,7 @@ import {
   type PlacedService,
 } from "./parts.ts";
 import { addressOf, folderOf, type PlacedValidator } from "./placement.ts";
+import { restartRuleOf } from "./restart_rule.ts";
 
 /** The path inside the container. */
 const SETTINGS = "/etc/sealstone";
@@ -27,7 +28,7 @@ export const composeFiles: Engine = (parts) => {
     const own = nodesOf(parts).filter((placed) => placed.host === host);
     return {
       path: `${folderOf(host)}/compose.yaml`,
-      text: imageCommentOf(parts.peers) + stringify(composeOf(own, parts), { lineWidth: 0 }),
+      text: imageCommentOf(parts.peers) + own.map(restartCommentOf).join("") + stringify(composeOf(own, parts), { lineWidth: 0 }),
     };
   });
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
@@ -36,6 +37,9 @@ export const composeFiles: Engine = (parts) => {
     addressOf(isClosed(parts) && other.host === own.host ? { ...other, host: nameOfValidator(other) } : other);
   return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, { ...paths, reach: reachOf(placed) }))];
 };
+
+const restartCommentOf = (placed: PlacedValidator): string =>
+  restartRuleOf(placed, `docker compose up -d --force-recreate ${nameOfValidator(placed)}`);
 
 /** RFC 1918. */
 const PRIVATE_IPV4 = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
@@ -92,7 +96,7 @@ function serviceOf(placed: PlacedValidator, parts: NetworkParts): unknown {
   const { rpcPort } = placed;
   const name = nameOfValidator(placed);
   const settings = `${SETTINGS}/${name}`;
-  const look = `fetch("http://127.0.0.1:${rpcPort}/v1/status").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
+  const look = `fetch("http://127.0.0.1:${rpcPort}${placed.isFullNode ? "/v1/status" : "/voting"}").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   return {
     image: imageOf(parts.peers),
     command: ["--config", `${settings}/config.json`, "--passphrase-file", `${settings}/passphrase`],

@@ -216,7 +216,8 @@ function podOf(placed: PlacedValidator, { name, image }: { readonly name: string
           { name: "rpc", containerPort: rpcPort },
         ],
         // There is no liveness or startup probe: a restart helps neither without a quorum nor on a full disk, and is forbidden after exit code 129.
-        readinessProbe: { httpGet: { path: "/ready", port: "rpc" }, timeoutSeconds: 5 },
+        // The disruption budget counts ready pods, so a validator is ready only while it votes (Z20).
+        readinessProbe: { httpGet: { path: placed.isFullNode ? "/ready" : "/voting", port: "rpc" }, timeoutSeconds: 5 },
         resources: { requests: { cpu: "500m", memory: "1Gi" } },
         volumeMounts: [
           { name: "settings", mountPath: SETTINGS, readOnly: true },

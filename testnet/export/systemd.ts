@@ -17,6 +17,7 @@ import {
   type PlacedService,
 } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
+import { restartRuleOf } from "./restart_rule.ts";
 
 /** The path on the machine. */
 const SETTINGS = "/etc/sealstone";
@@ -90,7 +91,8 @@ DynamicUser=yes
 StateDirectory=sealstone/${name}
 StateDirectoryMode=0700
 LimitNOFILE=65536${firewallOf(placed, parts)}`;
-  return unitText({ description: `${placed.isFullNode ? "full node" : "validator"} ${name}`, lines, source });
+  const description = `${placed.isFullNode ? "full node" : "validator"} ${name}`;
+  return restartRuleOf(placed, `systemctl restart ${unitOf(name)}`) + unitText({ description, lines, source });
 }
 
 const urlOf = ({ rpcPort }: PlacedValidator): string => `http://127.0.0.1:${rpcPort}`;

@@ -15,6 +15,7 @@ import type { Finding } from "../control/conclusion.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { factsOf } from "../processes/cluster.ts";
 import { createTraceReader } from "../trace/trace_reader.ts";
+import { type AttachedAlerts, attachAlerts } from "./alerts/attach.ts";
 import { type Audit, createAudit } from "./audit.ts";
 import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { readMemberNodes } from "./member_nodes.ts";
@@ -24,6 +25,7 @@ import type { ClientSuite } from "./recorded/suite.ts";
 
 export interface Attached {
   readonly audit: Audit;
+  readonly alerts: AttachedAlerts;
   /** Not started yet. */
   readonly clients: Clients;
   readonly present: PresentSet;
@@ -62,12 +64,14 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
   const suite = scenario.workload.hasOutsideClients && options.suite;
   const outsideTruths = suite && withOutsideTruths(createSealedTruths(), await loadSealingBackend());
   const about = { genesis, scenario, members, modules: options.modules, truths: outsideTruths ?? createSealedTruths() };
+  const alerts = attachAlerts(testnet, plan);
   const audit = await createAudit({
     ...about,
     directories,
     toldDirectory: join(directory, "clients", "facts"),
     tally: options.tally,
     onFinding: options.onFinding,
+    onEvent: alerts.observe,
     beforeRetiring: () => clients.readTrace(),
   });
   const leaders = createLeaderTracker(scenario);
@@ -92,7 +96,7 @@ export async function attachClients(testnet: LiveTestnet, options: AttachOptions
     fail: options.fail,
     tell: audit.tell,
   });
-  return { audit, clients, present, leaders };
+  return { audit, alerts, clients, present, leaders };
 }
 
 /** From the configurations, since a node that starts late does not serve yet. */

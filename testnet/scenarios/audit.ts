@@ -97,6 +97,8 @@ export interface AuditOptions {
   readonly members?: Pick<MemberNodes, "keys"> | undefined;
   /** CF16: called before the audit retires a file of the trace. */
   readonly beforeRetiring?: () => void;
+  /** Gets each trace event, in order. */
+  readonly onEvent?: (event: TraceEvent) => void;
   /** CF18: called as soon as a trace event shows a violation that fails the run. */
   readonly onFinding?: (finding: Finding) => void;
 }
@@ -127,6 +129,7 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
     for (const traceEvent of reader.read(untilUs)) {
       if (TOLD.includes(traceEvent.type)) told?.write(eventToText(traceEvent));
       checker.observe(traceEvent);
+      options.onEvent?.(traceEvent);
       for (const block of traceEvent.type === "finalized" ? traceEvent.blocks : []) {
         if (block.built !== undefined && block.header.height > built.height) built.count++;
         built.height = Math.max(built.height, block.header.height);

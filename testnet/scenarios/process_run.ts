@@ -122,7 +122,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   try {
     const status = await untilAborted(testnet.start(), ended);
     attached = await attachClients(testnet, { ...options, lateMs, onFinding: announcer.onFinding, fail: (error) => down.abort(error) });
-    const { audit, clients } = attached;
+    const { audit, alerts, clients } = attached;
     const shared = { output, announcer, signal: ended, healNow: options.healNow };
     const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
     await untilAborted(Promise.resolve(clients.recorded?.setUp()), ended);
@@ -134,7 +134,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     sayBuilderFailures(testnet.files, output.say);
     output.live("checking the invariants");
     const { findings, checks, ...judged } = audit.conclude(checkedUntilUs, unjudged);
-    const served = await untilAborted(history.checks(), ended);
+    const served = (await untilAborted(Promise.all([history.checks(), alerts.checks()]), ended)).flat();
     const recorded = await untilAborted(Promise.resolve(clients.recorded?.check()), ended);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     const misread = result.findings.some(({ detail }) => detail === clients.violation) ? [] : findMisread(clients);
@@ -153,6 +153,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   } finally {
     attached?.clients.stop();
     attached?.audit.close();
+    attached?.alerts.stop();
     history?.stop();
     await kept.end();
   }

@@ -32,7 +32,7 @@ const peer = t.object({
   addresses: t.list(t.string, LIST_MAX).describe("empty for a closed node"),
   score: t.number.describe("0 is neutral; far below that the peer is banned for a time"),
   roundTripMs: t.optional(t.number),
-  clockAheadMs: t.optional(t.number),
+  clockAheadMs: t.optional(t.number).describe("how far a validator's clock is ahead of this node's; negative: behind"),
   markets: t.optional(reportedMarkets),
   queuedBytes: count,
   status: t.optional(t.object({ epoch: count, view: count, finalHeight: height, finalHash: blockHash, oldestHeight: height })),
@@ -107,6 +107,16 @@ export const signerStatus = t.object({
   why: t.nullable(t.string).describe("why this node can neither sign nor take over; null: it can"),
 });
 
+const votingState = t.literal("voting", "silent", "unknown");
+export type VotingState = Infer<typeof votingState>;
+
+const voting = t.object({
+  state: votingState.describe("whether the prepare votes of this node's validator reach quorums; unknown: too few recent blocks"),
+  why: t.nullable(t.string).describe("why it is not voting; null: it is"),
+  validators: t.list(votingState, LIST_MAX).describe("the same for each validator, as this node sees it; empty: it gets no votes"),
+});
+export type Voting = Infer<typeof voting>;
+
 const historyGap = t.object({ history: t.string, fromHeight: height, toHeight: height });
 export type HistoryGap = Infer<typeof historyGap>;
 
@@ -144,6 +154,7 @@ export const statusRoute = defineRoute({
       isCatchingUp: t.bool,
       hasDiverged: t.bool.describe("whether its state differs from a certified one"),
       hasStoppedSigning: t.bool,
+      voting: t.optional(voting).describe("absent on a full node, and on a standby whose validator has an active node"),
       signer: t.optional(signerStatus).describe("only on a node with a remote signer"),
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
@@ -190,6 +201,26 @@ export const readyRoute = defineRoute({
   otherResponses: {
     503: { description: "the node is behind, has no peers or lacks its signer, or no block becomes final", schema: notReady },
   },
+});
+
+export const notVoting = t.object({ status: t.literal("notVoting"), reason: t.string });
+
+export const votingRoute = defineRoute({
+  method: "GET",
+  path: "/voting",
+  summary: "Whether the node is ready and, if it is a validator, its prepare votes reach quorums",
+  response: t.object({ status: t.literal("voting") }),
+  otherResponses: { 503: { description: "the node is not ready, or quorums cannot rely on it", schema: notVoting } },
+});
+
+export const notRestartable = t.object({ status: t.literal("needed"), reason: t.string });
+
+export const restartableRoute = defineRoute({
+  method: "GET",
+  path: "/restartable",
+  summary: "Whether the chain goes on without this node",
+  response: t.object({ status: t.literal("restartable") }),
+  otherResponses: { 503: { description: "the other validators that vote are no quorum", schema: notRestartable } },
 });
 
 export const metricsRoute = defineRoute({

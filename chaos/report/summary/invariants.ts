@@ -111,6 +111,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   bids: { holds: "Blocks contain only valid bids of builders.", broken: "A block contains an invalid bid" },
   bonds: { holds: "Builders pay what they bid.", broken: "A builder did not pay what it bid" },
+  alerts: {
+    holds: "A validator whose prepare votes stop arriving fires one of the shipped alerts.",
+    broken: "A validator stopped voting, and no alert said so",
+  },
   servedHistory: {
     holds: "After a restart, a validator serves the receipts, proofs, fills and events that it served before.",
     broken: "A validator lost a part of its history",

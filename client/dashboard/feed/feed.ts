@@ -52,7 +52,7 @@ export const SPAN_MS = 120_000;
 const VIEWS_PACE = { lively: 500, calm: 2_000, hidden: 5_000 };
 export const STATUS_PACE = { lively: 1_000, calm: 2_000, hidden: 5_000 };
 const VIEWS_ASKED = 512;
-/** Enough views for the first verdict, so that it need not wait for older ones. */
+/** Enough views for the first picture, so that it need not wait for older ones. */
 const VIEWS_FIRST = 16;
 /** A node that lags by more blocks is not used as the source of views. */
 const BEHIND_MAX = 40;
@@ -89,7 +89,6 @@ export function startFeed(site: Site): Feed {
         witnesses: isAsked ? witnesses : [],
         lastFinalMs: highest.atMs,
         nowMs,
-        views,
         weights,
         reportedWhy: testnet?.why,
       }),

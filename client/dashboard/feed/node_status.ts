@@ -16,6 +16,7 @@ const status = select(statusRoute.response, [
   "hasDiverged?",
   "leaders?",
   "signer?",
+  { "voting?": ["validators"] },
   "pool",
   "fastFromHeight?",
   "finality",

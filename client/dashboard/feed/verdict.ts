@@ -1,13 +1,19 @@
 /** Decides whether the chain is finalizing, and if not, why. It uses the statuses of all responding nodes and the testnet's knowledge of
  *  its faults. */
 
+import type { Voting, VotingState } from "../../../types/rpc/status.ts";
 import { capitalized } from "../words.ts";
-import type { SeenView } from "./views.ts";
 
 export interface Witness {
   readonly name: string;
   /** Undefined if the node does not respond. */
-  readonly said: { readonly finalHeight: number; readonly whyNotFinal: string | undefined } | undefined;
+  readonly said: Said | undefined;
+}
+
+interface Said {
+  readonly finalHeight: number;
+  readonly whyNotFinal: string | undefined;
+  readonly voting?: Pick<Voting, "validators"> | undefined;
 }
 
 export interface ResultInput {
@@ -17,7 +23,6 @@ export interface ResultInput {
   readonly nowMs: number;
   /** The testnet's own explanation; it knows which validators were killed. */
   readonly reportedWhy: string | undefined;
-  readonly views: readonly SeenView[];
   readonly weights: readonly number[];
 }
 
@@ -29,8 +34,6 @@ export interface Verdict {
 
 /** An idle chain makes a block each second, and a failed leader costs a few hundred milliseconds. */
 const QUIET_MS_MAX = 4_000;
-/** A validator that has not voted in this many views counts as absent. */
-const VIEWS_CHECKED = 12;
 
 export function verdictOf(input: ResultInput): Verdict {
   const { witnesses, lastFinalMs, nowMs, reportedWhy } = input;
@@ -65,25 +68,27 @@ function commonReason(witnesses: readonly Witness[]): string | undefined {
 }
 
 /** Describes which validators vote, and whether the chain tolerates another failure. */
-function describeVoters({ views, weights }: ResultInput): string {
-  const silent = silentIn(views, weights.length);
-  if (weights.length === 0 || views.length < VIEWS_CHECKED) return "New blocks become final.";
+function describeVoters({ witnesses, weights }: ResultInput): string {
+  const statuses = witnesses.map(({ said }) => said);
+  const states = weights.map((_, validator) => votingStateOf(validator, statuses));
+  const silent = states.flatMap((state, validator) => (state === "silent" ? [validator] : []));
+  if (silent.length === 0 && (states.length === 0 || states.includes("unknown"))) return "New blocks become final.";
   if (silent.length === 0) return weights.length === 1 ? "The only validator votes." : `All ${weights.length} validators vote.`;
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const present = weights.filter((_, index) => !silent.includes(index));
   const weight = present.reduce((sum, each) => sum + each, 0);
   const isNarrow = 3 * (weight - Math.max(...present)) <= 2 * total;
-  const whose = `${listNames(silent)} ${silent.length === 1 ? "does" : "do"} not vote; the others have a quorum`;
+  const who = `${listNames(silent)} ${silent.length === 1 ? "does" : "do"} not vote`;
+  if (3 * weight <= 2 * total) return `${who} in time, and the others are no quorum.`;
+  const whose = `${who}; the others have a quorum`;
   return isNarrow ? `${whose}, but one more failure would stop the chain.` : `${whose}.`;
 }
 
-/** The validators that sent neither a vote nor a timeout in recent views. */
-function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
-  // Skips the newest views, which are still being voted on.
-  const checked = views.slice(-VIEWS_CHECKED - 2, -2);
-  return Array.from({ length: validators }, (_, index) => index).filter((index) =>
-    checked.every(({ votesMs, gaveUp }) => votesMs[index] === undefined && !gaveUp.includes(index)),
-  );
+/** Z20: silent if at least half of the nodes that can tell say so, as in the alert ValidatorSilent. */
+export function votingStateOf(validator: number, statuses: readonly (Pick<Said, "voting"> | undefined)[]): VotingState {
+  const states = statuses.map((status) => status?.voting?.validators[validator] ?? "unknown").filter((state) => state !== "unknown");
+  if (states.length === 0) return "unknown";
+  return 2 * states.filter((state) => state === "silent").length >= states.length ? "silent" : "voting";
 }
 
 const listNames = (validators: readonly number[]): string => validators.map((index) => `v${index}`).join(", ");

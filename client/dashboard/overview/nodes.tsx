@@ -3,6 +3,7 @@
 import { attention } from "../attention.ts";
 import { type Feed, type FeedState, STATUS_PACE } from "../feed/feed.ts";
 import type { NodeStatus } from "../feed/node_status.ts";
+import { votingStateOf } from "../feed/verdict.ts";
 import { Table } from "../look/table.tsx";
 import { useStore } from "../store.ts";
 import { bytesText, countOf, msText, numberText, spanText } from "../words.ts";
@@ -18,6 +19,7 @@ interface Seen {
   readonly leader: NonNullable<NodeStatus["leaders"]>[number] | undefined;
   /** Some node has evidence against it. */
   readonly hasEquivocated: boolean;
+  readonly isSilent: boolean;
   readonly own:
     | { readonly cpuShare: number | undefined; readonly memoryBytes: number; readonly uptimeMs: number; readonly runtime: string }
     | undefined;
@@ -39,6 +41,8 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
   const witness = nodes[viewpoint]?.status;
   const peerOf = (validator: number) => witness?.peers.find((peer) => peer.validator === validator && peer.isLinked);
   const isAccused = (validator: number) => nodes.some(({ status }) => status?.leaders?.[validator]?.hasEquivocated === true);
+  const statuses = nodes.map(({ status }) => status);
+  const isSilent = (validator: number) => votingStateOf(validator, statuses) === "silent";
   const asked = nodes.map(({ name, status, cpuShare }, index): Seen => {
     const validator = status?.validator ?? index;
     const reported = testnet?.states[index];
@@ -51,6 +55,7 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
       roles: [signerText(status?.signer), testnet?.standbys?.[index]].filter(Boolean).join(", "),
       leader: isValidator ? witness?.leaders?.[validator] : undefined,
       hasEquivocated: isValidator && isAccused(validator),
+      isSilent: isValidator && isSilent(validator),
       state:
         reported !== undefined && reported !== "up"
           ? reported
@@ -71,6 +76,7 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
       roundTripMs: peer?.roundTripMs,
       leader: witness?.leaders?.[validator],
       hasEquivocated: isAccused(validator),
+      isSilent: isSilent(validator),
       own: undefined,
     };
     return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not connected" : "connected", ...seen }];
@@ -94,12 +100,13 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
   );
 }
 
-function cellsOf({ name, state, isUp, roles, finalHeight, roundTripMs, leader, hasEquivocated, own }: Seen, level: number) {
+function cellsOf({ name, state, isUp, roles, finalHeight, roundTripMs, leader, hasEquivocated, isSilent, own }: Seen, level: number) {
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
   return [
     name,
     <>
       <i class={isUp ? "dot good" : "dot bad"} /> {state}
+      {isUp && isSilent && <small class="warn"> its votes reach no quorum</small>}
       {roles && <small> {roles}</small>}
       {hasEquivocated && <small class="warn"> equivocated: evidence is stored</small>}
     </>,

@@ -1,5 +1,6 @@
 /** Diagnoses whose clock is wrong, and by how much, from the times that validators last reported. */
 
+import type { PeerInfo } from "../../../p2p/interface.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 
 export interface ClockView {
@@ -9,15 +10,27 @@ export interface ClockView {
   readonly clocks: ReadonlyMap<number, number>;
 }
 
-/** Returns a message if clocks differ by more than block timestamps may drift (R14). The median clock counts as correct: less than a
- *  third of the validators can lie, and most machines use a time server. */
-export function clockMessage({ self, clocks }: ClockView): string | undefined {
+export function clocksOf(peers: readonly Pick<PeerInfo, "validator" | "clockAheadMs">[]): ClockView["clocks"] {
+  const clocks = new Map<number, number>();
+  for (const { validator, clockAheadMs } of peers)
+    if (validator !== undefined && clockAheadMs !== undefined) clocks.set(validator, clockAheadMs);
+  return clocks;
+}
+
+/** How far the validators' median clock is ahead of ours. It counts as correct: less than a third of the validators can lie, and most
+ *  machines use a time server. */
+export function medianClockMs({ self, clocks }: ClockView): number {
   const readings = new Map(clocks);
   if (self !== undefined) readings.set(self, 0);
   const sorted = [...readings.values()].sort((left, right) => left - right);
-  const middleMs = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+}
+
+/** Returns a message if clocks differ by more than block timestamps may drift (R14). */
+export function clockMessage({ self, clocks }: ClockView): string | undefined {
+  const middleMs = medianClockMs({ self, clocks });
   const isOff = (aheadMs: number): boolean => Math.abs(aheadMs) > BLOCK_TIME_DRIFT_MS_MAX;
-  const others = [...readings]
+  const others = [...clocks]
     .filter(([validator, aheadMs]) => validator !== self && isOff(aheadMs - middleMs))
     .sort(([left], [right]) => left - right)
     .map(([validator, aheadMs]) => `v${validator}'s clock is ${describeOffset(aheadMs - middleMs)}`);

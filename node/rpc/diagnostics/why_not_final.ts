@@ -7,7 +7,7 @@ import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 import { isQuorum } from "../../../types/votes/validator_set.ts";
 import { OTHER_CHAIN } from "../../config/checkpoint.ts";
 import type { NodeCore } from "../core.ts";
-import { type ClockView, clockMessage, describeSpan } from "./clock_message.ts";
+import { type ClockView, clockMessage, clocksOf, describeSpan } from "./clock_message.ts";
 import { inactiveMessage } from "./inactive_message.ts";
 import { lacksLease, signerMessage } from "./signer_message.ts";
 import { stopMessage } from "./stop_message.ts";
@@ -54,9 +54,7 @@ export function whyNotFinalAt(state: {
 }): string | null {
   const { replica, self, validators, peers } = state;
   const connected = new Set<number>(peers.flatMap(({ validator }) => (validator === undefined ? [] : [validator])));
-  const clocks = new Map<number, number>();
-  for (const { validator, clockAheadMs } of peers)
-    if (validator !== undefined && clockAheadMs !== undefined) clocks.set(validator, clockAheadMs);
+  const clocks = clocksOf(peers);
   return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
 }
 

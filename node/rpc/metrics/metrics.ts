@@ -1,13 +1,16 @@
 /** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. The help texts are
  *  the source of docs/reference/metrics.md. */
 
-import { collectDefaultMetrics, Registry } from "prom-client";
+import { Registry } from "prom-client";
+import type { VotingState } from "../../../types/rpc/status.ts";
 import { addFeedMetrics } from "../../feed/metrics.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
+import { votingOf } from "../diagnostics/voting.ts";
 import type { HistogramSnapshot } from "../readers/histogram.ts";
 import { type MetricKinds, metricKindsOf, type Reading } from "./metric_kinds.ts";
+import { addProcessMetrics } from "./process_metrics.ts";
 import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
 
@@ -25,6 +28,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
     gauge("last_block_paid", "What the last block's builder paid, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
   gauge("peers", "Connected nodes by role: validator, builder or other.", () => peersByRole(core), ["role"]);
   for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
+  addVotingMetrics(kinds, core);
   for (const hosted of modules) hosted.node.addMetrics?.(kinds, viewOf(hosted, core));
   for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
   histogram("finality", "Time from arrival to finality of open transactions.", () => core.finality);
@@ -40,8 +44,20 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   addFeedMetrics(kinds, core.feed);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
-  collectDefaultMetrics({ register });
+  addProcessMetrics(register);
   return register;
+}
+
+/** Z20: a state that is unknown has no sample. */
+function addVotingMetrics({ gauge }: MetricKinds, core: NodeCore): void {
+  const flagOf = (state: VotingState = "unknown"): number | undefined => (state === "unknown" ? undefined : Number(state === "voting"));
+  gauge("voting", "On a validator: 1 while its prepare votes reach quorums, 0 while they do not.", () => flagOf(votingOf(core)?.state));
+  const byValidator = (): Reading =>
+    votingOf(core)?.validators.flatMap((state, validator) => {
+      const flag = flagOf(state);
+      return flag === undefined ? [] : [[{ validator: String(validator) }, flag] as const];
+    });
+  gauge("validator_voting", "The same for each validator, as this one sees it.", byValidator, ["validator"]);
 }
 
 function addSignerMetrics({ gauge }: MetricKinds, core: NodeCore): void {
@@ -199,6 +215,11 @@ function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: 
     core.replica.leaders.flatMap((leader) => sample(leader.validator, read(leader)));
   return [
     ["round_trip_seconds", "Round-trip time to each linked validator.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
+    [
+      "peer_clock_offset_seconds",
+      "How far each linked validator's clock is ahead of this node's; negative: behind.",
+      linked(({ clockAheadMs }) => secondsOf(clockAheadMs)),
+    ],
     ["peer_final_height", "The final height that each linked validator last reported.", linked(({ status }) => status?.finalHeight)],
     [
       "vote_delay_seconds",

@@ -1,12 +1,22 @@
 /** Probes for supervisors and load balancers. `/health` says that the engine and the RPC run. `/ready` says that the node has peers and the
- *  newest final blocks, and that blocks become final. */
+ *  newest final blocks, and that blocks become final. `/voting` and `/restartable` are for rolling restarts (Z20). */
 
 import { BEHIND_MAX } from "../../../engine/replica/status.ts";
-import { healthRoute, notAlive, notReady, readyRoute } from "../../../types/rpc/status.ts";
+import {
+  healthRoute,
+  notAlive,
+  notReady,
+  notRestartable,
+  notVoting,
+  readyRoute,
+  restartableRoute,
+  votingRoute,
+} from "../../../types/rpc/status.ts";
 import { OVERDUE_MS_MAX } from "../../limits.ts";
 import { vouchedHeightOf } from "../../network/validator_links.ts";
 import type { NodeCore } from "../core.ts";
 import { signerMessage } from "../diagnostics/signer_message.ts";
+import { votingOf, whyNeeded } from "../diagnostics/voting.ts";
 import { whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -23,11 +33,25 @@ export const healthRoutes = (core: NodeCore): ServedRoute[] => [
     return context.json(notAlive.write({ status: "hung", reason }) as object, 503);
   }),
   servePolled(core, readyRoute, (_, context) => {
-    const reason = signerMessage(core) ?? whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
+    const reason = whyNotReady(core);
     if (reason === undefined) return { status: "ready", height: core.replica.executedHeight } as const;
     return context.json(notReady.write({ status: "notReady", reason }) as object, 503, { "retry-after": "1" });
   }),
+  servePolled(core, votingRoute, (_, context) => {
+    const reason = whyNotReady(core) ?? votingOf(core)?.why ?? undefined;
+    if (reason === undefined) return { status: "voting" } as const;
+    return context.json(notVoting.write({ status: "notVoting", reason }) as object, 503, { "retry-after": "1" });
+  }),
+  servePolled(core, restartableRoute, (_, context) => {
+    const reason = whyNeeded(core);
+    if (reason === undefined) return { status: "restartable" } as const;
+    return context.json(notRestartable.write({ status: "needed", reason }) as object, 503, { "retry-after": "1" });
+  }),
 ];
+
+function whyNotReady(core: NodeCore): string | undefined {
+  return signerMessage(core) ?? whyBehind(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
+}
 
 /** `stalled` says what finality waits for, and `unlinked` what the operator can do. */
 function joined(stalled: string | undefined, unlinked: string | undefined): string | undefined {
@@ -36,7 +60,7 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
 
 type Progress = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "stateSync" | "views">;
 
-function whyNotReady(core: Progress): string | undefined {
+function whyBehind(core: Progress): string | undefined {
   const { replica, peers, genesis } = core;
   const { executedHeight, isCatchingUp, hasDiverged } = replica;
   if (hasDiverged) return "this node's state differs from a certified one";

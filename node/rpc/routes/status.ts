@@ -8,6 +8,7 @@ import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { signerStatusOf } from "../diagnostics/signer_message.ts";
+import { votingOf } from "../diagnostics/voting.ts";
 import { whyNoOwnNodes } from "../diagnostics/why_no_own_nodes.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
@@ -83,6 +84,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     isCatchingUp: replica.isCatchingUp,
     hasDiverged: replica.hasDiverged,
     hasStoppedSigning: replica.hasStoppedSigning,
+    voting: votingOf(core),
     signer: signerStatusOf(core),
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),

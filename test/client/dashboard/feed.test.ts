@@ -5,12 +5,13 @@ import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds
 import { bandsAfter, type TestnetStatus, testnetStatusOf } from "../../../client/dashboard/feed/testnet.ts";
 import { type ResultInput, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
 import { createViewWindow, latestViewsOf, outcomesOf, type SeenView } from "../../../client/dashboard/feed/views.ts";
+import type { VotingState } from "../../../types/rpc/status.ts";
 
 const NOW = 1_000_000;
 
 /** As `/v1/views/latest` tells it: final after 20 ms, but for the views that are named lost. */
-function answerOf(views: readonly number[], { lost = [] as readonly number[], silent = [] as readonly number[] } = {}) {
-  const times = (atMs: number) => Object.fromEntries([0, 1, 2, 3].filter((each) => !silent.includes(each)).map((each) => [each, atMs]));
+function answerOf(views: readonly number[], { lost = [] as readonly number[] } = {}) {
+  const times = (atMs: number) => Object.fromEntries([0, 1, 2, 3].map((each) => [each, atMs]));
   return {
     timeMs: NOW + 5_000,
     finalHeight: 90,
@@ -37,7 +38,7 @@ function answerOf(views: readonly number[], { lost = [] as readonly number[], si
 }
 
 const viewsOf = (...given: Parameters<typeof answerOf>): readonly SeenView[] => latestViewsOf(answerOf(...given), NOW)?.views ?? [];
-const RANGE = Array.from({ length: 40 }, (_, index) => 60 + index);
+const VOTING = ["voting", "voting", "voting"] as const;
 
 t.test("latestViewsOf: times are those of this clock, and what is no response is none", async (t) => {
   const latest = latestViewsOf(answerOf([98, 99]), NOW);
@@ -68,16 +69,19 @@ t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follo
 
 t.test("verdictOf: the response, and why", async (t) => {
   const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
+  /** Each of these nodes sees v0 to v2 vote, and v3 in this state. */
+  const seeing = (...states: readonly VotingState[]) =>
+    states.map((state) => ({ name: "v", said: { ...node("v", 90).said, voting: { validators: [...VOTING, state] } } }));
   const input: ResultInput = {
-    witnesses: [node("v0", 90), node("v1", 90)],
+    witnesses: seeing("voting", "voting", "silent", "unknown"),
     lastFinalMs: NOW - 50,
     nowMs: NOW,
     reportedWhy: undefined,
-    views: viewsOf(RANGE),
     weights: [1, 1, 1, 1],
   };
   t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
-  t.match(verdictOf({ ...input, views: viewsOf(RANGE, { silent: [3] }) }), {
+  t.match(verdictOf({ ...input, witnesses: [node("full", 90)] }), { state: "final", sentence: "New blocks become final." });
+  t.match(verdictOf({ ...input, witnesses: seeing("voting", "silent") }), {
     state: "final",
     sentence: "v3 does not vote; the others have a quorum, but one more failure would stop the chain.",
   });

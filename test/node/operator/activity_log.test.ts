@@ -14,13 +14,20 @@ function fixture(standing: () => readonly string[] = () => [], slashRecords: rea
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
   const clock = { ms: 0, blockTimeAheadMs: 0 };
-  const links = { why: undefined as string | undefined };
+  const links: { why?: string | undefined; whySilent?: string | undefined } = {};
   const state = { height: 0, view: 1, peers: 0, isCatchingUp: false, whyNotFinal: null, hasStoppedSigning: false };
   const activity = createActivityLog({
     log,
     intervalMs: 1_000_000,
     elapsedMs: () => clock.ms,
-    state: () => ({ ...state, whyNotLinked: links.why, blockTimeAheadMs: clock.blockTimeAheadMs, p50Ms: undefined, p99Ms: undefined }),
+    state: () => ({
+      ...state,
+      whyNotLinked: links.why,
+      whySilent: links.whySilent,
+      blockTimeAheadMs: clock.blockTimeAheadMs,
+      p50Ms: undefined,
+      p99Ms: undefined,
+    }),
     standing,
     slashRecords: () => slashRecords,
   });
@@ -57,6 +64,20 @@ t.test("E2: createActivityLog: missing links are a warning from the second summa
     ["warn", "c"],
     ["warn", "i"],
   ]);
+});
+
+t.test("Z20: createActivityLog: a silent validator warns from the second summary in a row on", async (t) => {
+  const intervals = t.capture(globalThis, "setInterval");
+  const { shown, links } = fixture();
+  const summarize = intervals.calls[0]?.args[0] as () => void;
+  for (const why of ["a", undefined, "b", "c", "d"]) {
+    links.whySilent = why;
+    summarize();
+  }
+  t.strictSame(
+    shown.filter(([level]) => level === "warn"),
+    [["warn", "this validator's votes reach no quorum: c"]],
+  );
 });
 
 t.test("R14: createActivityLog: block time over 2 s ahead of the clock is a warning, once a minute while it lasts", async (t) => {

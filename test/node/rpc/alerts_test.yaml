@@ -257,3 +257,28 @@ tests:
         eval_time: 2m
         exp_samples:
           - { labels: '{alertname="BlockTimeAhead",instance="v0"}', value: 1 }
+  - name: a validator with a slow clock, and one that only a single peer misses
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x20 }
+      - { series: 'sealstone_voting{job="sealstone",instance="v0",pod="v0"}', values: 1x20 }
+      - { series: 'sealstone_voting{job="sealstone",instance="v3",pod="v3"}', values: 0x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v0",pod="v0",validator="3"}', values: 0x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v1",pod="v1",validator="3"}', values: 0x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v3",pod="v3",validator="3"}', values: 1x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v0",pod="v0",validator="2"}', values: 1x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v1",pod="v1",validator="2"}', values: 1x20 }
+      - { series: 'sealstone_validator_voting{job="sealstone",instance="v3",pod="v3",validator="2"}', values: 0x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="1"}', values: 0x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="2"}', values: 0.1x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="3"}', values: -5x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="0"}', values: 5x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="1"}', values: 5x20 }
+      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="2"}', values: 5.1x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance, validator) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="NotVoting",instance="v3"}', value: 1 }
+          - { labels: '{alertname="ValidatorSilent",validator="3"}', value: 1 }
+          - { labels: '{alertname="ClockOffset",instance="v3"}', value: 1 }

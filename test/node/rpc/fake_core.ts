@@ -77,6 +77,7 @@ const UNSEEN = {
   views: NO_VIEWS,
   oldestHeight: Height.of(1),
   blockTimeAheadMs: 0,
+  voteArrivals: [],
   peers: [],
   unreachable: [],
   linkedKeys: [],

@@ -3,6 +3,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { createTableSetup, TableState } from "../../../node/ingress/table_state.ts";
@@ -85,6 +86,12 @@ t.test("R14: GET /metrics: how far block time is ahead of the clock, and 0 while
   t.match(await scrape({ blockTimeAheadMs: 600_000 }), /^sealstone_block_time_ahead_seconds 600$/m);
 });
 
+t.test("GET /metrics: the first scrape has the processor time since the process began", async (t) => {
+  t.capture(process, "cpuUsage", () => ({ user: 9_000_000, system: 3_000_000 }));
+  const samples = (await scrape()).match(/(?<=^process_cpu_).*/gm);
+  t.same(samples, ["user_seconds_total 9", "system_seconds_total 3", "seconds_total 12"]);
+});
+
 t.test("the manual names every metric", async (t) => {
   const manual = readFileSync(join(PROJECT_ROOT, "docs", "reference", "metrics.md"), "utf8");
   const names = (await scrape({ usage: USAGE })).match(/(?<=^# TYPE )sealstone_\w+/gm) ?? [];
@@ -109,6 +116,8 @@ t.test("alerts and board: query only metrics that a node exports", async (t) => 
   const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+|(?<=^# TYPE )sealstone_(feed|margin|lending)_\w+/gm));
   // On chains with sealed transactions.
   reported.add("sealstone_unopened_blocks");
+  // On a validator with peers.
+  for (const name of ["voting", "validator_voting", "peer_clock_offset_seconds"]) reported.add(`sealstone_${name}`);
   // With a remote signer.
   reported.add("sealstone_signer_connected");
   for (const file of ["alerts.yaml", "board.json"]) {
@@ -136,7 +145,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 28 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 31 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });

@@ -1,7 +1,7 @@
 /** Why a height was slow or is missing, told from the messages that a node got. */
 
 import t from "tap";
-import type { ReplicaInput } from "../../../engine/replica/interface.ts";
+import type { FinalizedBlock, ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createViewLog, type ViewLog } from "../../../node/driver/view_log.ts";
 import { explainViews } from "../../../node/rpc/diagnostics/why_height.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
@@ -73,6 +73,14 @@ t.test("createViewLog: bounded, whatever views votes name", async (t) => {
   t.equal(views.viewsOf(Height.of(1)), undefined, "forgotten");
   t.equal(views.viewsOf(Height.of(4_999))?.length, 1);
   t.equal(views.viewsOf(Height.of(5_000)), undefined, "not there yet");
+});
+
+t.test("createViewLog: after an outage of many views, it records again once a block is executed", async (t) => {
+  const views = log(...FIRST);
+  const header = { view: 500, sealedCount: 0 } as FinalizedBlock["header"];
+  views.noteExecuted([{ header, receipts: [] }], 10);
+  views.note(proposes(501, 0, 400), at(11));
+  t.equal(views.latest?.view, 501);
 });
 
 t.test("GET /v1/views/latest: views from one on, with what became of their blocks", async (t) => {

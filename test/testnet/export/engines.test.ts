@@ -42,16 +42,23 @@ t.test("kubernetesFiles: a validator requests the memory that the manual allows,
   t.same([container.resources.requests.memory, Math.max(...figuresMib)], [`${figuresMib.at(-1) / 1_024}Gi`, figuresMib.at(-1)]);
 });
 
-t.test("kubernetesFiles: /ready decides readiness, and a pod that is not ready is found, replaced and never restarted", async (t) => {
+t.test("Z20: kubernetesFiles: /voting decides readiness, and a pod that is not ready is found, replaced and never restarted", async (t) => {
   const { service, set } = kubernetesObjects();
   const [container] = set.template.spec.containers;
-  t.same(container.readinessProbe.httpGet, { path: "/ready", port: "rpc" });
+  t.same(container.readinessProbe.httpGet, { path: "/voting", port: "rpc" });
   t.match(service, { clusterIP: "None", publishNotReadyAddresses: true });
   t.equal(set.podManagementPolicy, "Parallel");
   t.same(
     Object.keys(container).filter((key) => key.endsWith("Probe")),
     ["readinessProbe"],
   );
+});
+
+t.test("Z20: systemd and Compose: a restart asks /restartable before and /voting after, and so does the health check", async (t) => {
+  const compose = fileOf(composeFiles, "a/compose.yaml");
+  for (const text of [compose, fileOf(systemdFiles, "a/sealstone-v0.service")])
+    t.match(text, /^# +curl -fsS 127.0.0.1:8080\/restartable && .*v0.* &&\n# +curl -fsS .* 127.0.0.1:8080\/voting$/m);
+  t.match(parse(compose).services.v0.healthcheck.test.at(-1), "8080/voting");
 });
 
 t.test("all engines: validators listen on IPv6 too, and containers get it on request", async (t) => {

@@ -1,0 +1,82 @@
+/** The measure of voting in the status, the probes, the metrics and the command's text. The node is validator 0 of four. */
+
+import t from "tap";
+import { describeStatus } from "../../../cli/status_text.ts";
+import type { PeerInfo } from "../../../p2p/interface.ts";
+import { appOf, fakeCore } from "./fake_core.ts";
+
+const { replica, genesis, views } = fakeCore();
+const LINK = { peer: "p", isLinked: true, addresses: [], score: 0, queuedBytes: 0, roundTripMs: 300, clockAheadMs: 0 };
+const peersWith = (change: (validator: number) => Partial<PeerInfo>) =>
+  [1, 2, 3].map((validator) => ({ ...LINK, validator, ...change(validator) }));
+const SIGNER = { you: "b", holder: "a", stop: undefined };
+const standby = (status: object) => ({ replica: { ...replica, lease: "none" }, remoteSigner: { connection: { type: "standby", status } } });
+
+function nodeWith(change: object) {
+  return appOf({
+    peers: peersWith(() => ({})),
+    linkedKeys: genesis.validators.map(({ ed25519PublicKey }) => ed25519PublicKey),
+    voteArrivals: ["voting", "voting", "voting", "voting"],
+    views: { ...views, executedAtMs: performance.now() + 3_600_000 },
+    ...change,
+  });
+}
+
+const UNSEEN = { voteArrivals: ["unknown", "unknown", "unknown", "unknown"] };
+
+/** The first letters of the states, own before the colon; the statuses of /ready, /voting and /restartable; the reason. */
+const CASES: readonly (readonly [name: string, change: object, states: string, probes: string, why?: RegExp])[] = [
+  ["all vote", {}, "v:vvvv", "200 200 200"],
+  ["a peer's votes are missing", { voteArrivals: ["voting", "voting", "voting", "silent"] }, "v:vvvs", "200 200 503"],
+  ["a peer has no link", { peers: peersWith((validator) => ({ isLinked: validator !== 2 })) }, "v:vvsv", "200 200 503"],
+  ["a peer's clock is behind", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? -2_001 : 0 })) }, "v:vsvv", "200 200 503"],
+  ["a peer's clock is ahead", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? 60_000 : 0 })) }, "v:vvvv", "200 200 200"],
+  ["its own votes are missing", { voteArrivals: ["silent", "voting", "voting", "voting"] }, "s:svvv", "200 503 200", /late or never/],
+  ["its own clock is behind", { peers: peersWith(() => ({ clockAheadMs: 5_000 })) }, "s:svvv", "200 503 200", /5 s behind .*NTP/],
+  ["its links are congested", { peers: peersWith(() => ({ roundTripMs: 2_000 })) }, "s:svvv", "200 503 200", /reach no quorum/],
+  ["it has stopped signing", { replica: { ...replica, hasStoppedSigning: true } }, "s:svvv", "200 503 200", /sign/],
+  ["it has just started", UNSEEN, "u:uuuu", "200 503 503", /too few recent blocks/],
+  [
+    "it has just started on an idle chain with a long heartbeat",
+    { ...UNSEEN, genesis: { ...genesis, parameters: { ...genesis.parameters, heartbeatMs: 3_600_000 } } },
+    "v:vvvv",
+    "200 200 200",
+  ],
+  [
+    "it is the only validator",
+    { ...UNSEEN, peers: [], genesis: { ...genesis, validators: genesis.validators.slice(0, 1) } },
+    "v:v",
+    "200 200 503",
+  ],
+  ["it is a standby", standby(SIGNER), "", "200 200 200"],
+  ["no node holds the lease", standby({ ...SIGNER, holder: undefined }), "s:", "200 503 200", /no node holds its signer's lease/],
+];
+
+for (const [name, change, states, probes, why] of CASES) {
+  t.test(`Z20: ${name}`, async (t) => {
+    const node = nodeWith(change);
+    const { voting } = await (await node.request("/v1/status")).json();
+    t.equal(voting === undefined ? "" : `${voting.state[0]}:${voting.validators.map(([letter]: string) => letter).join("")}`, states);
+    const statuses = await Promise.all(["/ready", "/voting", "/restartable"].map(async (path) => (await node.request(path)).status));
+    t.equal(statuses.join(" "), probes);
+    if (why !== undefined) t.match(voting.why, why);
+  });
+}
+
+t.test("Z20: the metrics and the command show the measure and the clocks, and no sample for what is unknown", async (t) => {
+  const peers = peersWith((validator) => ({ clockAheadMs: validator === 3 ? -5_000 : 4 }));
+  const node = nodeWith({ peers, voteArrivals: ["voting", "voting", "unknown", "voting"] });
+  t.strictSame((await (await node.request("/metrics")).text()).match(/(?<=^sealstone_)(peer_clock|voting|validator_voting).*/gm), [
+    ...[0.004, 0.004, -5].map((seconds, index) => `peer_clock_offset_seconds{validator="${index + 1}"} ${seconds}`),
+    "voting 1",
+    'validator_voting{validator="0"} 1',
+    'validator_voting{validator="1"} 1',
+    'validator_voting{validator="3"} 0',
+  ]);
+  const text = describeStatus(await (await node.request("/v1/status")).json());
+  t.match(
+    text,
+    /^Voting +its votes reach quorums\nVoting +no timely prepare votes arrive from v3\nClocks +v1 \+4 ms, v2 \+4 ms, v3 -5000 ms$/m,
+  );
+  t.match(await (await node.request("/restartable")).json(), { status: "needed", reason: /v2 is unknown, v3 is silent$/ });
+});
