@@ -103,7 +103,7 @@ function whyCutOff({ self, validators, peers }: VotingView): string | undefined 
 
 function whyNoVotes(state: VotingState, clockBehindMs: number): string {
   if (clockBehindMs > BLOCK_TIME_DRIFT_MS_MAX)
-    return `its clock is ${describeSpan(clockBehindMs)} behind the other validators', and ${describeSpan(BLOCK_TIME_DRIFT_MS_MAX)} are tolerated; set it right (NTP)`;
+    return `its clock is ${(clockBehindMs / 1_000).toFixed(1)} s behind the other validators', and ${describeSpan(BLOCK_TIME_DRIFT_MS_MAX)} are tolerated; set it right (NTP)`;
   if (state === "unknown") return "it has seen too few recent blocks of other leaders to tell";
   return "it signs its prepare votes for other leaders' blocks late or never; check its clock, disk, load and signer";
 }

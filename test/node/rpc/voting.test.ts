@@ -32,7 +32,7 @@ const CASES: readonly (readonly [name: string, change: object, states: string, p
   ["a peer's clock is behind", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? -2_001 : 0 })) }, "v:vsvv", "200 200 503"],
   ["a peer's clock is ahead", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? 60_000 : 0 })) }, "v:vvvv", "200 200 200"],
   ["its own votes are missing", { voteArrivals: ["silent", "voting", "voting", "voting"] }, "s:svvv", "200 503 200", /late or never/],
-  ["its own clock is behind", { peers: peersWith(() => ({ clockAheadMs: 5_000 })) }, "s:svvv", "200 503 200", /5 s behind .*NTP/],
+  ["its own clock is behind", { peers: peersWith(() => ({ clockAheadMs: 5_000 })) }, "s:svvv", "200 503 200", /5\.0 s behind .*NTP/],
   ["its links are congested", { peers: peersWith(() => ({ roundTripMs: 2_000 })) }, "s:svvv", "200 503 200", /reach no quorum/],
   ["it has stopped signing", { replica: { ...replica, hasStoppedSigning: true } }, "s:svvv", "200 503 200", /sign/],
   ["it has just started", UNSEEN, "u:uuuu", "200 503 503", /too few recent blocks/],
