@@ -13,12 +13,12 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import process from "node:process";
 import { type Command, Option } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../node/command/failure.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { moduleFile } from "../node/command/module_file.ts";
+import { PACKAGE_ROOT } from "../node/command/module_file.ts";
 import { PROJECT_ROOT } from "../node/command/paths.ts";
 import { printResult } from "../node/command/result.ts";
 import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
@@ -27,9 +27,6 @@ import { APPLICATION, BOTS, BUILDER, type Project, REPLICA, ROLLUP } from "./ini
 
 type Json = Readonly<Record<string, unknown>>;
 type InitChoice = { readonly json?: boolean } & Partial<Readonly<Record<"bots" | "rollup" | "venue" | "builder" | "replica", true>>>;
-
-/** In the package, the compiled project lies in `dist/`. */
-const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
 
 const CHAIN_NAME_LENGTH_MAX = 64;
 
