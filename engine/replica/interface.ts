@@ -272,19 +272,17 @@ export interface Step {
 
 export interface ReplicaStatus {
   readonly epoch: Epoch;
-  /** What consensus has made final. */
+  /** What consensus has made final; then the last final block that is executed here, its time, and the state after it. */
   readonly finalHeight: Height;
-  /** The last final block that is executed here, and the state after it. */
   readonly executedHeight: Height;
   readonly executedHash: BlockHash;
+  readonly blockTimeMs?: TimestampMs | undefined;
   /** SP14: the last executed block that has a checked CC. The store ends there. */
   readonly provenHeight: Height;
   readonly provenHash: BlockHash;
   readonly stateRoot: StateRoot;
   /** R15: of the last executed block; the latest before there is one. */
   readonly rules: ProtocolRules;
-  /** R14: the time of the last executed block, if there is one. */
-  readonly blockTimeMs?: TimestampMs | undefined;
   readonly view: View;
   readonly leader: ValidatorIndex;
   readonly poolTransactions: number;

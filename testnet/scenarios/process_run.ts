@@ -151,10 +151,8 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     down.abort(error);
     throw error;
   } finally {
-    attached?.clients.stop();
+    for (const part of [attached?.clients, attached?.alerts, history]) part?.stop();
     attached?.audit.close();
-    attached?.alerts.stop();
-    history?.stop();
     await kept.end();
   }
 }
