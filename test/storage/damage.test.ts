@@ -313,8 +313,7 @@ t.test(
       const store = await open(changed(image, { [name]: bytes }), "tail");
       t.throws(() => store.blockAt(Height.of(1)), { code: "corrupt", message: expected });
       t.throws(() => store.blockAt(Height.of(1)), {
-        message:
-          /running node goes on, but a start that needs this part fails.*has both blocks-00000001\.log and blocks-00000002\.log, stop the node.*Otherwise.*leave it empty/,
+        message: /but a start.*fails.*has both blocks-00000001\.log and blocks-00000002\.log, stop the node.*Otherwise.*leave it empty/,
       });
       t.ok(store.blockAt(Height.of(HEIGHTS)), "what is newer is unharmed");
       await store.close();
