@@ -16,6 +16,9 @@ import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { namespaces as api } from "../api.ts";
 import { decodeFrame } from "../wire/frames.ts";
 
+/** Sealing large entries can block this process, and so its validator, beyond the default deadlines. */
+const DEADLINES = { requestDeadlineMs: 100_000, deadlineMs: 100_000 };
+
 const textOf = (data) => new TextDecoder().decode(data);
 
 export const isSubmission = (url, init) => init?.method === "POST" && url.includes("/v1/transactions");
@@ -59,7 +62,7 @@ export async function startChain(t) {
   /** Every address, such as http://a.test, leads to the one validator. */
   const toNode = (url, init) => fetch(url.replace(/^http:\/\/\w+\.test/, node.rpcUrl), init);
   const connect = (account, options) =>
-    createClient({ url: "http://a.test", account: accounts[account], bls, fetch: toNode, ...options }).use(namespace);
+    createClient({ url: "http://a.test", account: accounts[account], bls, fetch: toNode, ...DEADLINES, ...options }).use(namespace);
 
   return {
     ids,

@@ -164,7 +164,7 @@ t.test("a validator with replicas", async (t) => {
       await gate.promise;
       return response;
     }
-    const client = connect(1, { fetch, requestDeadlineMs: 100_000 });
+    const client = connect(1, { fetch });
     const early = [client.barrier(), client.barrier()];
     await posted.promise;
     await connect(4).barrier();

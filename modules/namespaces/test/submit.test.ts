@@ -153,6 +153,15 @@ t.test("a validator behind a faulty node", async (t) => {
     t.equal(await replica.submit("x", { onTicket }), "1:x");
   });
 
+  await t.test("SM4: a submission waits for a node that is down", async (t) => {
+    let failuresLeft = 0;
+    const fetch = (url, init) => (url.includes("/accounts/") && failuresLeft-- > 0 ? Promise.reject(new Error("down")) : toNode(url, init));
+    const replica = open(t, { name: "down", via: { fetch } });
+    await replica.barrier();
+    failuresLeft = 5;
+    t.equal(await replica.submit("x"), "0:x");
+  });
+
   await t.test("SM5: a transaction that fails is reported, and not sent again", async (t) => {
     await connect(1).namespace.open({ name: "owned", writer: ids[1] });
     await t.rejects(open(t, { name: "owned" }).submit("x"), { reason: "notAppended", message: /notWriter/ });

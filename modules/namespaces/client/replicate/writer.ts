@@ -1,6 +1,7 @@
 /** Submits entries. SM4 calls that are due together share a frame, and get the local machine's results. SM5 an entry is signed anew only
  *  after the proof that its last frame is never appended, and only while its caller waits. */
 
+import { pause } from "../../../../client/events.ts";
 import { envelopeOf } from "../../../../client/follow.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import type { PreparedTransaction } from "../../../../client/open.ts";
@@ -10,6 +11,7 @@ import { toHex } from "../../../../types/bytes.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { encodeFrame, FRAME_ID_BYTES, FRAME_SPACE_BYTES, spaceOf } from "../../wire/frames.ts";
+import { isPassing } from "../follow.ts";
 import type { Context } from "./context.ts";
 import { type EntryOutcome, ReplicaError, type SubmitOptions } from "./interface.ts";
 import type { OnApplied, Reader } from "./reader.ts";
@@ -39,6 +41,7 @@ const IN_FLIGHT_MAX = { partial: 4, full: 16 } as const;
 const QUEUED_MAX = { calls: 65_536, bytes: 16 * 1024 * 1024 } as const;
 /** The frames whose results are kept for a retry. */
 const WATCHED_MAX = 1_024;
+const RETRY_MS = 250;
 
 export class Writer {
   readonly #context: Context;
@@ -211,7 +214,8 @@ export class Writer {
     } catch (error) {
       if (error === CALLER_LEFT) return {};
       attempt.obstacle = error;
-      if (!(error instanceof ClientError) || error.type === "notSent") return { failure: error };
+      if (!(error instanceof ClientError)) return { failure: error };
+      if (error.type === "notSent") return isPassing(error) ? pause(RETRY_MS, signal).then(() => ({})) : { failure: error };
       const { receipt } = error;
       // L4: other receipts may leave the nonce unused, and the transaction could then run in a later block.
       if (receipt !== undefined && hasRun(receipt.status.code)) return { closedHeight: receipt.height, failure: error };
