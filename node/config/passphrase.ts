@@ -18,8 +18,11 @@ export async function readPassphrase(environmentName: string, passphraseFile: st
   if (text === undefined) {
     throw new CommandFailure("usage", `no passphrase: set the environment variable ${environmentName}, or give --passphrase-file FILE`);
   }
-  return readingsOf(`environment variable ${environmentName}`, [withoutLineEnd(text), text]);
+  return passphraseOfText(text, `environment variable ${environmentName}`);
 }
+
+/** `source` names the text in an error. */
+export const passphraseOfText = (text: string, source: string): Passphrase => readingsOf(source, [withoutLineEnd(text), text]);
 
 function inFile(bytes: Uint8Array): readonly string[] {
   const decoded = decodeText(bytes);

@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import { Worker, workerData } from "node:worker_threads";
-import { CommandFailure, failureOf, messageOf, usageFailure } from "../command/failure.ts";
+import { CommandFailure, EXIT_CODES, failureOf, messageOf, usageFailure } from "../command/failure.ts";
 import { OWN_RUNTIME } from "../command/paths.ts";
 import { nodeProgramFile } from "../command/prebuild.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
@@ -22,8 +22,11 @@ export interface HostedNode extends NodeFacts {
 /** The node's parts have their own deadline, so only a thread that hangs reaches this one. */
 const THREAD_STOP_MS = 2 * STOP_DEADLINE_MS;
 const START_AGAIN = "its data stays valid, so start the node again";
+const MAY_HOLD = "it may hold its ports and data directory until this process ends";
 /** Deno's `terminate` interrupts no running code (TH13). */
-const AFTER_HANG = OWN_RUNTIME === "deno" ? "it may hold its ports and data directory until this process ends" : START_AGAIN;
+const AFTER_HANG = OWN_RUNTIME === "deno" ? MAY_HOLD : START_AGAIN;
+const BLOCKED = `a thread is blocked in a system call, as by a hung disk, so ${MAY_HOLD}, which may take SIGKILL`;
+const FATAL_LEVEL = 60;
 
 /** Resolves when the node serves. Throws CommandFailure when it cannot; its thread has ended then. */
 export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
@@ -36,10 +39,13 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
     outcome.resolve(new CommandFailure("crash", `the node's thread ${what}`, { cause }));
   let deadline: ReturnType<typeof setTimeout> | undefined;
   let isStopping = false;
+  let logFields: object | undefined;
 
   worker.on("message", (report: NodeReport) => {
-    if (report.type === "ready") ready.resolve(report.facts);
-    else outcome.resolve(report.type === "ended" ? report.end : failureOf(errorFromData(report.error)));
+    if (report.type === "ready") {
+      logFields = report.logFields;
+      ready.resolve(report.facts);
+    } else outcome.resolve(report.type === "ended" ? report.end : failureOf(errorFromData(report.error)));
   });
   worker.on("error", (error) => fail(`died: ${messageOf(error)}; ${START_AGAIN}`, error));
   worker.on("exit", (code) => fail(`exited with code ${code}; ${START_AGAIN}`));
@@ -48,10 +54,16 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
     isStopping = true;
     clearTimeout(deadline);
     closeLog();
-    await worker.terminate();
-    if (!(end instanceof CommandFailure)) return end;
-    ready.reject(end);
-    return { exitCode: end.exitCode, reason: end.message };
+    const isBlocked = !(await terminate(worker));
+    const hasFailed = end instanceof CommandFailure;
+    if (hasFailed) ready.reject(end);
+    else if (!isBlocked) return end;
+    const cause = hasFailed ? end.message : end.reason;
+    const last = { exitCode: end.exitCode || EXIT_CODES.environment, reason: isBlocked ? `${BLOCKED}. Before that: ${cause}` : cause };
+    // The thread has not logged this end, and the program may never read `ended` (EN3).
+    if (logFields !== undefined)
+      passOn(JSON.stringify({ level: FATAL_LEVEL, time: Date.now(), ...logFields, ...last, msg: "ended" }), options.logger);
+    return last;
   });
 
   async function stop(): Promise<void> {
@@ -64,6 +76,14 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
   }
 
   return { ...(await ready.promise), ended, stop };
+}
+
+/** False if the thread does not end in time. No runtime interrupts a system call (EN2). */
+function terminate(worker: Worker): Promise<boolean> {
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => resolve(false), STOP_DEADLINE_MS);
+  void Promise.resolve(worker.terminate()).then(() => resolve(true));
+  return promise.finally(() => clearTimeout(timer));
 }
 
 function startThread(setup: NodeSetup, logger: NodeLogger | undefined): { readonly worker: Worker; readonly closeLog: () => void } {
@@ -97,7 +117,8 @@ function passOn(line: string, logger: NodeLogger | undefined): void {
     if (logger === undefined) console.error("%s", line.trimEnd());
     else {
       const { level, time: _time, msg = "", ...fields } = JSON.parse(line) as { level: number; time: number; msg?: string };
-      logger[methodOf(level)](fields, msg);
+      // An async method would end the program with its rejection.
+      Promise.resolve(logger[methodOf(level)](fields, msg)).catch(() => undefined);
     }
   } catch {
     // A logger that throws loses its line, as a full disk does. The node and the program go on (EN3).

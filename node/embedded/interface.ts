@@ -54,6 +54,7 @@ export interface NodeThreadData {
 
 /** The thread's last report is "ended" or "failed". The node's parts are stopped by then. */
 export type NodeReport =
-  | { readonly type: "ready"; readonly facts: NodeFacts }
+  /** `logFields` name the node in its log, and are undefined if that is silent. */
+  | { readonly type: "ready"; readonly facts: NodeFacts; readonly logFields: object | undefined }
   | { readonly type: "ended"; readonly end: NodeEnd }
   | { readonly type: "failed"; readonly error: ErrorData };

@@ -47,9 +47,10 @@ export function setupOf(options: EmbeddedOptions): NodeSetup {
 /** `import.meta.resolve` gives a URL as text. */
 const absolute = (path: string | URL): string => (path instanceof URL || path.startsWith("file:") ? fileURLToPath(path) : resolve(path));
 
+/** A file URL would otherwise count as a relative path, and the node would create its store in a folder "file:". */
 function jsonOf(config: object): string {
   try {
-    return JSON.stringify(config);
+    return JSON.stringify(config, (_, value) => (typeof value === "string" && value.startsWith("file:///") ? absolute(value) : value));
   } catch (error) {
     throw usageFailure(`startNode: "config" must hold only what a JSON file can: ${messageOf(error)}`);
   }

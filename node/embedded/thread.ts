@@ -16,6 +16,7 @@ import { errorToData } from "../threads/errors.ts";
 import { openPort } from "../threads/port.ts";
 import { createThreadLog } from "../threads/thread_log.ts";
 import type { NodeEnd, NodeFacts, NodeReport, NodeSetup, NodeThreadData } from "./interface.ts";
+import { withRenewedLocks } from "./store_lock.ts";
 
 const report = (message: NodeReport): void => parentPort?.postMessage(message);
 
@@ -40,19 +41,21 @@ async function run(setup: NodeSetup, builtIn: readonly NodeModuleEntry[], thread
   const warn = (message: string): void => void warnings.push(message);
   const config = "file" in setup.config ? await readConfig(setup.config.file, warn) : configOfObject(JSON.parse(setup.config.json), warn);
   threadLog.level = config.log.level;
-  const log = threadLog.child({ node: config.keyFile });
+  const logFields = { node: config.keyFile };
+  const log = threadLog.child(logFields);
   for (const warning of warnings.concat(socketBudget(config.listen).warning ?? [])) log.warn(warning);
   let latest: RunningNode | undefined;
 
   function onReady(node: RunningNode, { isFirst }: { readonly isFirst: boolean }): void {
     latest = node;
-    if (isFirst) report({ type: "ready", facts: factsOf(node) });
+    if (isFirst) report({ type: "ready", facts: factsOf(node), logFields: config.log.level === "silent" ? undefined : logFields });
   }
 
   // `runNode` reports the first unhandled error. A second must not end this thread before the node's parts have stopped (EN2).
   process.on("uncaughtException", () => undefined).on("unhandledRejection", () => undefined);
+  const parts = { ...PRODUCTION_PARTS, openStore: withRenewedLocks(PRODUCTION_PARTS.openStore) };
   try {
-    return await runNode(config, { ...setup, modules, parts: PRODUCTION_PARTS }, { log, asked, onReady });
+    return await runNode(config, { ...setup, modules, parts }, { log, asked, onReady });
   } finally {
     await latest?.halt();
   }

@@ -5,7 +5,7 @@ import process from "node:process";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
 import { EXIT_CODES, exitCodeOf, messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
-import { readPassphrase } from "../config/passphrase.ts";
+import { passphraseOfText, readPassphrase } from "../config/passphrase.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
@@ -41,7 +41,10 @@ const mayPart = ({ builder, threads }: NodeConfig): boolean => builder === undef
 export async function runNode(config: NodeConfig, options: RunOptions, owner: NodeOwner): Promise<Pick<NodeExit, "exitCode" | "reason">> {
   const { log, asked, onReady } = owner;
   const crashed = watchForCrash(log);
-  const passphrase = options.passphrase ?? (await readPassphrase(config.passphraseEnv, options.passphraseFile));
+  const passphrase =
+    options.passphrase === undefined
+      ? await readPassphrase(config.passphraseEnv, options.passphraseFile)
+      : passphraseOfText(options.passphrase, 'the option "passphrase"');
   const { acceptMissingCounter, resumeSigning, parts, modules } = options;
   const vouched = { acceptMissingCounter, resumeSigning };
   const start = (port: number, vouchedFor: typeof vouched): Promise<RunningNode> =>

@@ -26,7 +26,7 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     discard,
     syncDirectory,
     replace,
-    lock,
+    lock: takeFileLock,
     databasePath: (path) => path,
   };
 }
@@ -235,14 +235,32 @@ async function discard(path: string): Promise<void> {
   }
 }
 
-function lock(path: string): FileLock | undefined {
+export interface RenewableLock extends FileLock {
+  /** The kernel drops the lock when this process closes any descriptor of the file. This takes it again, and never leaves a held lock
+   *  free. Throws if another process has it. */
+  renew(): void;
+}
+
+export function takeFileLock(path: string): RenewableLock | undefined {
   const database = new DatabaseSync(path);
   try {
-    database.exec("PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
+    database.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
   } catch (error) {
     database.close();
     if (error instanceof Error && /locked|busy/i.test(error.message)) return undefined;
     throw error;
   }
-  return { release: () => database.close() };
+  return {
+    release: () => database.close(),
+    renew() {
+      // An unfinished read keeps a shared lock between the two transactions.
+      const rows = database.prepare("SELECT count(*) FROM sqlite_schema").iterate();
+      rows.next();
+      try {
+        database.exec("ROLLBACK; BEGIN EXCLUSIVE");
+      } finally {
+        rows.return?.();
+      }
+    },
+  };
 }

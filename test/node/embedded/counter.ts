@@ -1,5 +1,6 @@
 /** An application that counts. The test breaks the thread that runs it by a message on the channel "faults", and it confirms a hang. */
 
+import { readFileSync } from "node:fs";
 import process from "node:process";
 import { BroadcastChannel, workerData } from "node:worker_threads";
 import { defineApplication, t } from "../../../scripts/entries/engine.ts";
@@ -26,6 +27,8 @@ const FAULTS = {
   exit: () => process.exit(3),
   diverge: () => step++,
   hang: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
+  /** The file is a named pipe without a writer. */
+  block: () => readFileSync("pipe"),
 };
 
 export interface Fault {
@@ -40,7 +43,7 @@ if (workerData) {
   channel.onmessage = (event) => {
     const { fault, thread } = (event as MessageEvent).data as Fault;
     if (thread !== (hasNoThreads ? "main" : workerData.name)) return;
-    if (fault === "hang") channel.postMessage({ thread: "program" });
+    if (fault === "hang" || fault === "block") channel.postMessage({ thread: "program" });
     FAULTS[fault]();
   };
 }

@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
@@ -39,10 +39,11 @@ async function writePlan(directory: string): Promise<Plan> {
   writeFileSync(validator, JSON.stringify({ ...readJson(validator), threads: 0 }));
   const guest = readJson(await writeGuestFiles({ directory, validators: 1, name: "f0", twinOf: undefined }));
   const fullNode = { ...guest, genesis: "genesis.json", keyFile: "f0/keys.json", dataDirectory: "f0/data", threads: 3 };
-  return { validator, fullNode, passphrase: TESTNET_PASSPHRASE, account: toHex(accounts[0].seed) };
+  const lock = resolve(dirname(validator), readJson(validator).dataDirectory, "lock");
+  return { validator, lock, fullNode, passphrase: TESTNET_PASSPHRASE, account: toHex(accounts[0].seed) };
 }
 
-t.test("EN1, EN2, EN3: a validator without threads and a full node with three, in one program", async (t) => {
+t.test("EN1, EN2, EN3, EN4: a validator without threads and a full node with three, in one program", async (t) => {
   const { path, write } = createFolder(t);
   const plan = write("plan.json", JSON.stringify(await writePlan(path)));
   const args = scriptArgs(OWN_RUNTIME, join(import.meta.dirname, "program.ts"), [plan]);
@@ -53,18 +54,26 @@ t.test("EN1, EN2, EN3: a validator without threads and a full node with three, i
   t.strictSame([seen["count at the full node"], seen.threads], [1, [[], ["ledger", "history", "admission"]]], "both run the application");
   t.strictSame([seen["changed while they run"], seen["changed at the end"]], [[], []], "EN1: no global and no listener changes");
   t.match(seen["same data"], { exitCode: 2, message: /refused \(locked\)/ }, "a second node on one data directory is refused");
+  if (process.platform === "linux") t.equal(seen["locked after a read"], true, "EN4: the program's read does not unlock the store");
   t.match(seen["port in use"], { exitCode: 2, message: /rpc.port \d+ .* is in use/ }, "EN2: the next start has its peer port and data");
   t.strictSame(seen.stopped, { exitCode: 0, reason: "stopped" });
   t.match(seen.diverged, { exitCode: 129, reason: /diverged/ });
   t.match(seen.throw, { exitCode: 127, reason: /a planted throw/ });
   t.match(seen.exit, { exitCode: 127, reason: /thread exited/ });
   if (OWN_RUNTIME === "node") t.match(seen.hang, { exitCode: 127, reason: /did not stop/ });
+  if (OWN_RUNTIME === "node") t.match(seen.block, { exitCode: 127, reason: /blocked in a system call/ });
   t.match(seen["dead thread"], { exitCode: 127, reason: /ledger thread/ });
   t.equal(seen["added after the restarts"], 1, "EN2: it starts again on the same data and ports, however it has ended");
 
   const lineOf = (message: string) => seen.log.find((line: { message: string }) => line.message === message);
   t.match(lineOf("started"), { method: "info", fields: { validator: 0, node: /keys.json$/ } }, "EN3: the logger gets the lines");
   t.match([lineOf("stopped"), lineOf("crashed")], [{ method: "info" }, { method: "error", fields: { err: { stack: /planted/ } } }]);
+  const ofExit = seen.log.filter(({ fields }: { fields: { reason?: string } }) => fields.reason === seen.exit.reason);
+  t.match(
+    ofExit,
+    [{ method: "error", message: "ended", fields: { exitCode: 127, node: /keys.json$/ } }],
+    "EN3: a thread's death is logged",
+  );
   const written = stderr.split("\n").filter((line) => line.includes('"msg":"started"'));
   t.match(written, { length: 1, 0: /f0\/keys.json/ }, "EN3: only the node without a logger writes to standard error");
 });

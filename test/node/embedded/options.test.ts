@@ -2,6 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import process from "node:process";
+import { pathToFileURL } from "node:url";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { type NodeOptions, startNode } from "../../../scripts/entries/node.ts";
@@ -33,6 +34,23 @@ t.test("startNode: a mistake in a configuration object is named by its path, als
   const args = OWN_RUNTIME === "deno" ? ["eval", program] : ["--input-type=module", "--eval", program];
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: PROJECT_ROOT, encoding: "utf8", timeout: 240_000 });
   t.match({ status, stdout }, { status: 0, stdout: /^1 configuration object has mistakes:\n {2}rpc.port: / });
+});
+
+t.test("EN3 startNode: file URLs in a configuration object are paths, and a logger that rejects only loses its line", async (t) => {
+  const { path } = createFolder(t);
+  const [genesis, keyFile, dataDirectory] = ["g.json", "k.json", "d "].map((name) => pathToFileURL(`${path}/${name}`).href);
+  const config = { genesis, keyFile, dataDirectory, listen: ["/ip4/127.0.0.1/tcp/0"], rpc: { port: 0 } };
+  const messages: string[] = [];
+  async function reject(_: object, message: string): Promise<void> {
+    messages.push(message);
+    throw new Error("the log's server is down");
+  }
+  const logger = { error: reject, warn: reject, info: reject, debug: reject };
+  await t.rejects(startNode({ config, logger, passphrase: "any" } as NodeOptions), {
+    exitCode: 1,
+    message: /^(?!.*file:\/).*\/[gk]\.json/,
+  });
+  t.match(messages.join(), /dataDirectory: "\/.*" begins or ends with a space/);
 });
 
 t.test("startNode: an application that starts a node when it is imported is refused", async (t) => {

@@ -1,7 +1,8 @@
 /** A user's program with nodes inside: `program.ts PLAN`. It prints what it observes as JSON lines, and must end by itself. */
 
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import process from "node:process";
 import { BroadcastChannel, Worker } from "node:worker_threads";
@@ -12,6 +13,8 @@ import { changedSince, recordGlobals } from "./globals.ts";
 export interface Plan {
   /** The file of a validator without threads. */
   readonly validator: string;
+  /** The lock file of that validator. */
+  readonly lock: string;
   readonly fullNode: NodeConfig;
   readonly passphrase: string;
   readonly account: string;
@@ -53,14 +56,37 @@ async function threadsOf({ url }: EmbeddedNode): Promise<string[]> {
   return ["ledger", "history", "admission"].filter((name) => metrics.includes(`thread="${name}"`));
 }
 
+/** Reads the lock file, as a backup would, and waits until Linux lists its lock again. */
+async function isLockedAfterRead(): Promise<boolean> {
+  readFileSync(plan.lock);
+  const held = new RegExp(`WRITE \\d+ \\w+:\\w+:${statSync(plan.lock, { bigint: true }).ino} `);
+  for (let count = 0; count < 600; count++) {
+    if (held.test(readFileSync("/proc/locks", "utf8"))) return true;
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+  return false;
+}
+
+/** Stops a validator whose thread no longer takes messages. */
+async function stopStuck(fault: "hang" | "block"): Promise<void> {
+  const validator = await startValidator();
+  await new Promise((resolve) => {
+    channel.onmessage = resolve;
+    inject({ fault, thread: "main" });
+  });
+  await validator.stop();
+  say(fault, await validator.ended);
+}
+
 async function runTwoNodes(): Promise<void> {
   await using validator = await startValidator();
   await add(validator);
+  if (process.platform === "linux") say("locked after a read", await isLockedAfterRead());
   say("same data", await failureOf(startValidator()));
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));
   const config = { ...plan.fullNode, rpc: { port: (taken.address() as AddressInfo).port } };
-  say("port in use", await failureOf(start(config)));
+  say("port in use", await failureOf(start(config, { passphrase: `${plan.passphrase}\n` })));
   await new Promise((resolve) => taken.close(resolve));
   await using fullNode = await start(config, { logger: undefined });
   say("count at the full node", await countOf(fullNode, 1));
@@ -83,15 +109,7 @@ async function breakAndStartAgain(): Promise<void> {
     inject({ fault, thread: "main" });
     say(fault, await validator.ended);
   }
-  if (process.versions.deno === undefined) {
-    const validator = await startValidator();
-    await new Promise((resolve) => {
-      channel.onmessage = resolve;
-      inject({ fault: "hang", thread: "main" });
-    });
-    await validator.stop();
-    say("hang", await validator.ended);
-  }
+  if (process.versions.deno === undefined) await stopStuck("hang");
   await using validator = await startValidator();
   const count = await countOf(validator, 2);
   await add(validator);
@@ -103,6 +121,11 @@ async function breakAndStartAgain(): Promise<void> {
 
 await runTwoNodes();
 await breakAndStartAgain();
+if (process.versions.deno === undefined) {
+  execFileSync("mkfifo", ["pipe"]);
+  await stopStuck("block");
+  writeFileSync("pipe", "");
+}
 channel.close();
 say("changed at the end", changedSince(before));
 say("log", lines);
