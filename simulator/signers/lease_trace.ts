@@ -53,8 +53,11 @@ function healthOf(
   function note(fault: NodeFault, isPresent: boolean, sinceUs = before?.faults[fault] ?? nowUs): void {
     if (isPresent) faults[fault] = sinceUs;
   }
-  note("gone", process.replica === undefined);
-  if (process.replica === undefined) return { faults, isFollowing: false, hasQuorum: false };
+  if (process.replica === undefined) {
+    // The end of a connection that was already cut does not reach the signer.
+    note(pair.signer.cutOff.has(own.node) || before?.faults.noSigner !== undefined ? "noSigner" : "gone", true);
+    return { faults, isFollowing: false, hasQuorum: false };
+  }
   const { writeSinceUs = nowUs, ledgerStall, machineStatus } = process;
   const reached = pairs?.reachedBy(own.node) ?? [];
   const hasHeard = own.heardUs > own.activeSinceUs;
