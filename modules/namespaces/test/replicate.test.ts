@@ -29,13 +29,14 @@ t.test("SM1: frames have fixed bytes, and a cut or extended one is none", async 
   }
 });
 
-t.test("SM8: a replica stops once half of the named ones report another digest, and only their first report counts", async (t) => {
+t.test("SM8: a replica stops once half of the named ones report another digest, and only their last report counts", async (t) => {
   const cases = [
     ["one liar of four", "abcd", "a=own b=own c=own d=x", undefined, 1],
     ["a liar who repeats itself, and strangers", "abcd", "d=x d=y e=x f=x", undefined, 0],
     ["one liar of three", "abc", "c=x", undefined, 0],
     ["a tie", "abcd", "a=own b=own c=x d=x", "cd", 0],
     ["a tie of two", "ab", "a=own b=x", "b", 0],
+    ["a replica that was rebuilt", "ab", "a=own b=x b=own", undefined, 1],
     ["all differ", "abc", "a=own b=x c=y", "bc", 0],
   ];
   for (const [title, named, reports, others, agreed] of cases) {
@@ -210,4 +211,28 @@ t.test("a validator with replicas", async (t) => {
       t.equal(await open(t, { ...options, account: 2 }).submit("e"), "4:e", "it starts again from an empty database");
     },
   );
+
+  await t.test("SM8: a tie also stops the side that reported first, and repaired machines start from empty databases", async (t) => {
+    const options = { name: "tie", digests: { replicas: ids.slice(0, 2) } };
+    const start = (account, digest) => open(t, { ...options, account, machine: listMachine(undefined, { digest: () => digest }) });
+    const early = start(0, "one");
+    await early.submit("a");
+    await until("the first has reported", async () => (await chain.framesOf("tie")).length === 2);
+    t.match(await start(1, "another").end, { reason: "diverged", index: 0 });
+    await t.rejects(early.barrier(), { reason: "diverged", index: 0 });
+    t.match(await start(0, "repaired").end, { reason: "diverged" }, "the other's old report still stands");
+    await t.resolves(start(1, "repaired").barrier());
+    t.equal(await start(0, "repaired").submit("b").catch(String), "1:b");
+  });
+
+  await t.test("SM6: a barrier waits for a node that is down, until its deadline", async (t) => {
+    let failuresLeft = 0;
+    const fetch = (url, init) => (url.includes("/accounts/") && failuresLeft-- > 0 ? Promise.reject(new Error("down")) : toNode(url, init));
+    const replica = open(t, { name: "kv", via: { fetch } });
+    await replica.barrier();
+    failuresLeft = 5;
+    await t.resolves(replica.barrier());
+    failuresLeft = Number.POSITIVE_INFINITY;
+    await t.rejects(open(t, { name: "kv", via: { fetch }, deadlineMs: 500 }).barrier(), { reason: "unavailable" });
+  });
 });

@@ -1,14 +1,18 @@
 /** `replicate`: state machine replication on a namespace, with the state in the user's own database. The rules are SM1 to SM9 of the
  *  module's SPEC.md. SM6 a barrier makes a local read linearizable. */
 
+import { pause } from "../../../../client/events.ts";
 import { checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import { ENTRY_BYTES_MAX } from "../../wire/frames.ts";
+import { isPassing } from "../follow.ts";
 import { bytesOf } from "../input.ts";
 import { type Context, contextOf } from "./context.ts";
 import { type EntryOutcome, type Replica, ReplicaError, type ReplicateOptions } from "./interface.ts";
 import { Reader } from "./reader.ts";
 import { parseTicket } from "./tickets.ts";
 import { Writer } from "./writer.ts";
+
+const RETRY_MS = 250;
 
 /** Replicates your own state machine: each replica applies the entries of a namespace exactly once and in order. Validators order the
  *  entries, and do not check the state. It returns at once, and waits for nodes that are down. Throws ClientError "badInput". */
@@ -35,7 +39,7 @@ export function replicate<Result>(options: ReplicateOptions<Result>): Replica<Re
     async barrier(how = {}) {
       checkKeys(how, ["signal"], "barrier({ signal })");
       if (client.account === undefined) throw inputError("`barrier` needs a client with an `account`.");
-      await withDeadline(how.signal, async (signal) => reader.reach(await client.barrier({ signal }), signal)).catch((error: unknown) => {
+      await withDeadline(how.signal, async (signal) => reader.reach(await barrierOf(context, signal), signal)).catch((error: unknown) => {
         ending.signal.throwIfAborted();
         throw new ReplicaError("unavailable", "The barrier did not complete, so the state may be stale.", {
           cause: reader.obstacle ?? error,
@@ -53,6 +57,19 @@ export function replicate<Result>(options: ReplicateOptions<Result>): Replica<Re
       await running;
     },
   };
+}
+
+/** Waits for a node that is down, until the signal aborts. */
+async function barrierOf({ client }: Context, signal: AbortSignal): Promise<number> {
+  for (;;) {
+    try {
+      return await client.barrier({ signal });
+    } catch (error) {
+      if (!isPassing(error)) throw error;
+      await pause(RETRY_MS, signal);
+      if (signal.aborted) throw error;
+    }
+  }
 }
 
 /** The function runs `work` with a signal that aborts at the deadline, with the caller's, or when the replica ends. */

@@ -22,7 +22,7 @@ export interface Checkpoint {
   readonly entries: number;
   /** Null until the machine has been asked, which it is before it gets a further entry. */
   readonly own: string | null;
-  /** The named replicas that have reported the same digest, and another one. */
+  /** The named replicas whose last report has the same digest, and another one. */
   readonly same: readonly string[];
   readonly other: readonly string[];
   /** The number of entries at the last checkpoint at which a majority has reported this replica's digest. */
@@ -77,14 +77,13 @@ export function advance(before: Position, entry: NamespaceEntry, frame: Frame | 
     return { ...position, checkpoint: { frame: entry.index, period, entries, own: null, same: [], other: [], agreed } };
   }
   const { sender } = entry;
-  if (frame.checkpoint !== checkpoint?.frame || !digests.replicas.has(sender) || hasReported(checkpoint, sender)) return position;
-  if (frame.digest !== checkpoint.own) return { ...position, checkpoint: { ...checkpoint, other: [...checkpoint.other, sender] } };
-  const same = [...checkpoint.same, sender];
+  if (frame.checkpoint !== checkpoint?.frame || !digests.replicas.has(sender)) return position;
+  const same = checkpoint.same.filter((each) => each !== sender);
+  const other = checkpoint.other.filter((each) => each !== sender);
+  (frame.digest === checkpoint.own ? same : other).push(sender);
   const agreed = 2 * namedOf(same, digests).length > digests.replicas.size ? checkpoint.entries : checkpoint.agreed;
-  return { ...position, checkpoint: { ...checkpoint, same, agreed } };
+  return { ...position, checkpoint: { ...checkpoint, same, other, agreed } };
 }
-
-export const hasReported = ({ same, other }: Checkpoint, account: string): boolean => same.includes(account) || other.includes(account);
 
 /** The replicas that contradict this one, if they are at least half of the named ones. A tie stops both sides, since neither is known to
  *  be right. The reports need not agree with each other, or a machine that is not deterministic would go unnoticed (SM8). */

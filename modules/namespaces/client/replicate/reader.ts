@@ -10,7 +10,7 @@ import { awaitMore, isPassing } from "../follow.ts";
 import { bytesOf } from "../input.ts";
 import type { Context } from "./context.ts";
 import { ReplicaError, type ReplicatedEntry } from "./interface.ts";
-import { advance, cursorOf, findContradiction, hasReported, type Position, positionOf, START } from "./position.ts";
+import { advance, type Checkpoint, cursorOf, findContradiction, type Position, positionOf, START } from "./position.ts";
 
 /** Gets the machine's results for the entries of a frame. */
 export type OnApplied = (frame: { readonly id: string; readonly sender: string }, results: readonly unknown[]) => void;
@@ -40,8 +40,8 @@ export class Reader {
   #reached = -1;
   #wanted = 0;
   #idle: AbortController | undefined;
-  /** The checkpoint whose digest is published, or on its way. */
-  #published: number | undefined;
+  /** The report that is published, or on its way. Its height is 0 if it has failed. */
+  #report: { readonly checkpoint: number; readonly height: Promise<number> } | undefined;
 
   constructor(context: Context, onApplied: OnApplied) {
     this.#context = context;
@@ -84,7 +84,14 @@ export class Reader {
       }
       // A follower that is aborted ends like one that has read everything.
       if (signal.aborted) return;
-      this.#compareDigests();
+      const divergence = this.#compareDigests();
+      if (divergence !== undefined) {
+        // The others need this replica's report to notice a tie, and it may replace one from before a repair. So it is read first.
+        const reported = (await this.#report?.height) ?? 0;
+        if (reported <= this.position.height) throw divergence;
+        this.#wanted = Math.max(this.#wanted, reported);
+        continue;
+      }
       this.obstacle = undefined;
       this.#reached = Math.max(height, this.position.height);
       for (const waiter of this.#waiters) if (waiter.height <= this.#reached && this.#waiters.delete(waiter)) waiter.resolve();
@@ -150,26 +157,36 @@ export class Reader {
   }
 
   /** Only the latest checkpoint counts, so a dispute that is over does not stop a replica that replays the log. */
-  #compareDigests(): void {
-    const { client, name, digests, ending } = this.#context;
+  #compareDigests(): ReplicaError | undefined {
+    const { name, digests } = this.#context;
     const { checkpoint } = this.position;
-    if (digests === undefined || checkpoint === undefined || checkpoint.own === null) return;
+    if (digests === undefined || checkpoint === undefined) return undefined;
+    this.#publish(checkpoint);
     const others = findContradiction(checkpoint, digests);
-    if (others !== undefined) {
-      const message =
-        `The state of "${name}" differs from that of ${others.length} of ${digests.replicas.size} replicas (${others.join(", ")}). ` +
-        `The entries ${checkpoint.agreed} to ${checkpoint.entries - 1} are in doubt. Make the machine deterministic, and then start ` +
-        "from an empty database, or from a copy of a correct one.";
-      throw new ReplicaError("diverged", message, { index: checkpoint.agreed });
-    }
+    if (others === undefined) return undefined;
+    const message =
+      `The state of "${name}" differs from that of ${others.length} of ${digests.replicas.size} replicas (${others.join(", ")}). ` +
+      `The entries ${checkpoint.agreed} to ${checkpoint.entries - 1} are in doubt. Make the machine deterministic, and then start ` +
+      "from an empty database, or from a copy of a correct one. If those replicas are wrong too, start this one again after them.";
+    return new ReplicaError("diverged", message, { index: checkpoint.agreed });
+  }
+
+  /** A replica that has just started replaces its account's report of another digest, since its database may be a new one. */
+  #publish({ frame, own, same, other }: Checkpoint): void {
+    const { client, name, digests, ending } = this.#context;
     const { account = "" } = client;
-    if (!digests.replicas.has(account) || hasReported(checkpoint, account) || this.#published === checkpoint.frame) return;
-    this.#published = checkpoint.frame;
-    const report = encodeFrame({ type: "digest", checkpoint: checkpoint.frame, digest: checkpoint.own });
-    // A report that is appended twice counts once, so any failure is left to the next pass.
-    client.namespace.send(name, report, { sealed: false, signal: ending.signal }).catch(() => {
-      if (this.#published === checkpoint.frame) this.#published = undefined;
-    });
+    const hasReported = same.includes(account) || (this.hasBegun && other.includes(account));
+    if (own === null || digests?.replicas.has(account) !== true || hasReported || this.#report?.checkpoint === frame) return;
+    const report = encodeFrame({ type: "digest", checkpoint: frame, digest: own });
+    const height = client.namespace.send(name, report, { sealed: false, signal: ending.signal }).then(
+      (receipt) => receipt.height,
+      () => {
+        // A report that is appended twice counts once, so any failure is left to the next pass.
+        if (this.#report?.checkpoint === frame) this.#report = undefined;
+        return 0;
+      },
+    );
+    this.#report = { checkpoint: frame, height };
   }
 
   async #awaitMore(): Promise<void> {
