@@ -1,7 +1,7 @@
 /** Creates a network whose validators each run inside a replica of the user's state machine. */
 
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
@@ -53,9 +53,15 @@ export async function writeReplicaNetwork(directory: string, { hosts, port, ...o
       isSecret: true as const,
     }));
     writeFiles(directory, files, 0o700);
+    for (const { host, validator } of validators) preferBlockSync(join(directory, folderOf(host), `v${validator}`, "config.json"));
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** After some hours of absence a validator would use state sync, and lack the entries that its replica has missed (SM9). */
+function preferBlockSync(configFile: string): void {
+  writeFileSync(configFile, jsonText({ ...JSON.parse(readFileSync(configFile, "utf8")), preferBlockSync: true }));
 }
 
 function newAccount(): { readonly id: string; readonly seed: string } {

@@ -13,8 +13,12 @@ const { API_PORT = "7000", NODE_PORT = "7100" } = process.env;
 if (folder === undefined) {
   if (!existsSync("network")) await createReplicaNetwork("network", { port: Number(NODE_PORT) });
   const children = [0, 1, 2, 3].map((at) => fork(import.meta.filename, [`network/127.0.0.1/v${at}`, `${Number(API_PORT) + at}`]));
-  await Promise.all(children.map((child) => once(child, "message")));
-  console.log("Four replicas run. Ctrl-C stops them.");
+  // This process ends last, so that the next start finds the ports and files free. npm repeats the signal.
+  for (const child of children) for (const event of ["SIGINT", "SIGTERM"]) process.on(event, () => child.killed || child.kill());
+  for (const child of children) child.once("exit", (code) => (process.exitCode ||= code ?? 0));
+  const firsts = await Promise.all(children.map((child) => Promise.race([once(child, "message"), once(child, "exit")])));
+  const count = firsts.filter(([first]) => first === "ready").length;
+  console.log(`${count === 4 ? "Four" : `Only ${count} of 4`} replicas run. Ctrl-C stops them.`);
 } else {
   const { account, replicas } = JSON.parse(readFileSync(`${folder}/replica.json`, "utf8"));
   const log = (fields: object, message: string) => console.error(message, JSON.stringify(fields));
