@@ -1,11 +1,12 @@
 /** Creates a network whose validators each run inside a replica of the user's state machine. */
 
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { usageFailure } from "../node/command/failure.ts";
+import { readTextFileSync } from "../node/config/text_file.ts";
 import { writeFiles } from "../testnet/export/deployment.ts";
 import { VALIDATORS_DEFAULT } from "../testnet/export/options.ts";
 import { jsonText } from "../testnet/export/parts.ts";
@@ -61,7 +62,8 @@ export async function writeReplicaNetwork(directory: string, { hosts, port, ...o
 
 /** After some hours of absence a validator would use state sync, and lack the entries that its replica has missed (SM9). */
 function preferBlockSync(configFile: string): void {
-  writeFileSync(configFile, jsonText({ ...JSON.parse(readFileSync(configFile, "utf8")), preferBlockSync: true }));
+  const config = JSON.parse(readTextFileSync(configFile, "the configuration"));
+  writeFileSync(configFile, jsonText({ ...config, preferBlockSync: true }));
 }
 
 function newAccount(): { readonly id: string; readonly seed: string } {
