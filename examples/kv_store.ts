@@ -73,13 +73,14 @@ export async function serve({ client, replicas, file, port }: { client: Client; 
   }
 
   /** After 504 the write may have happened, or still may. After any other error it never will. */
-  function statusOf(error: Error): number {
-    if (!(error instanceof ReplicaError)) return 400;
-    return error.reason === "outcomeUnknown" || error.reason === "resultLost" ? 504 : 503;
+  function replyTo(error: Error): Reply {
+    if (!(error instanceof ReplicaError)) return [400, { error: error.message }];
+    if (error.reason !== "outcomeUnknown" && error.reason !== "resultLost") return [503, { error: error.message }];
+    return [504, { error: "The write may have happened, or still may. Repeat it only with `expected`." }];
   }
 
   const server = createServer(async (request, response) => {
-    const [status, body] = await respond(request).catch((error: Error): Reply => [statusOf(error), { error: error.message }]);
+    const [status, body] = await respond(request).catch(replyTo);
     response.writeHead(status, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);
   });
   await once(server.listen(port, "127.0.0.1"), "listening");
