@@ -30,6 +30,8 @@ export interface Turn {
   readonly view: View;
   readonly leader: ValidatorIndex;
   readonly deltaMs: number;
+  /** Δ without its back-off, or the leader's estimate if that is larger. It limits this view's sample (LT1). */
+  readonly measuredMs: number;
   readonly proposalWaitMs: number;
   readonly quorumWaitMs: number;
   /** A view that takes longer has waited for a quorum, not for its leader. */
@@ -95,7 +97,8 @@ export class LeaderTimes {
   begin(view: View, leader: ValidatorIndex): Turn {
     this.#renewBudgets(view);
     const bounds = this.#bounds;
-    const deltaMs = this.#backedOffMs(THIRD, bounds);
+    const baseDeltaMs = this.#estimateMs(THIRD, bounds);
+    const deltaMs = backedOffDeltaMs(baseDeltaMs, this.#doublings, bounds);
     const usualMs = this.#usualMs();
     const { roundTripMs: plannedMs = 0 } = bounds;
     const allowanceMs = this.#allowanceMs();
@@ -118,6 +121,7 @@ export class LeaderTimes {
       view,
       leader,
       deltaMs,
+      measuredMs: Math.max(baseDeltaMs, deltaMsOf(estimate, bounds)),
       proposalWaitMs: waitMs(PROPOSAL_DELTAS),
       quorumWaitMs: waitMs(VIEW_DELTAS),
       // Validators that got its last proposal give it the longer wait of LT4, and the view may need their timeouts.
@@ -188,18 +192,21 @@ export class LeaderTimes {
     // A late QC shows that the timeout was too short, but not by how much: it may have waited for a validator that was down.
     // A first turn also includes the start of processes and links.
     const sampleMsMax = meanMs === undefined ? Math.max(turn.deltaMs, deltaMsOf(NO_ESTIMATE, this.#bounds)) : turn.quorumWaitMs;
-    leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax), this.#bounds);
+    // A lost view lasts as long as we wait. With the back-off in its sample, the next view would apply all doublings a second time.
+    const stepMsMax = VIEW_DELTAS * (isLost ? turn.measuredMs : Math.max(turn.measuredMs, turn.deltaMs));
+    leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax, stepMsMax), this.#bounds);
   }
 
-  #backedOffMs(part: number, bounds: DelayBounds): number {
-    return this.#reachedBy(part, (estimate) => backedOffDeltaMs(deltaMsOf(estimate, bounds), this.#doublings, bounds));
+  #estimateMs(part: number, bounds: DelayBounds): number {
+    return this.#reachedBy(part, (estimate) => deltaMsOf(estimate, bounds));
   }
 
   /** LT3: the least that a rotation adds to a budget, whatever the round trip. */
   #allowanceMs(): number {
     const { deltaMsMin, deltaMsMax } = this.#bounds;
+    const bounds = { deltaMsMin, deltaMsMax };
     // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
-    const medianMs = Math.max(2 * deltaMsMin, this.#backedOffMs(HALF, { deltaMsMin, deltaMsMax }));
+    const medianMs = Math.max(2 * deltaMsMin, backedOffDeltaMs(this.#estimateMs(HALF, bounds), this.#doublings, bounds));
     return ALLOWANCE_DELTAS * medianMs;
   }
 

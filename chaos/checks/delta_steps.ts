@@ -1,5 +1,5 @@
-/** Δ grows gradually: however long a view lasts, the next view's Δ is at most nine times larger. A view counts as at most 3Δ, and the
- *  first measurement sets Δ to three times that. Otherwise one long wait for an absent validator would make every later silent leader
+/** Δ grows gradually: however long a view lasts, the next view's Δ is at most nine times larger. Its sample raises Δ 4.125-fold at
+ *  most (LT1), and the back-off doubles that (LT2). Otherwise one long wait for an absent validator would make every later silent leader
  *  cost seconds. */
 
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

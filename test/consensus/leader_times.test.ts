@@ -89,6 +89,31 @@ t.test("LT1, LT2: a network that becomes slow is followed, although a faulty lea
   }
 });
 
+t.test("LT1, LT2: views that fail with a proposal raise Δ at most ninefold each", async (t) => {
+  for (const count of [2, 4, 7]) {
+    const { play } = modelOf(equal(count), { ...BOUNDS, deltaMsMax: 1e9 });
+    play(2 * BUDGET_ROUNDS, () => ({ ms: USUAL_MS }));
+    const deltas = play(2, () => ({ ms: Number.POSITIVE_INFINITY })).map(({ deltaMs }) => deltaMs);
+    const growth = Math.max(...deltas.slice(1).map((deltaMs, index) => deltaMs / deltas[index]));
+    t.ok(growth >= 2 && growth <= 9, `${deltas}`);
+  }
+});
+
+t.test("LT1, LT2: a view that succeeds in a back-off counts in full", async (t) => {
+  const { times, play } = warmModelOf(equal(4));
+  const last = play(1, ({ leader }) => (leader < 3 ? { ms: 1e6, hasProposal: false } : { ms: 566 })).at(-1);
+  t.same([last.deltaMs, last.by, times.meanMsOf(3)], [200, "QC", (7 * USUAL_MS + 566) / 8]);
+});
+
+t.test("LT1, LT4: a view counts as at most 3Δ, also if a late forwarded TC has lengthened its wait", async (t) => {
+  const { times, play } = warmModelOf(equal(4));
+  const missed = play(1, ({ leader }) => (leader === 3 ? { ms: 1e6, hasProposal: false } : { ms: USUAL_MS })).at(-1);
+  times.noteForwarded({ view: missed.view, sender: 3 }, missed.nowMs + 9_000);
+  const long = play(1, ({ leader, quorumWaitMs }) => ({ ms: leader === 3 ? quorumWaitMs : USUAL_MS })).at(-1);
+  t.ok(long.nowMs > 400, `${long.nowMs} ms`);
+  t.equal(times.meanMsOf(3), (7 * USUAL_MS + 3 * long.deltaMs) / 8);
+});
+
 t.test("LT2: of seven, the third leader in a row that loses its view is the first to double Δ", async (t) => {
   const views = warmModelOf(equal(7)).play(1, ({ leader }) => ({ ms: leader < 4 ? 1e6 : USUAL_MS, hasProposal: leader >= 4 }));
   t.same(
