@@ -154,7 +154,10 @@ const withoutUnusedMethods = {
         .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
-    return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace(/withJoinedOrders\((.*), session\)/, "$1");
+    return code
+      .replace(/^ {4}(pay|balance|deposits|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
+      .replace(/createSession\(options, .*\);/, "createSession(options);")
+      .replace(/withJoinedOrders\((.*), session\)/, "$1");
   },
 };
 
