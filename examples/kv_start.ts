@@ -28,7 +28,7 @@ if (folder === undefined) {
   console.log(`${folder}: process ${process.pid} serves ${store.url}`);
   if (process.connected) process.send?.("ready");
   // The process that has forked this one may end first.
-  for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.once(event, store.stop);
+  for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.once(event, () => void store.stop());
   void node.ended.then(store.stop);
   await store.ended.finally(() => process.connected && process.disconnect?.());
   await node.stop();

@@ -79,9 +79,10 @@ export async function serve({ client, replicas, file, port }: { client: Client; 
     return [504, { error: "The write may have happened, or still may. Repeat it only with `expected`." }];
   }
 
-  const server = createServer(async (request, response) => {
-    const [status, body] = await respond(request).catch(replyTo);
-    response.writeHead(status, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);
+  const server = createServer((request, response) => {
+    const send = ([status, body]: Reply) =>
+      response.writeHead(status, { "Content-Type": "application/json" }).end(`${JSON.stringify(body)}\n`);
+    void respond(request).catch(replyTo).then(send);
   });
   await once(server.listen(port, "127.0.0.1"), "listening");
   const ended = replica.ended.finally(() => {
