@@ -227,7 +227,7 @@ async function readText(response: Response, bytesMax: number): Promise<string | 
 }
 
 /** Undefined if the body exceeds `bytesMax`; the rest is not read. */
-async function readBody({ body }: Response, bytesMax: number): Promise<Uint8Array | undefined> {
+export async function readBody({ body }: Request | Response, bytesMax: number): Promise<Uint8Array | undefined> {
   if (body === null) return new Uint8Array(0);
   const reader = body.getReader();
   const parts: Uint8Array[] = [];
