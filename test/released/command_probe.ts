@@ -50,7 +50,7 @@ registerHooks({
   resolve(specifier, context, next) {
     const found = next(specifier, context);
     const isOurs = found.url.startsWith(ROOT.href) && !found.url.includes("/node_modules/");
-    const runs = isOurs && /^ *await (runCommand|runProgram)\(/m.test(readFileSync(new URL(found.url), "utf8"));
+    const runs = isOurs && /^ *(if \(isMainThread\) )?await (runCommand|runProgram)\(/m.test(readFileSync(new URL(found.url), "utf8"));
     return runs ? { ...found, url: `${found.url}?run=${current.run}` } : found;
   },
 });
