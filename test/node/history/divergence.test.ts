@@ -78,7 +78,7 @@ const dyingAt = (name: string, isDue = (_given) => true) => ({
 async function checkRecovered(t, file: string): Promise<void> {
   const node = await startLocal(t, file, { modules: right });
   await until("it has caught up", async () => (await jsonOf(node, "status")).executedHeight > height);
-  const { events } = (await pointsAt(node).events.added({})).value;
+  const { events } = (await pointsAt(node).events.added({}, { minHeight: height })).value;
   t.strictSame([events.map(({ fields }) => fields.sum), (await jsonOf(node, "status")).historyGaps], [[5], undefined]);
   await node.stop();
 }
