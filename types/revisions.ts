@@ -13,7 +13,7 @@ export interface Change {
 }
 
 /** The revision that new chains start with. Declarations, fixtures and seeds of all revisions follow from it. */
-export const LATEST_REVISION: number = 3;
+export const LATEST_REVISION: number = 4;
 
 /** Every revision that a chain can have, from 0. */
 export const REVISIONS: readonly number[] = Array.from({ length: LATEST_REVISION + 1 }, (_, revision) => revision);
@@ -255,6 +255,11 @@ export const CHANGES = {
     revision: 3,
     modules: ["custody"],
     without: "A repair of custody's version 2 vetoes disputes and renewals, so a false deposit of 5 USD can cost a rollup its escrow.",
+  },
+  haltedPoolsAwaitSettlement: {
+    revision: 4,
+    modules: ["hidden"],
+    without: "A hidden pool that the venue retires just before its perpetual is settled ends at the last index, which may be manipulated.",
   },
 } as const satisfies Readonly<Record<string, Change>>;
 

@@ -1,6 +1,6 @@
 /** HO45, HO46: the clients of the scenario `hidden_scripted_endings`. In each of two margin pools one pair trades in bands of 10 %, and one in
  *  bands of 20 %. Once the price has passed both, the venue retires the second pool twice, and settles the first pool's perpetual at the
- *  price from before. */
+ *  price from before. Around that settlement it also retires the first pool. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../chaos/combined/script.ts";
 import { rowsOf } from "../../../chaos/modules/reading.ts";
@@ -50,11 +50,14 @@ function* end(context: ScriptContext): Script {
   const market = yield* waitFor((ledger) => tablesOf(ledger)?.live.get({ pool: POOLS[0] })?.market);
   yield* waitFor((ledger) => POOLS.every((pool) => isPastBands(query(ledger, "poolOf", { pool }) as PoolView)));
   yield send(guardianOf(context), slotsOf(venue, "halt", { market }));
+  const early = announcementOf(hidden, "retirePool", { pool: POOLS[0] });
   const retirement = announcementOf(hidden, "retirePool", { pool: POOLS[1] });
   const settlement = announcementOf(margin, "settleAt", { market, price: FIRST_MARK, priceDecimals: 0 });
+  const { haltedPoolsAwaitSettlement } = yield* waitFor((ledger) => ledger.query("changesAt", ledger.height));
   // All are due in one block, so the second retirement meets the wind-up of the first.
-  yield send(first, ...[retirement, retirement, settlement].map((announced) => slotsOf(venue, "announce", announced)));
-  yield send(second, ...[1, 2, 3].map((announcement) => slotsOf(venue, "approve", { announcement })));
+  const all = [retirement, retirement, ...(haltedPoolsAwaitSettlement ? [early, settlement, early] : [settlement])];
+  yield send(first, ...all.map((announced) => slotsOf(venue, "announce", announced)));
+  yield send(second, ...all.map((_, index) => slotsOf(venue, "approve", { announcement: index + 1 })));
   yield* waitFor((ledger) => rowsOf(ledger, hidden, "live").length === 0);
 }
 

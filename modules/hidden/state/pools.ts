@@ -1,6 +1,6 @@
 /** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
 
-import type { Market } from "../../../types/markets/markets.ts";
+import { MARKET_STATES, type Market } from "../../../types/markets/markets.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { finalPriceOf, STATUS } from "../../margin/state/service.ts";
 import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../api.ts";
@@ -99,6 +99,13 @@ export function openPool(context: HiddenContext, input: ListedPool): Outcome {
 export function retirePool(context: HiddenContext, { pool }: HiddenInput<"retirePool">): Outcome {
   if (!context.venue.isApproved()) return "notVenue";
   if (!context.tables.live.has({ pool })) return context.tables.pools.has({ pool }) ? "poolRetired" : "poolNotFound";
+  const { kind, market } = entryOf(context.tables.pools, { pool });
+  if (kind === "margin" && context.changes.haltedPoolsAwaitSettlement) {
+    // The pool's next step ends it at the final mark (HO46).
+    if (markOf(context, market)?.isFinal !== false) return "ok";
+    // A settlement may follow in this block, and name another price than the index.
+    if (context.markets.stateOf(market) === MARKET_STATES.cancelsOnly) return "badMarket";
+  }
   retireUnlessHeld(context, pool, "venue");
   return "ok";
 }

@@ -3,6 +3,7 @@
 import t from "tap";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { BTC, DOLLAR, op } from "../../margin/sim/fixture.ts";
+import { slotsOfAction } from "../sim/actions.ts";
 import { HiddenFixture, MARGIN_POOL as pool } from "../sim/fixture.ts";
 
 const halt = { type: "marketSet", market: BTC, state: "cancelsOnly", batchMs: 0 };
@@ -98,5 +99,26 @@ t.test("HO46: a pool ends at the price that the venue names, and before revision
     if (isSameSecond) fixture.run([]);
     pass(6, index);
     t.same([fixture.pool(pool).isLive, lossOfAlice()], [false, loss], `${price} at an index of ${index}`);
+  }
+});
+
+t.test("HO46: a retirement beside a settlement leaves the named price, and before revision 4 the last index", async (t) => {
+  const retire = slotsOfAction(["retirePool", { pool }]);
+  const settle = op("settleAt", { market: BTC, price: 9_900, priceDecimals: 2 });
+  for (const { revision = LATEST_REVISION, blocks, codes, loss } of [
+    { revision: 3, blocks: [[settle, retire]], codes: ["ok", "ok"], loss: 30 },
+    { revision: 3, blocks: [[retire, settle]], codes: ["ok", "ok"], loss: 30 },
+    { blocks: [[settle, retire]], codes: ["ok", "ok"], loss: 10 },
+    { blocks: [[retire, settle]], codes: ["badMarket", "ok"], loss: 10 },
+    { blocks: [[retire], [settle]], codes: ["badMarket", "ok"], loss: 10 },
+    { blocks: [[{ ...halt, state: "open" }, retire]], codes: ["ok", "ok"], loss: 30 },
+  ]) {
+    const { fixture, pass, lossOfAlice } = heldPool(revision);
+    pass(2, 9_900);
+    fixture.run([["venue", halt]]);
+    pass(3, 9_700);
+    const results = blocks.flatMap((operations) => fixture.run(operations.map((operation) => ["venue", operation])));
+    pass(6, 9_700);
+    t.same([results, fixture.pool(pool).isLive, lossOfAlice()], [codes, false, loss]);
   }
 });

@@ -291,7 +291,8 @@ export const FIRST_VERSION = {
   errors: {
     notVenue: "Only the venue opens and retires pools.",
     noSealingKey: "Hidden pools use the validators' sealing key. Wait until they have made one, or use a chain with sealing.",
-    badMarket: "Name a spot market, or a perpetual with a valid index, on the hub. A midpoint pool needs a spot market and a known feed.",
+    badMarket:
+      "Name a spot market or a live perpetual on the hub; for a midpoint, spot and a known feed. A halted perpetual's pool ends by its settlement.",
     badTerms: `A pool's lot has from ${LOT_GRAINS_MIN} to 2^40 grains, and is worth as many: change its lots. The fee is at most ${FEE_PPM_MAX} millionths, and orders are collected for ${COLLECT_MS.min} to ${COLLECT_MS.max} ms.`,
     tooManyPools: `At most ${POOLS_LIVE_MAX} pools are live. Retire one first.`,
     poolNotFound: "No pool has this number. See: sealstone hidden show",
