@@ -16,10 +16,19 @@ export interface Block {
   readonly markers: Readonly<Partial<Record<MarkerName, string>>>;
 }
 
+/** A `tested-by` marker beside prose. */
+export interface ProseMarker {
+  readonly line: number;
+  readonly test: string;
+  /** A part of the title of a test in that file. */
+  readonly title: string;
+}
+
 export interface Page {
   readonly path: string;
   /** In the order of the page. A `setup` marker appears as an `sh` block. */
   readonly blocks: readonly Block[];
+  readonly proseMarkers: readonly ProseMarker[];
   readonly usesSharedTestnet: boolean;
   /** The page installs the packed package itself, so the package check runs it. */
   readonly installsPackage: boolean;
@@ -34,9 +43,11 @@ const ACTIONS: Readonly<Record<string, Action>> = { sh: "shell", js: "script", t
 const MARKERS_WITH_TEXT: readonly MarkerName[] = ["file", "background", "skip", "tested-by"];
 export const NUMBERS_VARY = "numbers vary";
 
-/** A marker, or a fenced block. Both may be indented, as in a list. */
+/** A marker, or a fenced block. Both may be indented, as in a list. `tested-by` may also follow text, as in a table. */
 const PART =
-  /^ *<!--\s*(?<name>[a-z-]+)(?::\s*(?<value>.*?))?\s*-->|^(?<indent> *)(?<fence>`{3,}|~{3,})(?<language>\S*)[^\n]*\n(?<text>.*?)^ *\k<fence> *$/gms;
+  /(?:^ *|(?<!`)(?=<!--\s*tested-by))<!--\s*(?<name>[a-z-]+)(?::\s*(?<value>.*?))?\s*-->|^(?<indent> *)(?<fence>`{3,}|~{3,})(?<language>\S*)[^\n]*\n(?<text>.*?)^ *\k<fence> *$/gms;
+
+const TEST_AND_TITLE = /^(?<test>\S+)\s+"(?<title>.+)"$/;
 
 /** README.md and every page under docs/, relative to the project. */
 export function manualPages(): string[] {
@@ -54,6 +65,7 @@ export const blocksOf = (path: string): readonly Block[] => readPage(path).block
 export function parsePage(path: string, markdown: string): Page {
   const source = markdown.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
   const page = { path, blocks: [] as Block[], usesSharedTestnet: false, installsPackage: false, ports: [] as number[] };
+  const proseMarkers: ProseMarker[] = [];
   const errors: string[] = [];
   let markers: Partial<Record<MarkerName, string>> = {};
   for (const match of source.matchAll(PART)) {
@@ -61,7 +73,9 @@ export function parsePage(path: string, markdown: string): Page {
     const line = source.slice(0, match.index).split("\n").length;
     const report = (message: string): void => void errors.push(`${path}:${line} ${message}`);
     const blockMarker = BLOCK_MARKERS.find((each) => each === name);
-    if (name === undefined) {
+    const { test, title } = (name === "tested-by" && TEST_AND_TITLE.exec(value)?.groups) || {};
+    if (test !== undefined && title !== undefined) proseMarkers.push({ line, test, title });
+    else if (name === undefined) {
       const block = { line, language, text: text.replace(new RegExp(`^${indent}`, "gm"), ""), markers };
       const error = findError(block, page.blocks);
       if (error !== undefined) report(error);
@@ -69,14 +83,14 @@ export function parsePage(path: string, markdown: string): Page {
       markers = {};
     } else if (blockMarker !== undefined) {
       if (/^\s*(<!--|```|~~~)/.test(source.slice(match.index + match[0].length))) markers[blockMarker] = value;
-      else report(`"${name}" must stand directly before a code block`);
+      else report(`"${name}" must stand directly before a code block${name === "tested-by" ? ', or name a test as FILE "TITLE"' : ""}`);
     } else if (name === "setup" && value !== "") page.blocks.push({ line, language: "sh", text: `${value}\n`, markers: {} });
     else if (name === "testnet" && value === "shared") page.usesSharedTestnet = true;
     else if (name === "package" && value === "installed") page.installsPackage = true;
     else if (name === "ports" && /^\d{4,5}( \d{4,5})*$/.test(value)) page.ports.push(...value.split(" ").map(Number));
     else report(`${match[0].trim()} is not a marker; scripts/docs/README.md lists them`);
   }
-  return { ...page, errors };
+  return { ...page, proseMarkers, errors };
 }
 
 /** What the runner does with a block. Undefined if nothing covers it. */
@@ -91,15 +105,18 @@ export function actionOf({ language, markers }: Block): Action | undefined {
 export const hasBlocksToRun = ({ blocks, errors }: Page): boolean =>
   errors.length > 0 || blocks.some((block) => actionOf(block) !== "none");
 
-/** The test that a `tested-by` marker names must exist, and it or a file that it imports must name the page. */
-export function checkTestsOf({ path, blocks }: Page, root = PROJECT_ROOT): string[] {
+/** The test that a `tested-by` marker names must exist. For a block, it or a file that it imports must name the page. */
+export function checkTestsOf({ path, blocks, proseMarkers }: Page, root = PROJECT_ROOT): string[] {
   const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "");
-  return blocks.flatMap(({ line, markers: { "tested-by": test } }) => {
+  const titlesIn = (file: string): readonly string[] => read(file).match(/\bt\.test\(\s*["'`].*/g) ?? [];
+  const gone = proseMarkers.filter(({ test, title }) => !titlesIn(test).some((each) => each.includes(title)));
+  const unread = blocks.flatMap(({ line, markers: { "tested-by": test } }) => {
     if (test === undefined) return [];
     const imported = [...read(test).matchAll(/from "(\.[^"]+)"/g)].map(([, specifier = ""]) => join(dirname(test), specifier));
     const quoted = new RegExp(`${basename(path).replaceAll(".", "\\.")}["\`]`);
     return [test, ...imported].some((file) => quoted.test(read(file))) ? [] : [`${path}:${line} ${test} does not read this page`];
   });
+  return [...unread, ...gone.map(({ line, test, title }) => `${path}:${line} ${test} has no test "${title}"`)];
 }
 
 function findError(block: Block, before: readonly Block[]): string | undefined {

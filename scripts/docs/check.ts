@@ -25,6 +25,7 @@ export async function checkManual(): Promise<string[]> {
   return [
     ...findStale(await generateReference(helpTexts)).map((path) => `${path} is stale: run npm run docs -- generate`),
     ...paths.map(readPage).flatMap((page) => [...page.errors, ...checkTestsOf(page), ...checkCommandLines(page, helpTexts)]),
+    ...checkTestsOf(readPage("SECURITY.md")),
     ...checkHelpTexts(helpTexts),
     ...[...texts].flatMap(([path, text]) => checkEarlierNames({ path, text }, earlierNames, helpTexts)),
     ...[...texts].flatMap(([path, text]) => checkEarlierReleases({ path, text })),

@@ -76,6 +76,22 @@ t.test("checkTestsOf: the named test, or a file that it imports, must read the p
   t.same([check("a.test.ts"), check("b.test.ts"), check("missing.test.ts")], [0, 1, 1]);
 });
 
+t.test("checkTestsOf: a marker beside prose needs its test's title, and leaves the next block to the runner", async (t) => {
+  const root = folderWith(t, { "a.test.ts": 't.test("L8: it holds", f);\nt.test(\n  `it waits`, f);\n// it is gone' });
+  const pageWith = (value: string) => {
+    const marker = `<!-- tested-by: ${value} -->`;
+    return pageOf(`Prose.\n${marker}\n`, `- Item\n  ${marker}\n`, `| a | b ${marker} |\n`, `\`${marker}\`\n`, marker, block("sh", "ls"));
+  };
+  const page = pageWith('a.test.ts "it holds"');
+  t.same([page.errors, page.proseMarkers.map(({ line }) => line), page.blocks.map(actionOf)], [[], [2, 5, 7, 11], ["shell"]]);
+  const values = ['a.test.ts "it holds"', 'a.test.ts "waits"', 'a.test.ts "it is gone"', 'b.test.ts "it holds"'];
+  t.same(
+    values.map((value) => checkTestsOf(pageWith(value), root).length),
+    [0, 0, 4, 4],
+  );
+  t.match(pageOf("| a <!-- tested-by: a.test.ts --> |").errors, [/or name a test as FILE "TITLE"/]);
+});
+
 t.test("checkEarlierReleases: only the upgrade guide may name a release", async (t) => {
   const text = "A later release adds fields.\nIt is absent in release\n0.3.0.";
   t.match(checkEarlierReleases({ path: "a.md", text }), { length: 1, 0: /^a.md:2 names a release/ });
