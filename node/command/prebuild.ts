@@ -4,7 +4,7 @@
 
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { moduleFile } from "./module_file.ts";
@@ -17,6 +17,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/testnet.ts",
   "scripts/programs/sealstone.ts",
   "scripts/programs/launcher.ts",
+  "scripts/programs/planting_launcher.ts",
   "scripts/programs/host.ts",
   "scripts/programs/node_thread.ts",
   "node/ingress/signature_worker.ts",
@@ -26,6 +27,8 @@ export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
 /** It has a build of its own. In the common one it would link hundreds of chunks, which took a third of its start. */
 export const NODE_PROGRAM: PrebuiltProgram = "scripts/programs/validator_node.ts";
+/** A node of a testnet shares that build. */
+export const LAUNCHER_PROGRAM: PrebuiltProgram = "scripts/programs/launcher.ts";
 /** The program of a node's threads has one too. */
 export const THREAD_PROGRAM: PrebuiltProgram = "scripts/programs/node_thread.ts";
 
@@ -110,6 +113,15 @@ export function pinPrebuild(): void {
   process.env[PINNED_VARIABLE] = prebuildDirectory() ?? "";
 }
 
+/** Makes the processes that this one starts use the prebuild from which it runs, if it does. That saves hashing the sources again. */
+export function pinOwnPrebuild(): void {
+  const directory = resolve(ownDirectory());
+  if (dirname(directory) === PREBUILDS) process.env[PINNED_VARIABLE] = directory;
+}
+
+/** The bundler rewrites a module's own URL to that of its source, but leaves this call alone. */
+const ownDirectory = (): string => fileURLToPath(import.meta.resolve("./"));
+
 /** Processes that start together hash the sources only once. */
 let current: { readonly name: string | undefined } | undefined;
 
@@ -169,8 +181,7 @@ export function findPrebuilt(program: string, directory: string | undefined): st
 
 /** A worker thread's file in the prebuild from which this process runs. Undefined if it runs from the sources. */
 export function prebuiltWorker(program: PrebuiltProgram): URL | undefined {
-  // The bundler rewrites a module's own URL to that of its source, but leaves this call alone.
-  const file = findPrebuilt(program, fileURLToPath(import.meta.resolve("./")));
+  const file = findPrebuilt(program, ownDirectory());
   return file === undefined ? undefined : pathToFileURL(file);
 }
 

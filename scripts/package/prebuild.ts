@@ -17,12 +17,13 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Plugin } from "esbuild";
+import type { Metafile, Plugin } from "esbuild";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import {
   entryNameOf,
   isNodeSource,
   isPrebuildSource,
+  LAUNCHER_PROGRAM,
   NODE_PROGRAM,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
@@ -42,16 +43,21 @@ const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const
 
 /** Every node imports these as it starts. As lazy imports they would be some 50 more files to find and link. */
 const ALWAYS_IMPORTED =
-  /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process|node\/embedded\/thread)\.ts")\)/g;
+  /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process|node\/embedded\/thread|node\/operator\/\w+)\.ts")\)/g;
 /** The bundler makes a chunk for each set of lazy imports that share code. If all of them import the node, that is one chunk. */
 const NODE_BASE = ["node/operator/command_line.ts", "modules/index.ts"];
 const LAZY_PARTS = [
   /[\\/](modules[\\/](?!markets|members|builders)\w+[\\/]state[\\/]index|operator[\\/]successor|metrics[\\/]metrics)\.ts$/,
   /[\\/]node[\\/](signer[\\/]node_keys|lease[\\/](remote_signer|setup)|operator[\\/]handover)\.ts$/,
   /[\\/](node[\\/](keeper|ledger[\\/](local|remote)|modules[\\/]application_file)|(validity|hidden)[\\/]earlier[\\/]version_1)\.ts$/,
+  /[\\/]testnet[\\/]\w+[\\/](faulty_parts|wire|recorder|bid_recorder|unheld_bids|state_sync_distances)\.ts$/,
 ];
 
-const isOfNode = (program: PrebuiltProgram): boolean => program === NODE_PROGRAM || program === THREAD_PROGRAM;
+const SIGNATURE_WORKER: PrebuiltProgram = "node/ingress/signature_worker.ts";
+/** What runs in the process of a node. */
+const OF_NODE: readonly PrebuiltProgram[] = [NODE_PROGRAM, LAUNCHER_PROGRAM, THREAD_PROGRAM, SIGNATURE_WORKER];
+
+const isOfNode = (program: PrebuiltProgram): boolean => OF_NODE.includes(program);
 
 function forNodeProgram(source: string, path: string): string {
   const isLazy = LAZY_PARTS.some((part) => part.test(path));
@@ -123,14 +129,16 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
     const others = PREBUILT_PROGRAMS.filter((program) => !isOfNode(program));
     const built = [
       await bundle(others, [sourcesWith((source) => source)]),
-      await bundle([NODE_PROGRAM], [sourcesWith(forNodeProgram), WITHOUT_SIMULATION_AND_COMMANDS]),
+      await bundle([NODE_PROGRAM, LAUNCHER_PROGRAM], [sourcesWith(forNodeProgram), WITHOUT_SIMULATION_AND_COMMANDS]),
       await bundle([THREAD_PROGRAM], [sourcesWith((source) => source), WITHOUT_SIMULATION_AND_COMMANDS]),
+      await bundle([SIGNATURE_WORKER], [sourcesWith((source) => source)]),
     ];
     for (const input of built.flatMap(({ metafile }) => Object.keys(metafile.inputs))) {
       const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && isPrebuildSource(input));
       assert(isNamed, `a change of ${input} changes the name of the prebuild`);
     }
-    for (const input of built.slice(1).flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+    const imported = built.slice(1).flatMap(({ metafile }) => inputsOf([NODE_PROGRAM, THREAD_PROGRAM, SIGNATURE_WORKER], metafile));
+    for (const input of imported)
       assert(input.includes("node_modules/") || isNodeSource(input), `a change of ${input} changes the first half of the name`);
     // The user who installs is often not the one who runs it.
     chmodSync(beside, statSync(dirname(place)).mode);
@@ -141,6 +149,14 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
     rmSync(beside, { recursive: true, force: true });
   }
   removeOldest(dirname(place));
+}
+
+/** The bundled files that these programs import, directly or not. */
+function inputsOf(programs: readonly string[], { inputs }: Metafile): readonly string[] {
+  const found = new Set(programs.filter((program) => program in inputs));
+  // The loop also visits what it adds.
+  for (const file of found) for (const { path } of inputs[file]?.imports ?? []) if (path in inputs) found.add(path);
+  return [...found];
 }
 
 function sync(path: string): void {

@@ -6,6 +6,7 @@ import { quoted } from "../../chaos/modules/choice_options.ts";
 import { MODULES } from "../../modules/index.ts";
 import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
+import { pinOwnPrebuild } from "../../node/command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
@@ -38,6 +39,7 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[], a
   const ending = new AbortController();
   endOnSignals(ending);
   useCompileCache();
+  pinOwnPrebuild();
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });

@@ -88,7 +88,8 @@ export function createGuests(options: {
     const addressOf = (validator: number, address: string) => reach({ from, to: { kind: "v", position: validator } }, address);
     const end = Promise.withResolvers<TwinEnd>();
     const config = writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes, addressOf });
-    const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket, ...(options.launcherArguments ?? [])]);
+    const args = ["--control", control.socket, ...(options.launcherArguments ?? [])];
+    const commandLine = commandLineOf(options.runtime, launcherOf(undefined, args), args);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
     const supervisor = createSupervisor({
