@@ -4,6 +4,7 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { AddressShares, addressOfHost } from "../../../types/collections/address_shares.ts";
+import { discardIncoming } from "./incoming_body.ts";
 
 export interface Connections {
   /** Marks a connection that carries a WebSocket: it never counts as idle. */
@@ -61,7 +62,8 @@ export function limitConnections(server: Server, connectionsMax: number): Connec
       idle.add(socket);
       request.once("end", () => response.writableEnded || idle.delete(socket));
       // No route reads this body, so it would stay in the stream's buffer while the response lasts.
-      if (method !== "POST") request.resume();
+      if (method !== "POST") discardIncoming(request);
+      else response.prependListener("finish", () => request.readableFlowing === null && discardIncoming(request));
     }
     response.on("finish", () => {
       if (open.has(socket)) idle.add(socket);

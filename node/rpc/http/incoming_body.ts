@@ -2,7 +2,13 @@
 
 import type { IncomingMessage } from "node:http";
 import { addressOfHost } from "../../../types/collections/address_shares.ts";
-import { type BodyFailure, UNFINISHED_BYTES_MAX, UnfinishedBodies } from "../../../types/collections/unfinished_bodies.ts";
+import {
+  type BodyFailure,
+  SMALL_BODY_BYTES_MAX,
+  UNFINISHED_BYTES_MAX,
+  UnfinishedBodies,
+} from "../../../types/collections/unfinished_bodies.ts";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 
 export const unfinishedBodies = new UnfinishedBodies(UNFINISHED_BYTES_MAX);
 
@@ -15,7 +21,8 @@ export function readIncoming(incoming: IncomingMessage, bytesMax: number): Promi
     // The server enforces a declared length, so the body needs no more space.
     const body = unfinishedBodies.begin({ address, lengthMax: Math.min(declared, bytesMax), onEnd });
     const onBroken = (): void => body.end("broken");
-    incoming.on("data", body.add).on("end", () => body.end());
+    incoming.on("data", body.add).on("data", free);
+    incoming.on("end", () => body.end());
     incoming.on("error", onBroken).on("close", onBroken);
     if (declared > bytesMax) body.end("tooLarge");
   });
@@ -27,4 +34,17 @@ export async function readIncomingToEnd(incoming: IncomingMessage, bytesMax: num
   if (typeof body === "string" && !incoming.readableEnded && !incoming.destroyed)
     await new Promise((resolve) => incoming.once("end", resolve).once("close", resolve));
   return body;
+}
+
+/** Discards a body that no route reads. */
+export function discardIncoming(incoming: IncomingMessage): void {
+  incoming.on("data", free);
+  // Unless reading has begun when the response ends, node:http drops the parts itself, as garbage.
+  while (incoming.read() !== null);
+}
+
+/** Deno allocates a buffer for each part, collects hundreds of MiB of them only late, and then keeps that memory. Detaching a part frees
+ *  it at once, so nothing may use it afterwards. */
+function free({ buffer, length }: Uint8Array): void {
+  if (OWN_RUNTIME === "deno" && length > SMALL_BODY_BYTES_MAX && length === buffer.byteLength) (buffer as ArrayBuffer).transfer(0);
 }

@@ -1,8 +1,10 @@
 /** The bound on request bodies that are still arriving: its rules, and the figures of the manual on real listeners. */
 
+import { IncomingMessage } from "node:http";
 import fc from "fast-check";
 import t from "tap";
 import { createGateway } from "../../../client/gateway.ts";
+import { OWN_RUNTIME } from "../../../node/command/paths.ts";
 import { RPC_LIMITS } from "../../../node/limits.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { unfinishedBodies } from "../../../node/rpc/http/incoming_body.ts";
@@ -130,6 +132,30 @@ t.test("Z11: unfinished bodies on all connections, the oldest makes room for a c
   t.match(await cancel.untilText(/\}/), /^HTTP\/1\.1 202 /);
   await stalled[0].untilEnded();
 });
+
+t.test(
+  "Z11: on Deno, large parts are freed at once, whether a route reads the body or not",
+  { skip: OWN_RUNTIME !== "deno" },
+  async (t) => {
+    const port = await serve(t, 4);
+    const { push } = IncomingMessage.prototype;
+    t.teardown(() => Object.assign(IncomingMessage.prototype, { push }));
+    let parts = [];
+    IncomingMessage.prototype.push = function (part) {
+      parts.push({ part, length: part?.length ?? 0 });
+      return push.call(this, part);
+    };
+    const length = 256 * KIB;
+    const heads = [post("/v1/transactions/batch", length), post("/nowhere", length), post("/health", length).replace("POST", "GET")];
+    for (const head of heads) {
+      parts = [];
+      const client = await connectRaw(t, port, Buffer.concat([Buffer.from(head), new Uint8Array(length)]));
+      await client.untilText(/\}/);
+      await until("every part was seen", () => parts.reduce((sum, each) => sum + each.length, 0) === length);
+      await t.resolves(until("none is kept", () => parts.every(({ part }) => (part?.length ?? 0) <= SMALL_BODY_BYTES_MAX)));
+    }
+  },
+);
 
 t.test("Z11: a gateway has the same bound", async (t) => {
   const gateway = createGateway({ nodes: [], chainId: CHAIN });
