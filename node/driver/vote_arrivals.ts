@@ -98,8 +98,11 @@ export function createVoteArrivals({ heartbeatMs, currentSet, indexOfLink }: Vot
       if (cached !== undefined && nowMs - cached.atMs < CACHE_MS) return cached.states;
       const weights = currentSet().validators.map(({ weight }) => weight);
       const views = latestVotedViews(senders, weights);
-      const isCurrent = nowMs - (views[0]?.atMs ?? nowMs) <= heartbeatMs + VOTING_WINDOW_MS;
-      cached = { atMs: nowMs, states: senders.map((sender) => (isCurrent ? stateOf(sender, views, nowMs) : "unknown")) };
+      const idleMs = nowMs - (views[0]?.atMs ?? nowMs);
+      const isCurrent = idleMs <= heartbeatMs + VOTING_WINDOW_MS;
+      // On an idle chain, a validator that has returned cannot make up for the views that it missed while it was away.
+      const viewsOf = ({ linkUpMs }: Sender) => (idleMs > VOTING_WINDOW_MS ? views.filter(({ atMs }) => atMs >= linkUpMs) : views);
+      cached = { atMs: nowMs, states: senders.map((sender) => (isCurrent ? stateOf(sender, viewsOf(sender), nowMs) : "unknown")) };
       return cached.states;
     },
   };

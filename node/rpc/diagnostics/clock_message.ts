@@ -6,6 +6,7 @@ import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 export interface ClockView {
   /** Our own index; undefined for an observer. */
   readonly self: number | undefined;
+  readonly weights: readonly number[];
   /** How far each validator's clock is ahead of ours, in ms. Validators that have not reported are missing. */
   readonly clocks: ReadonlyMap<number, number>;
 }
@@ -17,18 +18,24 @@ export function clocksOf(peers: readonly Pick<PeerInfo, "validator" | "clockAhea
   return clocks;
 }
 
-/** How far the validators' median clock is ahead of ours. It counts as correct: less than a third of the validators can lie, and most
- *  machines use a time server. */
-export function medianClockMs({ self, clocks }: ClockView): number {
+/** How far the validators' median clock, by weight, is ahead of ours. It counts as correct: less than a third of the weight can lie, and
+ *  most machines use a time server. */
+export function medianClockMs({ self, weights, clocks }: ClockView): number {
   const readings = new Map(clocks);
   if (self !== undefined) readings.set(self, 0);
-  const sorted = [...readings.values()].sort((left, right) => left - right);
-  return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  const total = [...readings.keys()].reduce((sum, validator) => sum + (weights[validator] ?? 0), 0);
+  let weight = 0;
+  for (const [validator, aheadMs] of [...readings].sort(([, left], [, right]) => left - right)) {
+    weight += weights[validator] ?? 0;
+    if (2 * weight >= total) return aheadMs;
+  }
+  return 0;
 }
 
 /** Returns a message if clocks differ by more than block timestamps may drift (R14). */
-export function clockMessage({ self, clocks }: ClockView): string | undefined {
-  const middleMs = medianClockMs({ self, clocks });
+export function clockMessage(view: ClockView): string | undefined {
+  const { self, clocks } = view;
+  const middleMs = medianClockMs(view);
   const isOff = (aheadMs: number): boolean => Math.abs(aheadMs) > BLOCK_TIME_DRIFT_MS_MAX;
   const others = [...clocks]
     .filter(([validator, aheadMs]) => validator !== self && isOff(aheadMs - middleMs))

@@ -1,6 +1,7 @@
 /** Z20: the one measure of whether a validator's prepare votes reach quorums. The status, the log, the metrics, and the probes for rolling
  *  restarts all show it. It joins the arrivals of votes with what this node knows of links, clocks and its own signing. */
 
+import { BEHIND_MAX } from "../../../engine/replica/status.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 import type { Voting, VotingState } from "../../../types/rpc/status.ts";
@@ -17,7 +18,7 @@ export interface VotingView extends Pick<NodeCore, "replica" | "remoteSigner" | 
   /** Undefined unless this node is in the validator set, and holds the lease if there is one. */
   readonly self: number | undefined;
   readonly validators: readonly { readonly weight: number }[];
-  readonly peers: readonly Pick<PeerInfo, "validator" | "isLinked" | "roundTripMs" | "clockAheadMs">[];
+  readonly peers: readonly Pick<PeerInfo, "validator" | "isLinked" | "roundTripMs" | "clockAheadMs" | "status">[];
   /** Why a member's node may not sign (E22 to E24). */
   readonly refusal: string | undefined;
 }
@@ -34,7 +35,7 @@ export function votingAt(view: VotingView): Voting | undefined {
   const { self, refusal } = view;
   if (self === undefined) return withoutIndex(view);
   const why = refusal ?? whyNotSigning(view) ?? whyCutOff(view);
-  const clocks = { self, clocks: clocksOf(view.peers) };
+  const clocks = { self, weights: view.validators.map(({ weight }) => weight), clocks: clocksOf(view.peers) };
   const medianMs = medianClockMs(clocks);
   const behindMsOf = (validator: number): number => medianMs - (validator === self ? 0 : (clocks.clocks.get(validator) ?? medianMs));
   const linked = new Set<number>(view.peers.flatMap(({ validator, isLinked }) => (isLinked ? (validator ?? []) : [])));
@@ -48,7 +49,8 @@ export function votingAt(view: VotingView): Voting | undefined {
     const state = view.voteArrivals[validator] ?? "unknown";
     // No views are to be expected from an idle chain with a long heartbeat, nor from others where this node alone is a quorum.
     const isAlone = validator === self && isQuorumAmong(view.validators, (each) => each === self);
-    return state === "unknown" && (isAlone || view.genesis.parameters.heartbeatMs > VOTING_WINDOW_MS) ? "voting" : state;
+    const mayBeIdle = view.genesis.parameters.heartbeatMs > VOTING_WINDOW_MS && (validator === self || isInStep(view, validator));
+    return state === "unknown" && (isAlone || mayBeIdle) ? "voting" : state;
   }
 
   const validators = view.validators.map((_, validator) => stateOf(validator));
@@ -67,6 +69,9 @@ export function whyNeeded(core: NodeCore): string | undefined {
 
 const validatorsOf = ({ epochs, genesis }: NodeCore): VotingView["validators"] =>
   epochs?.machine.state.set.validators ?? genesis.validators;
+
+const isInStep = ({ peers, replica }: VotingView, validator: number): boolean =>
+  peers.some((peer) => peer.validator === validator && (peer.status?.finalHeight ?? 0) + BEHIND_MAX >= replica.executedHeight);
 
 function isQuorumAmong(validators: VotingView["validators"], isAmong: (validator: number) => boolean): boolean {
   const weightOf = (some: VotingView["validators"]): number => some.reduce((sum, { weight }) => sum + weight, 0);

@@ -14,7 +14,6 @@ import { stopMessage } from "./stop_message.ts";
 
 export interface FinalityView extends ClockView {
   readonly replica: ReplicaStatus;
-  readonly weights: readonly number[];
   /** Validators with a direct link to us. */
   readonly connected: ReadonlySet<number>;
   /** Our wall clock time. */

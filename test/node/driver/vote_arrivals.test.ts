@@ -13,9 +13,9 @@ t.setTimeout(300_000);
 
 const ALL_VOTE = ["voting", "voting", "voting", "voting"];
 
-function fixture() {
+function fixture(heartbeatMs = 1_000) {
   const set = { epoch: 0, validators: [1, 1, 1, 1].map((weight) => ({ weight })) };
-  const arrivals = createVoteArrivals({ heartbeatMs: 1_000, currentSet: () => set, indexOfLink: (link) => link });
+  const arrivals = createVoteArrivals({ heartbeatMs, currentSet: () => set, indexOfLink: (link) => link });
   /** View v has its votes at v seconds, unless `lateMs` says otherwise. */
   function vote(validator: number, view: number, { kind = "vote", lateMs = 0, from = { type: "validator", validator } } = {}): void {
     const input = { type: "vote", from, vote: { validator, ballot: { kind, epoch: 0, view } } };
@@ -73,6 +73,18 @@ t.test("Z20: a new link, a new epoch or a halt, earlier votes prove nothing", as
   set.epoch = 1;
   for (const validator of [0, 1, 2, 3]) vote(validator, 33);
   t.strictSame(new Set(arrivals.statesAt(33_000)), new Set(["unknown"]));
+});
+
+t.test("Z20: a validator returns to an idle chain, the views that it missed while it was away count for 10 s", async (t) => {
+  const { arrivals, stateAfter } = fixture(3_600_000);
+  stateAfter(20, () => undefined);
+  const stateAt = (nowMs: number) => arrivals.statesAt(nowMs)[3];
+  t.equal(stateAt(23_000), "silent");
+  arrivals.noteLinkUp(ValidatorIndex.of(3), 24_000);
+  t.strictSame([stateAt(24_000), stateAt(31_000)], ["silent", "unknown"]);
+  const stayed = fixture(3_600_000);
+  stayed.stateAfter(20, () => undefined);
+  t.equal(stayed.arrivals.statesAt(600_000)[3], "silent", "on its old link it stays silent");
 });
 
 t.test("Z20: one validator that votes in views of its own invention, makes nobody silent", async (t) => {

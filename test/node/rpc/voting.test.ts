@@ -5,8 +5,11 @@ import { describeStatus } from "../../../cli/status_text.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import { appOf, fakeCore } from "./fake_core.ts";
 
-const { replica, genesis, views } = fakeCore();
-const LINK = { peer: "p", isLinked: true, addresses: [], score: 0, queuedBytes: 0, roundTripMs: 300, clockAheadMs: 0 };
+const { genesis, views, ...core } = fakeCore();
+const replica = { ...core.replica, executedHeight: 1_000 };
+const statusAt = (finalHeight: number) => ({ epoch: 0, view: 0, finalHeight, finalHash: replica.executedHash, oldestHeight: 0 });
+const status = statusAt(replica.executedHeight);
+const LINK = { peer: "p", isLinked: true, addresses: [], score: 0, queuedBytes: 0, roundTripMs: 300, clockAheadMs: 0, status };
 const peersWith = (change: (validator: number) => Partial<PeerInfo>) =>
   [1, 2, 3].map((validator) => ({ ...LINK, validator, ...change(validator) }));
 const SIGNER = { you: "b", holder: "a", stop: undefined };
@@ -14,6 +17,7 @@ const standby = (status: object) => ({ replica: { ...replica, lease: "none" }, r
 
 function nodeWith(change: object) {
   return appOf({
+    replica,
     peers: peersWith(() => ({})),
     linkedKeys: genesis.validators.map(({ ed25519PublicKey }) => ed25519PublicKey),
     voteArrivals: ["voting", "voting", "voting", "voting"],
@@ -23,6 +27,11 @@ function nodeWith(change: object) {
 }
 
 const UNSEEN = { voteArrivals: ["unknown", "unknown", "unknown", "unknown"] };
+const IDLE = { ...UNSEEN, genesis: { ...genesis, parameters: { ...genesis.parameters, heartbeatMs: 3_600_000 } } };
+const weighing = (weights: readonly number[]) => ({
+  ...genesis,
+  validators: genesis.validators.map((validator, index) => ({ ...validator, weight: weights[index] })),
+});
 
 /** The first letters of the states, own before the colon; the statuses of /ready, /voting and /restartable; the reason. */
 const CASES: readonly (readonly [name: string, change: object, states: string, probes: string, why?: RegExp])[] = [
@@ -36,11 +45,18 @@ const CASES: readonly (readonly [name: string, change: object, states: string, p
   ["its links are congested", { peers: peersWith(() => ({ roundTripMs: 2_000 })) }, "s:svvv", "200 503 200", /reach no quorum/],
   ["it has stopped signing", { replica: { ...replica, hasStoppedSigning: true } }, "s:svvv", "200 503 200", /sign/],
   ["it has just started", UNSEEN, "u:uuuu", "200 503 503", /too few recent blocks/],
+  ["it has just started on an idle chain with a long heartbeat", IDLE, "v:vvvv", "200 200 200"],
   [
-    "it has just started on an idle chain with a long heartbeat",
-    { ...UNSEEN, genesis: { ...genesis, parameters: { ...genesis.parameters, heartbeatMs: 3_600_000 } } },
+    "a peer is catching up on such a chain",
+    { ...IDLE, peers: peersWith((each) => (each === 3 ? { status: statusAt(0) } : {})) },
+    "v:vvvu",
+    "200 200 503",
+  ],
+  [
+    "most validators, with little weight, claim that its clock is behind",
+    { genesis: weighing([10, 1, 1, 1]), peers: peersWith(() => ({ clockAheadMs: 60_000 })) },
     "v:vvvv",
-    "200 200 200",
+    "200 200 503",
   ],
   [
     "it is the only validator",
