@@ -330,6 +330,7 @@ export type {
   WaitOptions,
 } from "./modules/interface.ts";
 export type { Balance, BalanceOptions, FaucetOptions, Payment } from "./modules/payments.ts";
+export { type Reservation, type ReservationQuery, verifyReservation } from "./modules/reservations.ts";
 export type { ClientOptions } from "./modules/session.ts";
 export type { WatchedEvent, WatchOptions } from "./modules/watch.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
@@ -345,6 +346,7 @@ export {
   pend,
   post,
   registerAsset,
+  reserve,
   transfer,
   voidPending,
 } from "./operations.ts";

@@ -44,8 +44,13 @@ export function transfer(given: {
   return { ...UNUSED, kind: OPERATION_KINDS.transfer, account: idOf(to), asset, amount, reference };
 }
 
-/** The operation that reserves funds for a pending transfer. `timeToLiveMs` is in block time. With 0 the transfer stays pending until it
- *  is posted or voided. */
+/** The operation that reserves funds for a payee, who alone can release them before they expire. It needs revision 4. `timeToLiveMs` is
+ *  in block time. With 0 the transfer stays pending until it is posted or voided. */
+export function reserve(given: Parameters<typeof pend>[0]): Operation {
+  return { ...pend(given), kind: OPERATION_KINDS.reserve };
+}
+
+/** As `reserve`, but the payer can release the funds too, by posting a part. So it promises the payee nothing. */
 export function pend(given: {
   readonly to: string;
   readonly asset: number;

@@ -261,6 +261,11 @@ export const CHANGES = {
     modules: ["hidden"],
     without: "A hidden pool that the venue retires just before its perpetual is settled ends at the last index, which may be manipulated.",
   },
+  bindingReservations: {
+    revision: 4,
+    modules: ["kernel"],
+    without: "There is no reserve operation, and the payer of a pending transfer can take it back by posting one smallest unit.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

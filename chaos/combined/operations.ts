@@ -5,6 +5,7 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionRe
 import type { AccountId } from "../../types/ids.ts";
 import { operationRunsOf } from "../../types/modules/long_operation.ts";
 import { localErrorOf } from "../../types/modules/result_codes.ts";
+import { changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import { decodeContent } from "../../types/sealing/envelope.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
@@ -23,7 +24,7 @@ export interface ExecutedOperation {
   readonly result: string;
 }
 
-const KERNEL_KINDS = ["openAccount", "registerAsset", "transfer", "pend", "post", "void", "closeAccount", "closeAsset"] as const;
+const KERNEL_KINDS = ["openAccount", "registerAsset", "transfer", "pend", "reserve", "post", "void", "closeAccount", "closeAsset"] as const;
 const KERNEL: LegacyOperations = {
   names: KERNEL_KINDS,
   nameOfSlot: ({ kind }) => KERNEL_KINDS.find((name) => OPERATION_KINDS[name] === kind),
@@ -34,9 +35,11 @@ const legacyOf = (modules: readonly DeclaredHooks[]): readonly (readonly [string
   ...modules.flatMap(({ state, legacyOperations }) => (state && legacyOperations ? [[state.api.name, legacyOperations] as const] : [])),
 ];
 
-/** Those of the kernel and of these modules. */
-export const operationNamesOf = (modules: readonly DeclaredHooks[]): readonly string[] => [
-  ...legacyOf(modules).flatMap(([module, { names }]) => names.map((name) => `${module}.${name}`)),
+/** Those of the kernel at this revision, and of these modules. */
+export const operationNamesOf = (modules: readonly DeclaredHooks[], revision = LATEST_REVISION): readonly string[] => [
+  ...legacyOf(modules)
+    .flatMap(([module, { names }]) => names.map((name) => `${module}.${name}`))
+    .filter((name) => name !== "ledger.reserve" || changesOf(revision).bindingReservations),
   ...modules.flatMap(({ state }) => Object.keys(state?.api.operations ?? {}).map((name) => `${state?.api.name}.${name}`)),
 ];
 

@@ -375,7 +375,8 @@ export class LedgerModel {
     if (ofModule !== undefined) return ofModule;
     const failing: number[] = [];
     const isClosing = this.#rules !== 1 && (operation.kind === 10 || operation.kind === 11);
-    if (!isClosing && (operation.kind < 1 || operation.kind > 6)) return [OP.unknownKind];
+    const isReserve = operation.kind === 13 && this.kernel.changes().bindingReservations;
+    if (!isClosing && !isReserve && (operation.kind < 1 || operation.kind > 6)) return [OP.unknownKind];
     if (operation.flags > 1) failing.push(OP.reservedFlag);
     if (operation.kind <= 2 || isClosing) {
       return this.#storage.operation(payload.sender, operation, {
@@ -384,7 +385,7 @@ export class LedgerModel {
       });
     }
     if (usesReserved(operation)) failing.push(OP.reservedField);
-    if (operation.kind <= 4) return this.#pendings.transferOrPend(payload, index, failing);
+    if (operation.kind <= 4 || isReserve) return this.#pendings.transferOrPend(payload, index, failing);
     return this.#pendings.postOrVoid(payload.sender, operation, failing);
   }
 }

@@ -65,13 +65,13 @@ export class ModelPendings {
     if (account === payload.sender) failing.push(OP.sameAccount);
     if (payer === undefined) failing.push(OP.payerNotFound);
     if (payee === undefined) failing.push(OP.payeeNotFound);
-    if (kind === 4 && BigInt(reference) + BigInt(this.#ledger.timeMs()) > BigInt(Number.MAX_SAFE_INTEGER))
+    if (kind !== 3 && BigInt(reference) + BigInt(this.#ledger.timeMs()) > BigInt(Number.MAX_SAFE_INTEGER))
       failing.push(OP.timeToLiveTooLong);
     if (payer !== undefined && !isFunded(payer, amount)) failing.push(OP.insufficientFunds);
     if (payer !== undefined && payer.debitsPosted + payer.debitsPending + amount >= RANGE) failing.push(OP.debitsOverflow);
     if (payee !== undefined && payee.creditsPosted + payee.creditsPending + amount >= RANGE) failing.push(OP.creditsOverflow);
     const { pendings, resolved } = this.#ledger.state;
-    if (kind === 4 && pendings.length >= this.#ledger.limits.pendingsMax && resolved.length === 0) failing.push(OP.pendingTableFull);
+    if (kind !== 3 && pendings.length >= this.#ledger.limits.pendingsMax && resolved.length === 0) failing.push(OP.pendingTableFull);
     if (failing.length > 0 || payer === undefined || payee === undefined) return failing;
     if (kind === 3) {
       this.#ledger.move({ payer, payee }, amount, "posted");
@@ -79,7 +79,7 @@ export class ModelPendings {
     }
     const expiresAt = reference === 0 ? 0 : this.#ledger.timeMs() + reference;
     const parties = { payer: payload.sender, payee: account, payerSlot: payer.slot, payeeSlot: payee.slot, asset };
-    const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, queued: 0 };
+    const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, isBinding: kind === 13, queued: 0 };
     this.#ledger.attempt(() => {
       this.#ledger.move({ payer, payee }, amount, "pending");
       failing.push(...this.#add(fresh));
@@ -124,7 +124,8 @@ export class ModelPendings {
     // After resolution the payee may have closed its account. The current owner of its slot then counts as the payee.
     const isPayee = this.#ledger.state.accounts[pending.payeeSlot - 1]?.id === sender;
     if (sender !== pending.payer && !isPayee) failing.push(OP.notPayerOrPayee);
-    if (kind === 6 && sender === pending.payer && !isPayee) failing.push(OP.onlyPayeeVoids);
+    const releases = kind === 6 || (pending.isBinding && amount < pending.amount);
+    if (releases && sender === pending.payer && !isPayee) failing.push(OP.onlyPayeeVoids);
     if (pending.state === POSTED) failing.push(OP.pendingPosted);
     if (pending.state === VOIDED) failing.push(OP.pendingVoided);
     if (pending.state === EXPIRED || this.#isDue(pending)) failing.push(OP.pendingExpired);

@@ -58,6 +58,7 @@ export interface ModelPending {
   readonly index: number;
   readonly amount: bigint;
   readonly expiresAt: number;
+  readonly isBinding: boolean;
   state: number;
   posted: bigint;
   queued: number;
@@ -117,6 +118,7 @@ export function usesReserved({ kind, index, account, asset, amount, reference }:
     6: asset !== 0 || amount !== 0n,
     10: index !== 0 || amount !== 0n || reference !== 0,
     11: index !== 0 || amount !== 0n || reference !== 0 || account !== ZERO,
+    13: index !== 0,
   };
   return isSet[kind as keyof typeof isSet];
 }

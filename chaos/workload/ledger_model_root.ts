@@ -157,6 +157,7 @@ function pendingLeaf(pending: ModelPending): Uint8Array {
       [48, 4, pending.payerSlot],
       [52, 4, pending.payeeSlot],
       [56, 4, pending.queued],
+      [60, 4, Number(pending.isBinding)],
       [64, 16, pending.amount],
       [80, 16, pending.posted],
       [96, 8, pending.expiresAt],

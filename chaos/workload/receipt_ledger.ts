@@ -32,6 +32,7 @@ interface Balance {
 }
 
 interface Open {
+  readonly isBinding: boolean;
   readonly payer: string;
   readonly payee: string;
   readonly asset: number;
@@ -240,8 +241,10 @@ class Receipts implements ReceiptLedger {
         return this.#chargeDeposit({ by: sender, account: sender, asset, amount: this.#assetDeposit });
       case OPERATION_KINDS.transfer:
         return this.#move({ payer: sender, payee: account, asset, amount });
+      case OPERATION_KINDS.reserve:
       case OPERATION_KINDS.pend: {
-        this.#open.set(name, { payer: sender, payee: account, asset, amount, expiresAtMs: reference === 0 ? 0 : timeMs + reference });
+        const expiresAtMs = reference === 0 ? 0 : timeMs + reference;
+        this.#open.set(name, { payer: sender, payee: account, asset, amount, expiresAtMs, isBinding: kind === OPERATION_KINDS.reserve });
         this.balance(sender, asset).reserved += amount;
         return this.#overdraft(sender, asset);
       }
@@ -251,6 +254,7 @@ class Receipts implements ReceiptLedger {
         const open = this.#open.get(pending);
         if (open === undefined) return `pending transfer ${pending} is not open`;
         if (amount > open.amount) return `${amount} was posted of ${open.amount} that were pending`;
+        if (open.isBinding && amount < open.amount && sender !== open.payee) return `L8: ${sender} has taken back reservation ${pending}`;
         return this.#close(pending, open, kind === OPERATION_KINDS.post ? amount : 0n);
       }
       case OPERATION_KINDS.closeAccount: {

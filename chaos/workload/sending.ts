@@ -15,6 +15,8 @@ export interface WorkloadBase {
   readonly simulatedClient: SimulatedClient;
   /** CM1: an ordinary transaction offers so many times the fixed fee. */
   readonly offerFactor: number;
+  /** The chain has `reserve` from its first block on. */
+  readonly hasReservations: boolean;
   /** No new transaction starts from this time on. */
   readonly stopsAtUs: number;
   /** Recently sent transactions, newest last. */

@@ -120,7 +120,8 @@ export function sendPend(workload: WorkloadBase, client: Client, atUs: number): 
   const timeToLiveMs = fate === "postLate" || stream.chance(0.3) ? stream.between(50, 3_000) : stream.pick([0, 60_000]);
   const amount = stream.between(2, 5_000);
   const fields = { asset: stream.pick([FEE_ASSET, SECOND_ASSET]), amount: BigInt(amount), reference: timeToLiveMs };
-  const composed = compose(workload, client.main, [operation("pend", { ...fields, account: actorOf(client, payee).account })]);
+  const kind = workload.hasReservations && amount % 2 === 0 ? "reserve" : "pend";
+  const composed = compose(workload, client.main, [operation(kind, { ...fields, account: actorOf(client, payee).account })]);
   const pended: Pended = { payer: client, payee, other: partnerOf(workload, payee), nonce: composed.nonce, amount, timeToLiveMs };
   send(workload, client, composed, { atUs, onDone: (outcome) => takeStep(workload, pended, FATES[fate] ?? [], outcome) });
 }

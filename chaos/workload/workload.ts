@@ -6,6 +6,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
+import { changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import { isCombined } from "../modules/declared.ts";
 import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
 import type { TraceEvent } from "../trace/events.ts";
@@ -102,6 +103,7 @@ function startWorkload(options: WorkloadOptions): Workload {
     recent: [],
     gasOf: createGasOf(options.modules),
     offerFactor: isCombined(scenario) ? PRICE_MULTIPLE_MAX : 1,
+    hasReservations: changesOf(scenario.revision ?? LATEST_REVISION).bindingReservations,
     get stopsAtUs() {
       return isBusy ? endsAtUs : 0;
     },

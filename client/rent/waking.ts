@@ -25,7 +25,7 @@ export type Wake = (slots: readonly Operation[], draft: Draft | undefined, optio
 const LEAVES_PER_ASSET_MAX = 4;
 /** Having no cold money in an asset is believed for this long. */
 const NOTHING_COLD_MS = 2_000;
-const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
+const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.reserve, OPERATION_KINDS.closeAccount];
 const NOT_OPEN: readonly string[] = ["payerNotFound", "payeeNotFound", "accountNotOpen"];
 const REVIVAL_HINT =
   "If the account is in cold storage, `sealstone rent revive` brings back yours, and `sealstone rent revive ACCOUNT` another's. In the SDK: `client.revive`.";

@@ -27,6 +27,8 @@ export interface NewPending {
   readonly amountAt: number;
   /** 0: never. */
   readonly expiresAtMs: number;
+  /** The payer can post only the whole amount. */
+  readonly isBinding: boolean;
 }
 
 export class PendingStore implements Undoable {
@@ -81,6 +83,7 @@ export class PendingStore implements Undoable {
     words[at + PENDING.state] = PENDING_STATES.pending;
     words[at + PENDING.payerSlot] = pending.payerSlot;
     words[at + PENDING.payeeSlot] = pending.payeeSlot;
+    words[at + PENDING.isBinding] = Number(pending.isBinding);
     copyWords(words, at + PENDING.amount, pending.amount, pending.amountAt, AMOUNT_WORDS);
     writeInteger(words, at + PENDING.expiresAtMs, pending.expiresAtMs);
     this.#link(slot);

@@ -19,7 +19,7 @@ import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
 import { TRANSACTION_GAS, WORK_PER_GAS } from "../../types/fees/work.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { HUB, SHARDS_MAX } from "../../types/shards/limits.ts";
-import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Callee } from "../modules/callbacks.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
@@ -88,6 +88,8 @@ export class FeeMeter {
     const named = this.#callee?.callbacks.weights ?? [];
     const active = runtime.instances.map(({ stored }) => stored.api);
     const raised = named.flatMap((weight) => resolveWeight(weight, active) ?? []);
+    const ofPend = state.changes.bindingReservations && raised.find(({ kind }) => kind === OPERATION_KINDS.pend);
+    if (ofPend) raised.push({ ...ofPend, kind: OPERATION_KINDS.reserve });
     // GW1: a module with a legacy placement counts whether it is open or not, since nodes open it at different times.
     const legacy = state.options.modules.flatMap(({ api }) => (api.legacy === undefined ? [] : [api]));
     this.weightList = this.isPriced ? declaredWeightsOf([...legacy, ...active], raised) : raised;

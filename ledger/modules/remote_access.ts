@@ -76,14 +76,16 @@ function runCall({ sender, nonce, slots }: RemoteCall, { state, runtime, reader 
   return slot < 0 ? { code: CODES.ok, slot: 0 } : { code: codes[slot] as number, slot };
 }
 
-/** The slot of a `pend` whose id exists already, or -1. No nonce window guards a call, and a thaw can make its number run again. */
-function findRepeatedPend({ pendings }: LedgerState, { sender, nonce, slots }: RemoteCall): number {
+/** The slot of a pending transfer whose id exists already, or -1. No nonce window guards a call, and a thaw can repeat its number. */
+function findRepeatedPend({ pendings, changes }: LedgerState, { sender, nonce, slots }: RemoteCall): number {
   const key = new Uint32Array(PENDING.keyWords);
   key.set(idWords(sender), PENDING.payer);
   writeInteger(key, PENDING.nonce, nonce);
   for (let slot = 0; slot * OPERATION_BYTES < slots.length; slot++) {
     key[PENDING.index] = slot;
-    if (slots[slot * OPERATION_BYTES] === OPERATION_KINDS.pend && pendings.find(key) !== 0) return slot;
+    const kind = slots[slot * OPERATION_BYTES];
+    const isPending = kind === OPERATION_KINDS.pend || (kind === OPERATION_KINDS.reserve && changes.bindingReservations);
+    if (isPending && pendings.find(key) !== 0) return slot;
   }
   return -1;
 }

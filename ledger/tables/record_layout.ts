@@ -45,6 +45,8 @@ export const PENDING = {
   payerSlot: 12,
   payeeSlot: 13,
   queued: 14,
+  /** 1 if `reserve` made it. */
+  isBinding: 15,
   amount: 16,
   posted: 20,
   expiresAtMs: 24,

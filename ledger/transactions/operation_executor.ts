@@ -20,6 +20,7 @@ import type { BlockContext } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
+import { gasSlotCode } from "../work/gas_slot.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
 import type { Router } from "./routing.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
@@ -199,12 +200,12 @@ export class OperationExecutor {
     const handler = this.#handlers[kind];
     if (handler === undefined && kind === GAS_KIND && this.#work.isOn)
       return hasReservedFlag ? CODES.reservedFlag : gasSlotCode(this.#words, at);
-    if (handler === undefined && (!isKernelOperation(kind) || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
+    if (handler === undefined && !this.#hasKind(kind)) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
     const refusal = this.#admit(at);
     if (refusal !== CODES.ok) return refusal;
     if (handler !== undefined) return handler.execute(kind, at);
-    if (kind === OPERATION_KINDS.pend) return this.#pend(at, operation);
+    if (kind === OPERATION_KINDS.pend || kind === OPERATION_KINDS.reserve) return this.#pend(at, operation);
     if (kind === OPERATION_KINDS.post) return this.#post(at);
     if (kind === OPERATION_KINDS.void) return this.#void(at);
     // The remaining kinds may open or close an account of the sender, so the cached slot is dropped.
@@ -213,6 +214,11 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
     if (kind === OPERATION_KINDS.closeAsset) return this.#storage.closeAsset(at);
     return this.#storage.closeAccount(at, operation === this.#long.actingCount - 1);
+  }
+
+  #hasKind(kind: number): boolean {
+    if (kind === OPERATION_KINDS.reserve) return this.#state.changes.bindingReservations;
+    return isKernelOperation(kind) && kind <= KINDS_MAX[this.#rules];
   }
 
   /** GW2: cancels run even after the allowance is spent. */
@@ -272,7 +278,8 @@ export class OperationExecutor {
     key[PENDING.index] = operation;
     const expiresAtMs = timeToLiveMs === 0 ? 0 : this.#nowMs + timeToLiveMs;
     const amountAt = at + OPERATION.amount;
-    return pendings.add({ key, payerSlot: this.#payer, payeeSlot: payee, amount: this.#words, amountAt, expiresAtMs });
+    const isBinding = ((this.#words[at] as number) & 0xff) === OPERATION_KINDS.reserve;
+    return pendings.add({ key, payerSlot: this.#payer, payeeSlot: payee, amount: this.#words, amountAt, expiresAtMs, isBinding });
   }
 
   #post(at: number): number {
@@ -283,10 +290,13 @@ export class OperationExecutor {
     const slot = this.#findPending(at);
     if (slot === 0) return CODES.pendingNotFound;
     if (!this.#reader.isSender(words, at + OPERATION.account) && !this.#isPayeeOf(slot)) return CODES.notPayerOrPayee;
-    const resolved = this.#validateResolved(slot);
-    if (resolved !== CODES.ok) return resolved;
     const record = pendings.table.words(slot);
     const pending = recordOffset(slot) + PENDING.amount;
+    // Posting a part releases the rest, so in a reservation it is the payee's right, like voiding.
+    const isPart = compareAmounts(words, at + OPERATION.amount, record, pending) < 0;
+    if (isPart && pendings.field(slot, PENDING.isBinding) === 1 && !this.#isPayeeOf(slot)) return CODES.onlyPayeeVoids;
+    const resolved = this.#validateResolved(slot);
+    if (resolved !== CODES.ok) return resolved;
     if (compareAmounts(words, at + OPERATION.amount, record, pending) > 0) return CODES.exceedsPending;
     const payer = pendings.field(slot, PENDING.payerSlot);
     const payee = pendings.field(slot, PENDING.payeeSlot);
@@ -368,12 +378,6 @@ export class OperationExecutor {
     this.#accountKey[ACCOUNT.asset] = asset;
     return this.#accountKey;
   }
-}
-
-/** GW3: `index` is its gas, and all other fields are zero. */
-function gasSlotCode(words: Uint32Array, at: number): number {
-  for (let word = 1; word < OPERATION.words; word++) if (words[at + word] !== 0) return CODES.reservedField;
-  return (words[at] as number) >>> 16 === 0 ? CODES.amountZero : CODES.ok;
 }
 
 /** Ends a pending transfer without moving anything: voided by its payee, or expired (L8). */

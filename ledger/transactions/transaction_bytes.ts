@@ -95,7 +95,7 @@ export const operationCountOf = (length: number): number => (length - OPERATIONS
 
 /** Whether the kernel executes operations of this kind itself. The kinds between `void` and `closeAccount` are left to modules. */
 export function isKernelOperation(kind: number): boolean {
-  if (kind === OPERATION_KINDS.closeAccount || kind === OPERATION_KINDS.closeAsset) return true;
+  if (kind === OPERATION_KINDS.closeAccount || kind === OPERATION_KINDS.closeAsset || kind === OPERATION_KINDS.reserve) return true;
   return kind >= OPERATION_KINDS.openAccount && kind <= OPERATION_KINDS.void;
 }
 

@@ -152,7 +152,8 @@ const ALL = 1n << 127n;
 function spentAt(view: DataView, at: number, { state, parameters, dispatch, runtime }: CostTerms): bigint {
   const { feeAsset, accountDeposit, assetDeposit } = parameters;
   const isFeeAsset = view.getUint32(at + ASSET_IN_OPERATION, true) === feeAsset;
-  switch (view.getUint8(at)) {
+  const kind = view.getUint8(at);
+  switch (kind === OPERATION_KINDS.reserve && state.changes.bindingReservations ? OPERATION_KINDS.pend : kind) {
     case OPERATION_KINDS.transfer:
       return isFeeAsset ? amountAt(view, at) : 0n;
     // RW5: the price may double before the operation runs.
@@ -167,6 +168,6 @@ function spentAt(view: DataView, at: number, { state, parameters, dispatch, runt
     case OPERATION_KINDS.closeAsset:
       return isFeeAsset ? ALL : 0n;
     default:
-      return dispatch.operations[view.getUint8(at)]?.spendingOf(view, at) ?? 0n;
+      return dispatch.operations[kind]?.spendingOf(view, at) ?? 0n;
   }
 }

@@ -59,7 +59,7 @@ export interface CostReport {
 export function checkCosts({ modules, chosen, revision, seeds, bls }: CostOptions): CostReport {
   const isWanted = (name: string): boolean => chosen.length === 0 || chosen.includes(name.split(".")[0] ?? "");
   const examined = combinedModulesOf(modules);
-  const names = [...new Set(operationNamesOf(examined))].filter(isWanted);
+  const names = [...new Set(operationNamesOf(examined, revision))].filter(isWanted);
   const states = modules.flatMap(({ name, state }) =>
     state === undefined || (name === lockers1.name && !chosen.includes(name)) ? [] : [state],
   );

@@ -73,7 +73,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   },
   {
     weight: 8,
-    arbitrary: fc.record({ kind: fc.constant(4), flags, index: noIndex, asset, account: party, amount, reference: timeToLive }),
+    arbitrary: fc.record({ kind: fc.constantFrom(4, 13), flags, index: noIndex, asset, account: party, amount, reference: timeToLive }),
   },
   { weight: 8, arbitrary: fc.record({ kind: fc.constant(5), flags, index: position, asset: noAsset, account: party, amount, reference }) },
   {

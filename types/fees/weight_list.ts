@@ -16,8 +16,11 @@ export interface NamedWeight {
   readonly gas: number;
 }
 
+/** Every release must accept the same names. So `reserve` has none, and takes the weight of `pend`. */
+const { reserve: _, ...NAMED_KINDS } = OPERATION_KINDS;
+
 const SLOT_KINDS: ReadonlyMap<string, Readonly<Record<string, number>>> = new Map<string, Readonly<Record<string, number>>>([
-  ["ledger", OPERATION_KINDS],
+  ["ledger", NAMED_KINDS],
   ["markets", MARKET_OPERATION_KINDS],
 ]);
 

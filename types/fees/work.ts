@@ -51,7 +51,7 @@ export const SEALED_WORK_RESERVED = 3 * WORK_PER_GAS + WORK_BASE;
 /** GW10: how far work that is counted afterwards may overdraw a block before its remaining transactions fail. */
 export const OVERDRAFT_MAX = 2 ** 15;
 
-/** GW3: the kind of a gas slot. It is not among OPERATION_KINDS, whose names the parameter `weights` accepts at every revision. */
+/** GW3: the kind of a gas slot. It is not among OPERATION_KINDS, since nobody sends it for its effect. */
 export const GAS_KIND = 12;
 export const SLOT_GAS_MAX = 65_535;
 

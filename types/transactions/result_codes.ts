@@ -151,7 +151,7 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   creditsOverflow: describe("The payee's credits would reach 2^128.", "Use a smaller amount or another account."),
   pendingNotFound: describe("No such pending transfer, or it was resolved long ago.", "Check payer, nonce and operation index."),
   notPayerOrPayee: describe("The sender is neither payer nor payee of the pending transfer.", "Let one of the two sign."),
-  onlyPayeeVoids: describe("The payer promised the funds and cannot take them back before expiry.", "Ask the payee to void, or wait."),
+  onlyPayeeVoids: describe("Only the payee may void a pending transfer, or post a part of a reservation.", "Ask the payee, or wait."),
   pendingPosted: describe("The pending transfer was posted already.", "Nothing to do."),
   pendingVoided: describe("The pending transfer was voided.", "Pend again if it is still wanted."),
   pendingExpired: describe("The pending transfer expired.", "Pend again if it is still wanted."),

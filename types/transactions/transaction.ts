@@ -13,6 +13,7 @@ import { groupTransactionSigningBytes, transactionSigningBytes } from "../votes/
  *  transfer: move `amount` of `asset` from the sender to `account`.
  *  pend: reserve `amount` for `account`; `reference` is the time to live in ms of block time (0: until posted or voided).
  *  post: move up to `amount` of a pending transfer of payer `account` (the sender is payer or payee); the rest is released.
+ *  reserve: as pend, but its payer can post only the whole amount. It exists from revision 4 on.
  *  void: release a pending transfer; only its payee may, else the promise would bind nobody. For post and void, `reference` is the payer's nonce of the transaction that
  *  pended, `index` the operation's position in it.
  *  builderRegister: the sender is a builder from now on: `amount` of the fee asset is added to its bond, `account` is its fee recipient, and
@@ -32,6 +33,7 @@ export const OPERATION_KINDS = {
   builderWithdraw: 9,
   closeAccount: 10,
   closeAsset: 11,
+  reserve: 13,
 } as const;
 export type OperationKind = keyof typeof OPERATION_KINDS;
 

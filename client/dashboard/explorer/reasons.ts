@@ -17,7 +17,7 @@ export const REASONS: ReadonlyMap<string, string> = new Map(
     accountExists: "account is already open",
     pendingNotFound: "pending transfer not found",
     notPayerOrPayee: "sender is neither payer nor payee",
-    onlyPayeeVoids: "only the payee may void it",
+    onlyPayeeVoids: "only the payee may release it",
     pendingPosted: "transfer was already posted",
     pendingVoided: "transfer was already voided",
     pendingExpired: "pending transfer has expired",

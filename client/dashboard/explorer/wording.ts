@@ -39,6 +39,7 @@ export function wordingOf(operation: Operation, units: Units): Wording {
       return worded(`Registration of ${symbol} with ${amount} decimals`, `Registered ${symbol} with ${amount} decimals`);
     case "closeAsset":
       return worded(`Closing of ${symbol}`, `Closed ${symbol}`);
+    case "reserve":
     case "pend":
       return worded(`Pending transfer of ${money}`, `Reserved ${money} in a pending transfer`, "to");
     // The operation does not name the asset, so the amount has no decimals.
@@ -71,6 +72,7 @@ function receivedWordingOf(operation: Operation, units: Units, sender: string): 
   switch (operation.kind) {
     case "transfer":
       return { request, done: `Received ${money}`, party: from };
+    case "reserve":
     case "pend":
       return { request, done: `Pending: ${money}, not received until it is posted`, party: from };
     case "closeAccount":

@@ -16,7 +16,7 @@ const CREDIT = custody.tables.credits.value;
 /** They bring a debtor's money to its balance, from which it can repay. */
 const WITHDRAWALS = ["margin.withdraw", "lending.redeem"];
 /** CU106: any operation of a module may be somebody's defence, and these are none. */
-const PAYMENTS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
+const PAYMENTS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.reserve, OPERATION_KINDS.closeAccount];
 
 /** Every operation of the chain runs this hook, and a debt may stay for ever. So it reads words: decoding the rows takes longer than
  *  an operation's gas pays for. */

@@ -198,7 +198,7 @@ export function reclaim(books: ModelBooks) {
 
 export function admit(books: ModelBooks, operation: PendingOperation): boolean {
   const { issuing, sender } = books.context;
-  const isPayment = (["transfer", "pend", "closeAccount"] as const).some((name) => OPERATION_KINDS[name] === operation.kind);
+  const isPayment = (["transfer", "pend", "reserve", "closeAccount"] as const).some((name) => OPERATION_KINDS[name] === operation.kind);
   if (books.context.changes.repairsSpareModules && !isPayment) return true;
   const { isRestricted, isUnderRepair } = books.controls;
   const { name, isUrgent } = issuing.describe(operation);

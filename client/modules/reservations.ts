@@ -1,0 +1,67 @@
+/** L8: proves to a payee that a transaction has reserved funds for it, which the payer cannot take back. */
+
+import { type AccountId, parseHash, type TransactionHash } from "../../types/ids.ts";
+import { rekey } from "../../types/modules/rekey.ts";
+import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import type { LightClient } from "../light_client.ts";
+import { isUnsigned, type PendingName } from "../operations.ts";
+import type { Client } from "./client.ts";
+import { readCurrent } from "./consistency.ts";
+import { checkKeys, inputError, orThrow } from "./errors.ts";
+import { fail, withAdvice } from "./failures.ts";
+import type { Session } from "./session.ts";
+
+export interface ReservationQuery {
+  /** Of the payer's transaction, which must not be sealed. */
+  readonly hash: string;
+  /** The position of the `reserve` among its operations. Default: 0. */
+  readonly index?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Reservation extends PendingName {
+  readonly asset: number;
+  readonly amount: bigint;
+  /** In block time. Infinity if the payer has set no limit; on a chain with rent it then lasts 180 days. */
+  readonly expiresAtMs: number;
+}
+
+/** Proves that a transaction has reserved funds for this client's account, and returns the terms. It does not say whether the reservation
+ *  has been posted or voided since, so accept each one once. Throws ClientError, with "badInput" if it is no such reservation. */
+export async function verifyReservation(client: Client, query: ReservationQuery): Promise<Reservation> {
+  checkKeys(query, ["hash", "index", "signal"], "verifyReservation(client, { hash })");
+  const { index = 0, signal } = query;
+  const hash = parseHash<TransactionHash>(query.hash);
+  if (hash === undefined || !isUnsigned(index, 16)) throw inputError("Give a transaction's hash, and the index of one of its operations.");
+  const { session } = client.use({ name: "session", extend: (_, own: Session) => own });
+  const read = await readCurrent(session, { signal }, (_, { light }) => proveTransaction(light, hash));
+  const { payload, codes, header } = orThrow(read, { what: "The reservation could not be proven" });
+  if (payload === undefined) throw inputError("The transaction cannot be read. The payer must send it with `sealed: false`.");
+  const operation = payload.operations[index];
+  if (operation?.kind !== OPERATION_KINDS.reserve) throw inputError(`Operation ${index} is no \`reserve\`, so it promises nothing.`);
+  if (codes.operationCodes[index] !== 0) throw inputError("The reservation has failed.");
+  if (operation.account !== client.account) throw inputError(`The reservation is for ${operation.account}, not for this client's account.`);
+  const { asset, amount, reference } = operation;
+  const payer = await accountOfKey(client, payload.sender, { minHeight: header.height, signal });
+  const expiresAtMs = reference === 0 ? Number.POSITIVE_INFINITY : header.timeMs + reference;
+  return { payer, nonce: payload.nonce, index, asset, amount, expiresAtMs };
+}
+
+async function proveTransaction(light: LightClient, hash: TransactionHash) {
+  const receipt = await light.receipt(hash);
+  if (!receipt.ok) return receipt.reason === "notFinal" ? fail("behind") : withAdvice(receipt);
+  const { height, codes } = receipt.value;
+  if (codes === undefined) return fail("noResultProof");
+  const content = await light.content(hash);
+  if (!content.ok) return withAdvice(content);
+  // A later block can hold the same bytes again, and its time would overstate the expiry.
+  if (content.header.height !== height) return fail("otherBlock");
+  return { ok: true, payload: content.value, codes, header: content.header } as const;
+}
+
+/** AK1: a pending transfer is named by its payer's account, and a transaction by the key that signed it. */
+async function accountOfKey(client: Client, key: AccountId, options: { minHeight: number; signal: AbortSignal | undefined }) {
+  const proven = await client.use(rekey).rekey.keys.prove({ key }, options);
+  if (!proven.ok && proven.reason === "moduleInactive") return key;
+  return orThrow(proven, { what: "The payer could not be proven" }).value?.account ?? key;
+}

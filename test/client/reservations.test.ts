@@ -1,0 +1,38 @@
+/** A payee's check of a reservation, on a real validator. */
+
+import t from "tap";
+import { createClient, generateSeed, pend, post, rekey, reserve, verifyReservation } from "../../client/index.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
+import { rekey as rekeyModule } from "../../types/modules/rekey.ts";
+import { startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(300_000);
+
+t.test("L8: verifyReservation gives the terms of a reservation for this account, and refuses all else", async (t) => {
+  const { node, accounts } = await startShopChain(t, {
+    plan: { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(rekeyModule)] },
+  });
+  const [payer, payee] = accounts.map((account) => createClient({ url: node.rpcUrl, account }));
+  const terms = { to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 600_000 };
+  const operations = [reserve(terms), pend(terms), reserve({ ...terms, amount: 2n ** 100n }), reserve({ ...terms, timeToLiveMs: 0 })];
+  const earliestMs = Date.now();
+  const { hash, nonce } = (await payer.send(operations, { sealed: false, atomic: false }).catch((error) => error)).receipt;
+
+  const hold = await verifyReservation(payee, { hash });
+  t.hasStrict(hold, { payer: payer.account, nonce, index: 0, asset: FEE_ASSET, amount: 5n });
+  t.ok(hold.expiresAtMs > earliestMs + 500_000 && hold.expiresAtMs < Date.now() + 700_000);
+  t.equal((await verifyReservation(payee, { hash, index: 3 })).expiresAtMs, Number.POSITIVE_INFINITY);
+  await t.rejects(verifyReservation(payee, { hash, index: 1 }), /is no `reserve`/);
+  await t.rejects(verifyReservation(payee, { hash, index: 2 }), /has failed/);
+  await t.rejects(verifyReservation(payee, { hash, index: 99 }), /is no `reserve`/);
+  await t.rejects(verifyReservation(payer, { hash }), /not for this client's account/);
+  await t.rejects(verifyReservation(payee, { hash: "7" }), { reason: "badInput" });
+  t.same((await payee.send([post(hold)], { sealed: false })).results, ["ok"]);
+
+  const { signer } = await payer.use(rekey).rekey.change({ to: generateSeed() });
+  const later = await createClient({ url: node.rpcUrl, account: signer }).send([reserve(terms)], { sealed: false });
+  const afterChange = await verifyReservation(payee, { hash: later.hash });
+  t.equal(afterChange.payer, payer.account, "AK1: the account, and not its new key");
+  t.same((await payee.send([post(afterChange)], { sealed: false })).results, ["ok"]);
+});
