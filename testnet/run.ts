@@ -25,6 +25,7 @@ import { announceCluster, announceDashboard, announceEnd, announceStart } from "
 import { followSchedule } from "./run/schedule.ts";
 import { SETTLE_STALLED_MS } from "./run/settle.ts";
 import { describeSummary, summaryOf } from "./run/summary.ts";
+import { warmUpRun } from "./run/warm_up.ts";
 import { type Watch, watchCluster } from "./run/watch.ts";
 import { CheckFailure, violationsOf } from "./verdict/failures.ts";
 import { createEvidence } from "./verdict/run_verdict.ts";
@@ -176,6 +177,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     if (options.builders > 0) parts.builders = await beginBuilders(buildersContext(context, parts, { cluster, monitor }), files);
     if (options.sealed > 0) await beginSealed(context, parts, { cluster, monitor, files });
     if (options.modulePlans.length > 0) await untilEnded(context, beginModules(context, parts, { cluster, monitor, files }));
+    if (options.warmUpMsMax !== undefined) parts.warmUp = await warmUpRun(context, monitor, options.warmUpMsMax);
     await startMeasuring(context, parts, monitor);
     await followSchedule(context, parts, { cluster, monitor });
   } catch (error) {

@@ -51,8 +51,10 @@ export interface TestnetOptions
   readonly parameters?: GivenParameters | undefined;
   /** Bytes of one opaque transaction of the null application. */
   readonly payloadBytes: number;
-  /** From the first final block on; undefined: until Ctrl-C. */
+  /** From the first final block on, or from the end of the warm-up; undefined: until Ctrl-C. */
   readonly durationMs: number | undefined;
+  /** The bound of the warm-up; undefined: there is none. */
+  readonly warmUpMsMax?: number;
   readonly runtime: RuntimeChoice;
   readonly killOne: boolean;
   /** Validators refuse bids, so builders only follow the chain. */
@@ -134,6 +136,11 @@ const RUN_OPTIONS = {
     type: "string",
     value: "T",
     about: "how long to run, such as 90, 90s or 5m (default: until Ctrl-C)",
+  },
+  "warm-up": {
+    type: "string",
+    value: "T",
+    about: "before measuring, run the load until its cost is steady, but at most this long; --duration counts from then",
   },
   runtime: {
     type: "string",
@@ -219,6 +226,7 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
       fallback: 512,
     }),
     durationMs: values.duration === undefined ? undefined : durationOf(values.duration, RUN_LENGTH),
+    ...(values["warm-up"] !== undefined && { warmUpMsMax: durationOf(values["warm-up"], { ...RUN_LENGTH, name: "--warm-up" }) }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime }),
     killOne: values["kill-one"] === true,
     noBids: values["no-bids"] === true,

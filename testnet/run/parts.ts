@@ -13,6 +13,7 @@ import type { FundedAccount, TransactionSource } from "../load/transactions.ts";
 import type { ModuleReport, ModuleRun, TestnetModule } from "../modules/module_testnet.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
+import type { WarmUp } from "../monitor/warm_up.ts";
 import type { RunDirectory } from "../network/directory.ts";
 import type { TestnetOptions } from "../options/options.ts";
 import type { Cluster } from "../processes/cluster.ts";
@@ -67,6 +68,7 @@ export interface Parts {
   firstFinalMs: number | undefined;
   /** The first one. */
   failure: CommandFailure | undefined;
+  warmUp?: WarmUp;
   measuredFrom: { readonly atMs: number; readonly transactions: number; readonly sealed: number } | undefined;
   measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
 }

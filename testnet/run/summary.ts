@@ -12,6 +12,7 @@ import { describeWorkload, type Workload } from "../modules/workload.ts";
 import { type Histogram, percentile } from "../monitor/histogram.ts";
 import { describeMemory, type MemoryTrend } from "../monitor/memory_trend.ts";
 import type { Monitor } from "../monitor/monitor.ts";
+import { describeWarmUp, type WarmUp } from "../monitor/warm_up.ts";
 import type { AgreementCheck } from "../verdict/observed_agreement.ts";
 import { type EndedRun, outcomeOf } from "../verdict/run_verdict.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";
@@ -71,6 +72,8 @@ export interface Summary {
   readonly memoryBytes: readonly ({ readonly first: number; readonly last: number } & MemoryTrend)[];
   /** Undefined without --workload. `startedMs` counts from the start of this process until all traffic ran. */
   readonly workload: (Workload & { readonly startedMs: number | null }) | undefined;
+  /** Undefined without --warm-up. */
+  readonly warmUp: WarmUp | undefined;
   /** How long the measurement ran. */
   readonly measuredMs: number;
 }
@@ -139,6 +142,7 @@ export interface KilledAt {
 /** What the run knows when it ends, however it ends. */
 export interface RunResult extends EndedRun {
   readonly operations?: TallySummary;
+  readonly warmUp?: WarmUp;
   readonly firstFinalMs: number | undefined;
   readonly source: TransactionSource | undefined;
   readonly keyReadyMs: number | undefined;
@@ -189,6 +193,7 @@ export function summaryOf(result: RunResult): Summary {
     cpu: usage.map(({ cpu }) => rounded(cpu, 4) ?? 0),
     memoryBytes: usage.map((each) => ({ first: each.memoryFirstBytes, last: each.memoryLastBytes, ...each.memory.summary() })),
     workload: options.workload && { ...options.workload, startedMs: rounded(result.measuredFrom?.atMs, 0) },
+    warmUp: result.warmUp && { ...result.warmUp, ms: Math.round(result.warmUp.ms) },
     measuredMs: Math.round(result.measured.ms),
   };
 }
@@ -208,6 +213,7 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
   ];
   const { killOne, catchUp, sealed, builders, workload } = summary;
+  if (summary.warmUp !== undefined) lines.push(`  ${describeWarmUp(summary.warmUp)}`);
   if (summary.finality === "fast")
     lines.push(`  fast finality: ${percentOf(summary.fastShare)} of the blocks with transactions were final in two message delays`);
   if (sealed !== undefined) {

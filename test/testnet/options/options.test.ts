@@ -29,6 +29,7 @@ t.test("parseOptions: no arguments, a light load on four validators of the own r
   });
   t.equal(optionsOf().durationMs, undefined);
   t.equal(optionsOf("--duration", "1.5m").durationMs, 90_000);
+  t.strictSame([optionsOf().warmUpMsMax, optionsOf("--warm-up", "1m").warmUpMsMax], [undefined, 60_000]);
   t.match(parseOptions([], "deno"), { options: { runtime: "deno" } });
 });
 
@@ -149,6 +150,7 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--sealed 5 --operations-per-transaction 1024", /--sealed takes at most 1023 operations/],
   ["--bundles 5", /--bundles needs --builders/],
   ["--builders 1 --bundles 401", /--bundles must be a whole number from 0 to 400/],
+  ["--warm-up soon", /--warm-up/],
   ["--no-bids", /--no-bids needs --builders/],
   ["--builders 17", /--builders must be a whole number from 0 to 16/],
   ["--application null --builders 1", /--builders needs --application ledger/],
