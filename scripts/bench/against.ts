@@ -1,8 +1,11 @@
 /** `npm run bench -- --against COMMIT`: alternates the testnet of this checkout with that of another. Each side brings its own
  *  validators, load generator and dependencies, and both run on this runtime. */
 
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type Checkout, INSTALL, withCheckout } from "./checkout.ts";
 import { runChild } from "./child.ts";
 import { runTestnetOf, TESTNET_SCRIPT } from "./cluster.ts";
@@ -14,6 +17,7 @@ import { ordersRowsOf, rowOf } from "./orders/rows.ts";
 import { comparePerpetuals, PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
+import { compareWarmOrders, compareWarmPayloads, WARM_ORDERS, WARM_PAYLOADS, type WarmRowsPlan } from "./warm_rows.ts";
 
 export interface ComparisonPlan {
   readonly rows: readonly Row[];
@@ -22,7 +26,9 @@ export interface ComparisonPlan {
   readonly pairs: number;
   /** Undefined if no row of orders is wanted. */
   readonly orders?: OrdersTiming | undefined;
-  /** The rows `start`, `browser-encryption`, `perpetual-orders`, `orders-…` and `signers-…` run only if they are named here. */
+  /** For the rows `warm-…`. The bound of the warm-up is that of all rows. */
+  readonly warm: Pick<WarmRowsPlan, "seconds" | "warmUpMsMax" | "wanted">;
+  /** The rows `start`, `browser-encryption`, `perpetual-orders`, `orders-…`, `warm-…` and `signers-…` run only if they are named here. */
   readonly only?: readonly string[];
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
@@ -38,7 +44,10 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
       const own = { name: "this checkout", root: PROJECT_ROOT };
       const rows: ComparedRow[] = [];
       if (plan.rows.length > 0) {
-        const sides = { theirs: await prepareSide(other, plan, signal), ours: await prepareSide(own, plan, signal) };
+        const canWarmUp = existsSync(join(other.root, "testnet", "run", "warm_up.ts"));
+        if (!canWarmUp) say(`the testnet of ${other.name} has no --warm-up, so both testnets are measured cold`);
+        const alike = { ...plan, warm: { ...plan.warm, warmUpMsMax: canWarmUp ? plan.warm.warmUpMsMax : 0 } };
+        const sides = { theirs: await prepareSide(other, alike, signal), ours: await prepareSide(own, alike, signal) };
         for (const row of plan.rows) {
           signal.throwIfAborted();
           say(`${row.name}: testnet ${row.args.join(" ")}`);
@@ -53,6 +62,9 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         const sides = { theirs: ordersSideOf(other, timing, { say, signal }), ours: ordersSideOf(own, timing, { say, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
+      const warm = { ...plan.warm, pairs, say, signal };
+      if (only.includes(WARM_ORDERS)) rows.push(...(await compareWarmOrders({ ours: own, theirs: other }, warm)));
+      if (only.includes(WARM_PAYLOADS)) rows.push(await compareWarmPayloads({ ours: own, theirs: other }, warm));
       if (only.includes(ENCRYPTION_ROW.name)) rows.push(await compareEncryption({ ours: own, theirs: other }, { pairs, say }));
       if (only.includes(PERPETUALS_ROW.name)) rows.push(await comparePerpetuals({ ours: own, theirs: other }, { pairs }));
       for (const row of SIGNERS_ROWS.filter(({ name }) => only.includes(name))) {
@@ -60,30 +72,32 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
       if (only.includes(START_ROW.name)) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
-      return { against: other.name, seconds: plan.rows.length > 0 ? seconds : (orders?.seconds ?? seconds), rows };
+      const hasSteps = orders !== undefined || only.includes(WARM_ORDERS) || only.includes(WARM_PAYLOADS);
+      return { against: other.name, seconds: plan.rows.length === 0 && hasSteps ? warm.seconds : seconds, rows };
     }),
   );
 }
 
 /** Runs the checkout's testnet once, because the first start compiles the sources, those of the signature threads too. */
-async function prepareSide({ name, root }: Checkout, { seconds, say }: ComparisonPlan, signal: AbortSignal): Promise<Side> {
-  say(`warming up ${name}`);
+async function prepareSide({ name, root }: Checkout, { seconds, say, warm }: ComparisonPlan, signal: AbortSignal): Promise<Side> {
+  say(`compiling ${name}`);
   const helpArgs = scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--help"]);
   const help = await runChild({ command: process.execPath, args: helpArgs, cwd: root, signal, deadlineMs: HELP_DEADLINE_MS });
   // A commit without this option has no root over results, so both sides run the same chain.
   const receipts = help.output.some((line) => line.includes("--no-receipts")) ? ["--no-receipts"] : [];
 
-  async function run(args: readonly string[], duration: number): ReturnType<Side["run"]> {
-    const summary = await runTestnetOf(root, { args: [...receipts, ...args], duration, say, signal });
+  async function run(args: readonly string[], duration: number, msMax: number): ReturnType<Side["run"]> {
+    const warmUps = { msMax, onEnd: (warmUp: WarmUp) => say(`  ${name}: ${describeWarmUp(warmUp)}`) };
+    const summary = await runTestnetOf(root, { args: [...receipts, ...args], duration, say, warmUps, signal });
     // A run that was ended early has a summary too.
     signal.throwIfAborted();
     return summary;
   }
 
   try {
-    await run(["--load", "1000"], 1);
+    await run(["--load", "1000"], 1, 0);
   } catch (cause) {
     throw new CommandFailure("environment", `--against: the testnet of ${name} does not run: ${messageOf(cause)}`, { cause });
   }
-  return { name, run: (args) => run(args, seconds) };
+  return { name, run: (args) => run(args, seconds, warm.warmUpMsMax) };
 }

@@ -4,6 +4,7 @@
 
 import { type ClusterBench, runTestnet } from "./cluster.ts";
 import { type Figure, figure, quotient } from "./report.ts";
+import type { WarmUpPlan } from "./warm_ups.ts";
 
 export const BUILT_CLUSTER_BENCH: ClusterBench = {
   name: "built",
@@ -14,10 +15,10 @@ export const BUILT_CLUSTER_BENCH: ClusterBench = {
 const SECONDS_MIN = 20;
 const LOAD = 200;
 
-async function benchBuiltCluster(seconds: number, say: (line: string) => void): Promise<Figure[]> {
+async function benchBuiltCluster(seconds: number, say: (line: string) => void, warmUps: WarmUpPlan): Promise<Figure[]> {
   const run = (args: string) => {
     say(`  testnet ${args}`);
-    return runTestnet(args.split(" "), Math.max(seconds, SECONDS_MIN), say);
+    return runTestnet(args.split(" "), Math.max(seconds, SECONDS_MIN), { say, warmUps });
   };
   const self = await run(`--load ${LOAD}`);
   const inVain = await run(`--load ${LOAD} --builders 2 --bundles 0 --no-bids`);

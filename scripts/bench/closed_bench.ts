@@ -21,9 +21,9 @@ import { FLOODS, type FloodTarget } from "./closed_floods.ts";
 import { type ClosedLoop, startClosedLoop } from "./closed_loop.ts";
 import type { ClusterBench } from "./cluster.ts";
 import { type MeasuredCluster, type MeasuredValidator, withMeasuredCluster } from "./measured_cluster.ts";
-import { WARM_UP_MS } from "./processor_time.ts";
 import { type Figure, figure } from "./report.ts";
 import { readThreadTimes } from "./thread_times.ts";
+import { readViews, type WarmUpPlan, warmUpBy } from "./warm_ups.ts";
 
 const VALIDATORS = 4;
 /** At 20 a second, four validators nearly fill one core, and their finality measures only the wait for it. */
@@ -39,14 +39,14 @@ const ONLY = 0;
 export const CLOSED_BENCH: ClusterBench = {
   name: "closed",
   about: `${VALIDATORS} closed validators at ${PROBES_PER_SECOND} transfers per second, calm and while their full node is flooded in ${FLOODS.length} ways`,
-  async run(seconds) {
+  async run(seconds, _, warmUps) {
     let address = "";
     const beforeStart = async (files: NetworkFiles): Promise<void> => {
       address = await closeValidators(files);
     };
     const accounts = PROBES.accounts + ACCOUNTS_PER_FLOOD * FLOODS.length;
     const plan = { validators: VALIDATORS, application: "ledger", accounts, receipts: true, beforeStart } as const;
-    return withMeasuredCluster(plan, (cluster) => benchClosed(cluster, { address, ms: 1_000 * seconds }));
+    return withMeasuredCluster(plan, (cluster) => benchClosed(cluster, { address, ms: 1_000 * seconds, warmUps }));
   },
 };
 
@@ -61,7 +61,7 @@ async function closeValidators({ validators }: NetworkFiles): Promise<string> {
 
 async function benchClosed(
   cluster: MeasuredCluster,
-  { address, ms }: { readonly address: string; readonly ms: number },
+  { address, ms, warmUps }: { readonly address: string; readonly ms: number; readonly warmUps: WarmUpPlan },
 ): Promise<Figure[]> {
   const { files, validators, sealingKey, signal } = cluster;
   assert(sealingKey !== undefined, "a ledger chain has a sealing key");
@@ -74,7 +74,7 @@ async function benchClosed(
     const accounts = files.accounts.slice(0, PROBES.accounts);
     const source = createTransferSource({ chainId: chainIdOf(files.genesis), accounts, lanes: VALIDATORS, operationsPerTransaction: 1 });
     const loop = startClosedLoop({ ...PROBES, targets: validators, batch: (lane) => source.batch(lane, 1), signal });
-    await loop.pause(WARM_UP_MS);
+    await warmUpBy(warmUps, { pause: loop.pause, read: () => readViews(validators.map((validator) => validator.rpc)) });
     const target = { genesis: files.genesis, sealingKey, client, rpc, address, finalHeight: () => loop.height };
     const figures = await compareFloods(cluster, { loop, target, ms });
     await loop.stop();

@@ -4,13 +4,17 @@
 import type { MarketsSummary } from "../../modules/markets/sim/testnet/tally.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import type { WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { runChild } from "./child.ts";
 import { type Figure, figure, quotient } from "./report.ts";
+import type { WarmUpPlan } from "./warm_ups.ts";
 
 /** The fields of a testnet summary that are read here. */
 export interface TestnetSummary {
   readonly ok: boolean;
   readonly firstFinalMs: number | null;
+  /** With --warm-up only. */
+  readonly warmUp?: WarmUp;
   readonly finalityMs: { readonly p50: number | null; readonly p99: number | null };
   readonly txPerSecond: number;
   readonly operationsPerSecond: number;
@@ -40,7 +44,7 @@ export interface ClusterBench {
   readonly name: string;
   readonly about: string;
   /** `seconds` is the duration of each testnet run. `say` receives its text output. */
-  readonly run: (seconds: number, say: (line: string) => void) => Promise<Figure[]>;
+  readonly run: (seconds: number, say: (line: string) => void, warmUps: WarmUpPlan) => Promise<Figure[]>;
 }
 
 /** One run of the testnet. */
@@ -51,6 +55,8 @@ interface RunPlan {
   readonly args: readonly string[];
   /** Runs shorter than this show nothing. */
   readonly secondsMin: number;
+  /** It has no load to warm up with. */
+  readonly isIdle?: true;
   readonly read: (summary: TestnetSummary) => Figure[];
 }
 
@@ -59,6 +65,7 @@ const PLANS: readonly RunPlan[] = [
     name: "idle",
     about: "four validators with nothing to order",
     args: ["--load", "0"],
+    isIdle: true,
     secondsMin: 10,
     read: ({ firstFinalMs, cpu, memoryBytes }) => [
       figure("first final block", firstFinalMs, "ms", "≤ 2000"),
@@ -175,19 +182,23 @@ export const TESTNET_SCRIPT = "scripts/testnet.ts";
 /** What a run may take beyond its duration: start, settling, the comparison of all validators. */
 const GRACE_MS = 180_000;
 
-export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about, args, secondsMin, read }) => ({
+export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about, args, secondsMin, isIdle, read }) => ({
   name,
   about,
-  run: async (seconds, say) => read(await runTestnet(args, Math.max(seconds, secondsMin), say)),
+  run: async (seconds, say, warmUps) => read(await runTestnet(args, Math.max(seconds, secondsMin), { say, ...(!isIdle && { warmUps }) })),
 }));
 
 /** Runs the testnet of this checkout. Ctrl-C ends the run early. `duration` is in seconds. */
-export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
+export async function runTestnet(
+  benchArgs: readonly string[],
+  duration: number,
+  { say, warmUps }: Pick<TestnetRun, "say" | "warmUps">,
+): Promise<TestnetSummary> {
   const ending = new AbortController();
   const end = (): void => ending.abort();
   process.once("SIGINT", end);
   try {
-    return await runTestnetOf(PROJECT_ROOT, { args: benchArgs, duration, say, signal: ending.signal });
+    return await runTestnetOf(PROJECT_ROOT, { args: benchArgs, duration, say, warmUps, signal: ending.signal });
   } finally {
     process.off("SIGINT", end);
   }
@@ -200,22 +211,27 @@ export interface TestnetRun {
   readonly duration: number;
   /** Receives the last text output of a run that failed. */
   readonly say: (line: string) => void;
+  /** Default: the run is measured from its start. */
+  readonly warmUps?: WarmUpPlan | undefined;
   /** Ends the run early. */
   readonly signal: AbortSignal;
 }
 
 /** Runs the testnet of the checkout in `root` on this runtime. Rejects if it printed no summary or failed. */
-export async function runTestnetOf(root: string, { args, duration, say, signal }: TestnetRun): Promise<TestnetSummary> {
+export async function runTestnetOf(root: string, { args, duration, say, warmUps, signal }: TestnetRun): Promise<TestnetSummary> {
+  const warmUpMs = warmUps?.msMax ?? 0;
+  const warmUpArgs = warmUpMs === 0 ? [] : ["--warm-up", String(warmUpMs / 1_000)];
   const { exitCode, output, errors } = await runChild({
     command: process.execPath,
-    args: scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--json", "--duration", String(duration), ...args]),
+    args: scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--json", "--duration", String(duration), ...warmUpArgs, ...args]),
     cwd: root,
     signal,
-    deadlineMs: duration * 1_000 + GRACE_MS,
+    deadlineMs: warmUpMs + duration * 1_000 + GRACE_MS,
   });
   const last = output.findLast((line) => line.startsWith("{"));
   const event: unknown = last === undefined ? undefined : JSON.parse(last);
   const summary = isSummary(event) ? event : undefined;
+  if (summary?.warmUp !== undefined) warmUps?.onEnd(summary.warmUp);
   if (summary?.ok === true) return summary;
   if (summary === undefined && exitCode === EXIT_CODES.usage && errors.length === 1) throw new Error(errors[0]);
   if (!signal.aborted) for (const line of errors) say(line);

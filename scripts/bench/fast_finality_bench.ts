@@ -3,7 +3,7 @@
 
 import type { ClusterBench } from "./cluster.ts";
 import { medianOf } from "./harness.ts";
-import { measureProcessorTime, VIEWS_PLAN, WARM_UP_MS } from "./processor_time.ts";
+import { measureProcessorTime, VIEWS_PLAN } from "./processor_time.ts";
 import { type Figure, figure } from "./report.ts";
 
 const PAIRS = 3;
@@ -18,7 +18,7 @@ function benchOf(name: string, size: { readonly validators: number; readonly dow
   return {
     name,
     about: `fast over standard finality: ${size.validators} validators, ${size.down} down, ${VIEWS_PLAN.about}, median of ${PAIRS} pairs`,
-    async run(seconds) {
+    async run(seconds, _, warmUps) {
       const runs = { standard: [] as Figure[][], fast: [] as Figure[][] };
       for (let pair = 0; pair < PAIRS; pair++) {
         const order = ["standard", "fast"] as const;
@@ -28,7 +28,7 @@ function benchOf(name: string, size: { readonly validators: number; readonly dow
               ...size,
               finality,
               receipts: true,
-              warmUpMs: WARM_UP_MS,
+              warmUps,
               measuredMs: 1_000 * seconds,
             }),
           );

@@ -18,16 +18,17 @@ import { startTestnet } from "../entries/testnet.ts";
 import type { ClusterBench } from "./cluster.ts";
 import { untilInterrupted } from "./harness.ts";
 import { type Figure, figure, quotient } from "./report.ts";
+import { readViews, type WarmUpPlan, warmUpBy } from "./warm_ups.ts";
 
 export const FLOOD_BENCH: ClusterBench = {
   name: "flood",
   about: "cancels and transfers from submission to finality, calm and under tenfold spam",
-  run: (seconds) => untilInterrupted((signal) => benchFlood(seconds, signal)),
+  run: (seconds, _, warmUps) => untilInterrupted((signal) => benchFlood(seconds, warmUps, signal)),
 };
 
 const INTERVAL_MS = 100;
-/** The spam first runs this long unmeasured, so that both phases see warm code. */
-const WARM_UP_MS = 8_000;
+/** The warm-up runs under the spam, and uses up orders to cancel. */
+const WARM_UP_MS_MAX = 90_000;
 const DRAIN_MS = 1_000;
 const DEADLINE_MS = 30_000;
 const PROBERS = 4;
@@ -41,18 +42,19 @@ interface Phase {
   readonly refusedCancels: number;
 }
 
-async function benchFlood(seconds: number, signal: AbortSignal): Promise<Figure[]> {
+async function benchFlood(seconds: number, warmUps: WarmUpPlan, signal: AbortSignal): Promise<Figure[]> {
   const testnet = await startTestnet({ markets: 1, makers: 0, takers: 0 });
   try {
     const chain = await createRpc({ baseUrl: testnet.url, deadlineMs: DEADLINE_MS }).genesis();
     if (!chain.ok) throw new Error("the testnet does not show its genesis");
     const { genesis } = chain.value;
     const probe = await startProbing(testnet, genesis, signal);
-    const ms = Math.min(1_000 * seconds, (PROBERS * ORDERS_MAX * INTERVAL_MS - WARM_UP_MS) / 2);
+    const ms = Math.min(1_000 * seconds, (PROBERS * ORDERS_MAX * INTERVAL_MS - WARM_UP_MS_MAX) / 2);
     const accounts = testnet.accounts.slice(1 + 2 * PROBERS).map(({ id, seed }) => ({ account: id, seed, firstNonce: 0 }));
     const targets = () => testnet.urls.map((rpc, validator) => ({ validator, rpc }));
     const flood = startFlood({ files: { genesis }, accounts, targets, nowMs: () => performance.now() });
-    const flooded = await probe(WARM_UP_MS)
+    const bounded = { ...warmUps, msMax: Math.min(warmUps.msMax, WARM_UP_MS_MAX) };
+    const flooded = await warmUpBy(bounded, { pause: probe, read: () => readViews(testnet.urls) })
       .then(() => probe(ms))
       .finally(() => flood.stop());
     const { summary } = await flood.conclude();

@@ -24,7 +24,8 @@ const DELAYS = [
 ] as const;
 
 async function benchFloodedPerps(seconds: number, say: (line: string) => void): Promise<Figure[]> {
-  const run = (...args: string[]) => runTestnet(["--perps", "2", ...args], Math.max(seconds, SECONDS_MIN), say) as Promise<PerpsSummary>;
+  const run = (...args: string[]) =>
+    runTestnet(["--perps", "2", ...args], Math.max(seconds, SECONDS_MIN), { say }) as Promise<PerpsSummary>;
   const calm = await run();
   const flooded = await run("--flood");
   return [

@@ -7,7 +7,8 @@ import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptions } from "../../node/command/options.ts";
 import { INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { compareWith } from "./against.ts";
+import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
+import { type ComparisonPlan, compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
 import { CATCH_UP_BENCH } from "./catch_up.ts";
@@ -21,6 +22,7 @@ import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
+import { FLOOR_BENCH } from "./floor/index.ts";
 import { Interrupted } from "./harness.ts";
 import { ONE_BUILDER_BENCH } from "./one_builder.ts";
 import type { HoldPlan } from "./orders/hold.ts";
@@ -28,7 +30,7 @@ import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./or
 import { ORDERS_ROWS, ordersRowsOf, rowOf } from "./orders/rows.ts";
 import { STEPS } from "./orders/steps.ts";
 import { PERPETUALS_ROW } from "./perpetuals_row.ts";
-import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
+import { measureProcessorTime, PROCESSOR_PLANS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { REPLICATE_BENCH } from "./replicate_bench.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
@@ -36,6 +38,8 @@ import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 import { SIGNERS_BENCH } from "./signers_bench.ts";
 import { SIGNERS_ROWS } from "./signers_rate.ts";
 import { START_ROW } from "./start.ts";
+import { WARM_ORDERS, WARM_PAYLOADS, WARM_STEPS } from "./warm_rows.ts";
+import { WARM_UP_SECONDS_MAX, type WarmUpPlan, warmUpFiguresOf } from "./warm_ups.ts";
 
 const COMPONENT_BENCHES = await listComponentBenches();
 const CLUSTERS = [
@@ -43,6 +47,7 @@ const CLUSTERS = [
   SEALED_CLUSTER_BENCH,
   BUILT_CLUSTER_BENCH,
   ONE_BUILDER_BENCH,
+  FLOOR_BENCH,
   FLOOD_BENCH,
   CLOSED_BENCH,
   FLOODED_PERPS_BENCH,
@@ -61,6 +66,8 @@ const NAMES = [
 ];
 const ROW_NAMES = [
   ...[...ROWS, ...ORDERS_ROWS, ENCRYPTION_ROW, PERPETUALS_ROW].map(({ name }) => name),
+  WARM_ORDERS,
+  WARM_PAYLOADS,
   CPU_ORDERS,
   PAGES_BENCH.name,
   ...[START_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
@@ -71,7 +78,7 @@ const PAIRS_MAX = 100;
 const SECONDS = 30;
 const SECONDS_MAX = 3_600;
 const STEP_SECONDS = 8;
-const WARM_UP = { name: "--warm-up", min: 0, max: SECONDS_MAX, fallback: 20 } as const;
+const WARM_UP = { name: "--warm-up", min: 0, max: SECONDS_MAX, fallback: WARM_UP_SECONDS_MAX } as const;
 const HOLD = { name: "--hold", min: 1, max: 100_000, fallback: 1 } as const;
 const MINUTES = { name: "--minutes", min: 1, max: 1_440, fallback: 30 } as const;
 
@@ -80,9 +87,9 @@ const OPTIONS = {
   seconds: {
     type: "string",
     value: "N",
-    about: `length of each cluster run (${SECONDS}), and of each step of orders and pages (${STEP_SECONDS})`,
+    about: `length of each cluster run (${SECONDS}), and of each step of orders, pages and warm-… (${STEP_SECONDS})`,
   },
-  "warm-up": { type: "string", value: "N", about: `seconds of load before the steps of orders (${WARM_UP.fallback})` },
+  "warm-up": { type: "string", value: "N", about: `the most seconds that a warm-up waits for a steady rate (${WARM_UP.fallback})` },
   step: { type: "string", multiple: true, value: "NAME", about: `only these steps of orders: ${Object.keys(STEPS).join("; ")}` },
   hold: {
     type: "string",
@@ -120,6 +127,7 @@ const USAGE = helpOf(OPTIONS, {
     "npm run bench -- --only loaded --seconds 20",
     "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
     "npm run bench -- --against main --only transfers --only median-200",
+    "npm run bench -- --against bdc285f0 --only warm-orders --only warm-payloads",
     "npm run bench -- --against 192e7369 --only orders",
     "npm run bench -- --against 7a88b491 --only orders-encrypted --only browser-encryption",
     'npm run bench -- --against 2da39836 --only orders-cost --step "links, no tables"',
@@ -136,6 +144,7 @@ interface Options {
   readonly against: string | undefined;
   readonly pairs: number;
   readonly json: boolean;
+  readonly warm: ComparisonPlan["warm"];
   /** Undefined if that part is not wanted. */
   readonly orders: OrdersTiming | undefined;
   readonly pages: Readonly<Record<"pages" | "seconds", number>> | undefined;
@@ -160,13 +169,12 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-function wantedOf<Named extends { readonly name: string }>(all: readonly Named[], { only }: Pick<Options, "only">): readonly Named[] {
+function wantedOf<Part extends { readonly name: string }>(all: readonly Part[], { only }: Pick<Options, "only">): readonly Part[] {
   return all.filter(({ name }) => only.length === 0 || only.includes(name));
 }
 
 async function compare(against: string, options: Options): Promise<number> {
-  const { seconds, pairs, orders, only, cache } = options;
-  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, only, cache, say });
+  const comparison = await compareWith(against, { ...options, rows: wantedOf(ROWS, options), say });
   return printComparison(comparison, describeComparison(comparison), options);
 }
 
@@ -188,11 +196,12 @@ async function measure(options: Options): Promise<number> {
   say("calibrating");
   const calibration = await calibrate();
   const sections: Section[] = [];
+  const sectionOf = (bench: Named, run: Run): Promise<Section> => runSection(bench, run, options.warm.warmUpMsMax);
   for (const bench of wantedOf(COMPONENT_BENCHES, options)) {
     sections.push(await sectionOf(bench, async () => figuresOf(await bench.run(), bench.relativeTo)));
   }
   for (const bench of wantedOf(CLUSTERS, options)) {
-    sections.push(await sectionOf(bench, () => bench.run(options.seconds, say)));
+    sections.push(await sectionOf(bench, (warmUps) => bench.run(options.seconds, say, warmUps)));
   }
   const { orders, hold, pages } = options;
   if (pages !== undefined)
@@ -206,12 +215,12 @@ async function measure(options: Options): Promise<number> {
       return [...report.figures];
     });
     sections.push({ ...section, failure: section.failure ?? failure });
-  } else if (orders !== undefined) sections.push(await sectionOf(ORDERS_BENCH, () => measureOrders(orders, say)));
+  } else if (orders !== undefined) sections.push(await sectionOf(ORDERS_BENCH, (warmUps) => measureOrders(orders, say, warmUps)));
   for (const plan of wantedOf(PROCESSOR_PLANS, options)) {
     for (const validators of options.validators) {
-      const about = `${plan.about}, ${validators} validators, closed loop, after ${WARM_UP_MS / 1_000} s of warm-up`;
-      const run = { validators, warmUpMs: WARM_UP_MS, measuredMs: 1_000 * options.seconds };
-      sections.push(await sectionOf({ name: plan.name, about }, () => measureProcessorTime(plan, run)));
+      const about = `${plan.about}, ${validators} validators, closed loop`;
+      const run = { validators, measuredMs: 1_000 * options.seconds };
+      sections.push(await sectionOf({ name: plan.name, about }, (warmUps) => measureProcessorTime(plan, { ...run, warmUps })));
     }
   }
   const report: Report = { startedAt, machine: describeMachine(), calibration, sections };
@@ -221,12 +230,21 @@ async function measure(options: Options): Promise<number> {
   return sections.some(({ failure }) => failure !== undefined) ? 1 : 0;
 }
 
+type Named = Pick<Section, "name" | "about">;
+type Run = (warmUps: WarmUpPlan) => Promise<Figure[]>;
+
 /** A bench that fails is reported as failed; the others still run. */
-async function sectionOf(bench: { readonly name: string; readonly about: string }, run: () => Promise<Figure[]>): Promise<Section> {
-  const { name, about } = bench;
+async function runSection({ name, about }: Named, run: Run, warmUpMsMax: number): Promise<Section> {
   say(`${name}: ${about}`);
+  const warmUps: WarmUp[] = [];
+  function onEnd(warmUp: WarmUp): void {
+    warmUps.push(warmUp);
+    // Each step of orders has said so itself.
+    if (name !== ORDERS_BENCH.name) say(`  ${describeWarmUp(warmUp)}`);
+  }
   try {
-    return { name, about, figures: await run(), failure: undefined };
+    const figures = await run({ msMax: warmUpMsMax, onEnd });
+    return { name, about, figures: [...figures, ...warmUpFiguresOf(warmUps)], failure: undefined };
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     return { name, about, figures: [], failure: error instanceof Error ? error.message : String(error) };
@@ -258,9 +276,12 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   if (values.validators !== undefined && (against !== undefined || wantedOf(PROCESSOR_PLANS, { only }).length === 0))
     throw usageFailure(`--validators is for ${PROCESSOR_PLANS.map(({ name }) => name).join(", ")} alone`);
   const hasOrders = ordersRowsOf(only).length > 0;
-  for (const name of ["warm-up", "step"] as const)
-    if (values[name] !== undefined && (!hasOrders || values.hold !== undefined)) throw usageFailure(`--${name} is for the steps of orders`);
-  const wanted = values.step?.map((name) => choiceOf(name, { name: "--step", allowed: Object.keys(STEPS), fallback: name }));
+  const hasWarmOrders = only.includes(WARM_ORDERS);
+  if (values["warm-up"] !== undefined && values.hold !== undefined) throw usageFailure("--hold has no --warm-up");
+  if (values.step !== undefined && (!(hasOrders || hasWarmOrders) || values.hold !== undefined))
+    throw usageFailure("--step is for the steps of orders");
+  const steps = Object.keys(hasWarmOrders ? WARM_STEPS : STEPS);
+  const wanted = values.step?.map((name) => choiceOf(name, { name: "--step", allowed: steps, fallback: name }));
   const empty = against === undefined ? undefined : ordersRowsOf(only).find((row) => rowOf(row, wanted).figures.length === 0);
   if (empty !== undefined) throw usageFailure(`--step: the row ${empty.name} has a figure for none of these steps`);
   if (values.hold !== undefined && (against !== undefined || only.join() !== ORDERS_BENCH.name))
@@ -273,9 +294,11 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
     throw usageFailure("with --against, --only pages takes no other part and no --pairs");
   const secondsOr = (fallback: number): number => integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback });
   const heldSeconds = secondsOr(60 * integerOf(values.minutes, MINUTES));
+  const warm = { seconds: secondsOr(STEP_SECONDS), warmUpMsMax: 1_000 * integerOf(values["warm-up"], WARM_UP), wanted };
   return {
     only,
-    orders: hasOrders ? { seconds: secondsOr(STEP_SECONDS), warmUpSeconds: integerOf(values["warm-up"], WARM_UP), wanted } : undefined,
+    warm,
+    orders: hasOrders ? warm : undefined,
     hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
     pages: hasPages ? { pages: integerOf(values.pages, PAGES), seconds: secondsOr(STEP_SECONDS) } : undefined,

@@ -13,16 +13,17 @@ import { prepareDirectory } from "../../testnet/network/directory.ts";
 import { type Cluster, createCluster } from "../../testnet/processes/cluster.ts";
 import { ProcessEnded } from "../../testnet/processes/processes.ts";
 import { assert } from "../../types/assert.ts";
-import { startClosedLoop } from "./closed_loop.ts";
+import { type ClosedLoop, startClosedLoop } from "./closed_loop.ts";
 import type { ClusterBench } from "./cluster.ts";
 import { medianOf, untilInterrupted } from "./harness.ts";
 import { type Figure, figure, quotient } from "./report.ts";
 import { readThreadTimes } from "./thread_times.ts";
+import { rateOf, type WarmUpPlan, warmUpBy } from "./warm_ups.ts";
 
 export const ONE_BUILDER_BENCH: ClusterBench = {
   name: "one-builder",
   about: "rate, median and processor time with one builder, with one that only follows the chain, and without",
-  run: (seconds, say) => untilInterrupted((signal) => withBench(signal, (bench) => measure(bench, { seconds, say }))),
+  run: (seconds, say, warmUps) => untilInterrupted((signal) => withBench(signal, (bench) => measure(bench, { seconds, say, warmUps }))),
 };
 
 const VALIDATORS = 4;
@@ -33,8 +34,7 @@ const FULL = { clients: 8, count: 32, intervalMs: 0 };
 const PACED_PER_SECOND = 50;
 const PACED = { clients: 8, count: 1, intervalMs: (1_000 * 8 * VALIDATORS) / PACED_PER_SECOND };
 const LEAD_IN_MS = 700;
-/** As a share of `--seconds`: the warm-up, and each load of each round. */
-const WARM_UP_SHARE = 0.5;
+/** Each load of each round takes this share of `--seconds`. */
 const WINDOW_SHARE = 0.1;
 
 interface Bench {
@@ -56,7 +56,7 @@ interface Sample {
 
 async function measure(
   bench: Bench,
-  { seconds, say }: { readonly seconds: number; readonly say: (line: string) => void },
+  { seconds, say, warmUps }: { readonly seconds: number; readonly say: (line: string) => void; readonly warmUps: WarmUpPlan },
 ): Promise<Figure[]> {
   const samples = { building: [] as Sample[], following: [] as Sample[], without: [] as Sample[] };
   async function take(state: keyof typeof samples): Promise<void> {
@@ -65,7 +65,9 @@ async function measure(
     say(`  ${state}: ${Math.round(sample.rate)} a second, median ${Math.round(sample.medianMs)} ms`);
     samples[state].push(sample);
   }
-  await runLoad(bench, FULL, 1_000 * seconds * WARM_UP_SHARE);
+  const warming = startLoad(bench, FULL);
+  await warmUpBy(warmUps, rateOf(warming));
+  await warming.stop();
   for (let round = 0; round < ROUNDS; round++) {
     if (round > 0) await bench.setBuilding(true);
     await take("building");
@@ -91,8 +93,13 @@ async function measure(
   ];
 }
 
-async function runLoad({ cluster, source, pids, signal, heights }: Bench, { count, ...pace }: typeof FULL, ms: number): Promise<Sample> {
-  const loop = startClosedLoop({ ...pace, targets: cluster.serving(), signal, batch: (lane, spare) => source.batch(lane, count, spare) });
+function startLoad({ cluster, source, signal }: Bench, { count, ...pace }: typeof FULL): ClosedLoop {
+  return startClosedLoop({ ...pace, targets: cluster.serving(), signal, batch: (lane, spare) => source.batch(lane, count, spare) });
+}
+
+async function runLoad(bench: Bench, load: typeof FULL, ms: number): Promise<Sample> {
+  const { pids, heights } = bench;
+  const loop = startLoad(bench, load);
   const read = async () => {
     await loop.nextBlock();
     return { atMs: performance.now(), batches: loop.latenciesMs.length, validators: usOf(pids.validators), builder: usOf(pids.builders) };
@@ -103,7 +110,7 @@ async function runLoad({ cluster, source, pids, signal, heights }: Bench, { coun
   const last = await read();
   await loop.stop();
   heights.final = loop.height;
-  const transfers = count * (last.batches - first.batches);
+  const transfers = load.count * (last.batches - first.batches);
   return {
     rate: (1_000 * transfers) / (last.atMs - first.atMs),
     medianMs: medianOf(loop.latenciesMs.slice(first.batches, last.batches)),

@@ -9,6 +9,7 @@ import { createSealedSource, loadGeneratorSealer } from "../../testnet/load/seal
 import { createPayloadSource, createTransferSource, type TransactionSource } from "../../testnet/load/transactions.ts";
 import { createRpcClient } from "../../testnet/monitor/rpc_client.ts";
 import { type BlockSummary, fetchBlocks } from "../../testnet/monitor/rpc_shapes.ts";
+import type { WarmUp } from "../../testnet/monitor/warm_up.ts";
 import type { SignaturesChoice } from "../../testnet/options/signatures_option.ts";
 import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
@@ -18,6 +19,7 @@ import { type MeasuredCluster, type MeasuredClusterPlan, withMeasuredCluster } f
 import { type MeasuredWindow, processorFiguresOf } from "./processor_figures.ts";
 import type { Figure } from "./report.ts";
 import { readThreadTimes, type ThreadUsage, usageBetween } from "./thread_times.ts";
+import { rateOf, readViews, type WarmUpPlan, warmUpBy } from "./warm_ups.ts";
 
 export interface ProcessorPlan extends SignaturesChoice {
   readonly name: string;
@@ -33,7 +35,9 @@ export interface ProcessorPlan extends SignaturesChoice {
 }
 
 export interface ProcessorRun extends Pick<MeasuredClusterPlan, "validators" | "down" | "finality" | "receipts" | "hasSigners"> {
-  readonly warmUpMs: number;
+  /** A fixed time instead of the rule is for a comparison with a commit that runs this function itself. */
+  readonly warmUpMs?: number;
+  readonly warmUps?: WarmUpPlan;
   readonly measuredMs: number;
 }
 
@@ -49,8 +53,17 @@ export const VIEWS_PLAN: ProcessorPlan = {
   rate: 20,
 };
 
+export const PAYLOADS_PLAN: ProcessorPlan = {
+  name: "cpu-payloads",
+  about: "payloads of 512 bytes",
+  kind: "payloads",
+  operations: 1,
+  requests: 64,
+  requestBytes: 124 * KIB,
+};
+
 export const PROCESSOR_PLANS: readonly ProcessorPlan[] = [
-  { name: "cpu-payloads", about: "payloads of 512 bytes", kind: "payloads", operations: 1, requests: 64, requestBytes: 124 * KIB },
+  PAYLOADS_PLAN,
   { name: "cpu-transfers", about: "signed transfers", ...TRANSFERS },
   { name: "cpu-shared", about: "signed transfers with shared signature checks", ...TRANSFERS, signatures: "shared" },
   { name: "cpu-operations", about: "transactions of 64 transfers", ...TRANSFERS, operations: 64, requestBytes: 124 * KIB },
@@ -58,9 +71,7 @@ export const PROCESSOR_PLANS: readonly ProcessorPlan[] = [
   VIEWS_PLAN,
 ];
 
-/** SP17: until then a view costs up to twice as much. */
-export const WARM_UP_MS = 12_000;
-/** After the pause for signing, the loop runs this long before the window begins. */
+/** The loop runs this long before the window begins. */
 const LEAD_IN_MS = 2_000;
 /** Keeps each sender far within its nonce window. */
 const SENDERS = 512;
@@ -77,28 +88,52 @@ export function measureProcessorTime(plan: ProcessorPlan, run: ProcessorRun): Pr
   const { validators, down, finality, receipts, hasSigners } = run;
   const chain = { validators, down, finality, receipts, hasSigners, application, signatures, accounts: SENDERS } as const;
   return withMeasuredCluster(chain, async (cluster) => {
-    const lanes = cluster.validators.length;
-    let loop: ClosedLoop | undefined;
-    let heightBefore = 0;
-    const source = await sourceOf(plan, cluster, () => Math.max(heightBefore, loop?.height ?? 0));
-    const stock = createStock(source, { lanes, requestBytes: plan.requestBytes });
-    const clients = Math.ceil(plan.requests / lanes);
-    const intervalMs = plan.rate === undefined ? 0 : (1_000 * clients * lanes) / plan.rate;
-    const options = { targets: cluster.validators, clients, intervalMs, batch: stock.take, signal: cluster.signal };
-    loop = startClosedLoop(options);
-    await loop.pause(run.warmUpMs);
-    if (plan.kind !== "payloads") {
-      await loop.stop();
-      const aheadMs = Math.min(LEAD_IN_MS + run.measuredMs, AHEAD_MS_MAX);
-      await stock.fill((AHEAD_FACTOR * loop.latenciesMs.length * aheadMs) / run.warmUpMs, cluster.signal);
-      heightBefore = loop.height;
-      loop = startClosedLoop(options);
-      await loop.pause(LEAD_IN_MS);
-    }
-    const signed = (): number => (plan.kind === "payloads" ? 0 : stock.madeOnDemand);
-    const window = await measureWindow(cluster, { loop, signed, ms: run.measuredMs });
-    return processorFiguresOf({ ...window, isPaced: plan.rate !== undefined });
+    const load = await createProcessorLoad(plan, cluster);
+    await (run.warmUps === undefined ? load.runFor(run.warmUpMs ?? 0) : load.warmUp(run.warmUps));
+    return processorFiguresOf(await load.measure(run.measuredMs));
   });
+}
+
+/** The closed loop of a plan. It runs only during a call, so the cluster is idle between two. */
+export async function createProcessorLoad(plan: ProcessorPlan, cluster: MeasuredCluster) {
+  const { validators, signal } = cluster;
+  const lanes = validators.length;
+  let latest: ClosedLoop | undefined;
+  let heightBefore = 0;
+  let batchesPerMs = 0;
+  const finalHeight = (): number => Math.max(heightBefore, latest?.height ?? 0);
+  const stock = createStock(await sourceOf(plan, cluster, finalHeight), { lanes, requestBytes: plan.requestBytes });
+  const clients = Math.ceil(plan.requests / lanes);
+  const intervalMs = plan.rate === undefined ? 0 : (1_000 * clients * lanes) / plan.rate;
+  const isSigned = plan.kind !== "payloads";
+  const isPaced = plan.rate !== undefined;
+
+  function start(): ClosedLoop {
+    heightBefore = finalHeight();
+    latest = startClosedLoop({ targets: validators, clients, intervalMs, batch: stock.take, signal });
+    return latest;
+  }
+
+  async function runWhile<Result>(wait: (loop: ClosedLoop) => Promise<Result>): Promise<Result> {
+    const startMs = performance.now();
+    const loop = start();
+    const result = await wait(loop);
+    await loop.stop();
+    batchesPerMs = loop.latenciesMs.length / (performance.now() - startMs);
+    return result;
+  }
+
+  const viewsOf = ({ pause }: ClosedLoop) => ({ pause, read: () => readViews(validators.map(({ rpc }) => rpc)) });
+  return {
+    runFor: (ms: number): Promise<void> => runWhile((loop) => loop.pause(ms)),
+    warmUp: (warmUps: WarmUpPlan): Promise<WarmUp> => runWhile((loop) => warmUpBy(warmUps, isPaced ? viewsOf(loop) : rateOf(loop))),
+    async measure(ms: number): Promise<MeasuredWindow> {
+      if (isSigned) await stock.fill(AHEAD_FACTOR * batchesPerMs * Math.min(LEAD_IN_MS + ms, AHEAD_MS_MAX), signal);
+      const loop = start();
+      await loop.pause(LEAD_IN_MS);
+      return { ...(await measureWindow(cluster, { loop, signed: () => (isSigned ? stock.madeOnDemand : 0), ms })), isPaced };
+    },
+  };
 }
 
 /** Batches by lane, made ahead or else on demand. Each lane's batches leave in the order of their nonces. */

@@ -10,6 +10,7 @@ import { runChild } from "./child.ts";
 import type { ClusterBench } from "./cluster.ts";
 import type { LoadPlan, LoadResult } from "./replicate_load.ts";
 import { type Figure, figure, quotient } from "./report.ts";
+import type { WarmUpPlan } from "./warm_ups.ts";
 
 export const REPLICATE_BENCH: ClusterBench = {
   name: "replicate",
@@ -19,7 +20,7 @@ export const REPLICATE_BENCH: ClusterBench = {
 
 const GRACE_MS = 300_000;
 
-async function benchReplicate(seconds: number, say: (line: string) => void): Promise<Figure[]> {
+async function benchReplicate(seconds: number, say: (line: string) => void, warmUps: WarmUpPlan): Promise<Figure[]> {
   const { startTestnet } = await import("../entries/testnet.ts");
   await using testnet = await startTestnet({ module: "namespaces" });
   const directory = mkdtempSync(join(tmpdir(), "sealstone-replicate-"));
@@ -30,16 +31,18 @@ async function benchReplicate(seconds: number, say: (line: string) => void): Pro
   async function run(mode: LoadPlan["mode"]): Promise<LoadResult> {
     say(`  ${mode}`);
     const file = join(directory, mode === "empty" ? "empty.sqlite" : "full.sqlite");
-    const plan: LoadPlan = { mode, url: testnet.urls[0] ?? "", chainId: testnet.chainId, file, seconds };
+    const plan: LoadPlan = { mode, url: testnet.urls[0] ?? "", chainId: testnet.chainId, file, seconds, warmUpMsMax: warmUps.msMax };
     const { exitCode, output, errors } = await runChild({
       command: process.execPath,
       args: scriptArgs(OWN_RUNTIME, "scripts/bench/replicate_load.ts", [JSON.stringify(plan)]),
       cwd: PROJECT_ROOT,
       signal: ending.signal,
-      deadlineMs: 1_000 * seconds + GRACE_MS,
+      deadlineMs: warmUps.msMax + 1_000 * seconds + GRACE_MS,
     });
     if (exitCode !== 0) throw new Error(`the run "${mode}" failed: ${errors.join("\n")}`);
-    return JSON.parse(output.at(-1) ?? "") as LoadResult;
+    const result = JSON.parse(output.at(-1) ?? "") as LoadResult;
+    if (result.warmUp !== undefined) warmUps.onEnd(result.warmUp);
+    return result;
   }
 
   try {

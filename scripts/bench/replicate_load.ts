@@ -5,6 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { setTimeout as wait } from "node:timers/promises";
 import { createClient, namespace, replicate, testnetAccount } from "../../client/index.ts";
 import { openMachine } from "../../examples/kv_store.ts";
+import { type WarmUp, warmUp } from "../../testnet/monitor/warm_up.ts";
 import { assert } from "../../types/assert.ts";
 
 export interface LoadPlan {
@@ -14,17 +15,17 @@ export interface LoadPlan {
   readonly chainId: string;
   readonly file: string;
   readonly seconds: number;
+  readonly warmUpMsMax: number;
 }
 
 export type LoadResult = Partial<
   Readonly<Record<"perSecond" | "medianMs" | "peakMb" | "aloneMs" | "barrierMs" | "replayPerSecond" | "framesReplayPerSecond", number>>
->;
+> & { readonly warmUp?: WarmUp };
 
 const KEYS = 1_000_000;
 const WRITES_IN_FLIGHT = 2_048;
 /** The follower's writers send transactions of 16 bundles with 16 entries each, which is nearly all that fits. */
 const PARTS = 16;
-const WARM_UP_MS = 3_000;
 
 const plan = JSON.parse(process.argv[2] ?? "") as LoadPlan;
 const name = plan.mode;
@@ -42,8 +43,8 @@ async function msOf(work: () => Promise<unknown>): Promise<number> {
 
 /** Repeats `write`, which makes `size` writes, in closed loops. `count` includes the warm-up. */
 async function load(size: number, write: () => Promise<unknown>): Promise<LoadResult & { readonly count: number }> {
-  const fromMs = performance.now() + WARM_UP_MS;
-  const untilMs = fromMs + 1_000 * plan.seconds;
+  let fromMs = Number.POSITIVE_INFINITY;
+  let untilMs = Number.POSITIVE_INFINITY;
   // One count for each ms, since a list of all times would show in the memory.
   const times = new Uint32Array(60_000);
   const counts = { all: 0, measured: 0, peakBytes: 0 };
@@ -59,10 +60,17 @@ async function load(size: number, write: () => Promise<unknown>): Promise<LoadRe
   async function sample(): Promise<void> {
     for (; performance.now() < untilMs; await wait(200)) counts.peakBytes = Math.max(counts.peakBytes, process.memoryUsage().rss);
   }
-  await Promise.all([sample(), ...Array.from({ length: WRITES_IN_FLIGHT / size }, loop)]);
+  async function warm(): Promise<WarmUp> {
+    const nowMs = (): number => performance.now();
+    const result = await warmUp({ read: () => ({ work: counts.all, time: nowMs() }), pause: wait }, { msMax: plan.warmUpMsMax, nowMs });
+    fromMs = nowMs();
+    untilMs = fromMs + 1_000 * plan.seconds;
+    return result;
+  }
+  const [ended] = await Promise.all([warm(), sample(), ...Array.from({ length: WRITES_IN_FLIGHT / size }, loop)]);
   let medianMs = 0;
   for (let below = times[0] ?? 0; 2 * below < counts.measured; below += times[medianMs] ?? 0) medianMs++;
-  return { count: counts.all, perSecond: counts.measured / plan.seconds, medianMs, peakMb: counts.peakBytes / 1e6 };
+  return { warmUp: ended, count: counts.all, perSecond: counts.measured / plan.seconds, medianMs, peakMb: counts.peakBytes / 1e6 };
 }
 
 async function runStore(): Promise<LoadResult> {

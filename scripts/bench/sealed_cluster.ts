@@ -4,6 +4,7 @@
 import { type ClusterBench, runTestnet } from "./cluster.ts";
 import { type Figure, figure, quotient } from "./report.ts";
 import { benchPrimitives, type SealingFigures } from "./sealing_bench.ts";
+import type { WarmUpPlan } from "./warm_ups.ts";
 
 export const SEALED_CLUSTER_BENCH: ClusterBench = {
   name: "sealed",
@@ -23,11 +24,11 @@ const SATURATED_SECONDS_MIN = 30;
 const BUNDLE = { rate: 20, operations: 600 } as const;
 
 /** Seven runs. */
-async function benchSealedCluster(seconds: number, say: (line: string) => void): Promise<Figure[]> {
+async function benchSealedCluster(seconds: number, say: (line: string) => void, warmUps: WarmUpPlan): Promise<Figure[]> {
   const duration = Math.max(seconds, SECONDS_MIN);
   const run = (args: string, secondsMin = 0) => {
     say(`  testnet ${args}`);
-    return runTestnet(args.split(" "), Math.max(duration, secondsMin), say);
+    return runTestnet(args.split(" "), Math.max(duration, secondsMin), { say, warmUps });
   };
   const primitives = await benchPrimitives();
   const base = await run(`--load ${OPEN_RATE}`);

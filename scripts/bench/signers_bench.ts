@@ -3,7 +3,7 @@
 
 import type { ClusterBench } from "./cluster.ts";
 import { medianOf } from "./harness.ts";
-import { measureProcessorTime, VIEWS_PLAN, WARM_UP_MS } from "./processor_time.ts";
+import { measureProcessorTime, VIEWS_PLAN } from "./processor_time.ts";
 import { figure } from "./report.ts";
 
 const VALIDATORS = 4;
@@ -15,9 +15,9 @@ const COMPARED = "from submission to final, p50";
 export const SIGNERS_BENCH: ClusterBench = {
   name: "signers",
   about: `remote signers over local keys: ${VALIDATORS} validators, ${VIEWS_PLAN.about}, median of ${PAIRS} pairs, or one pair below ${FULL_SECONDS_MIN} s`,
-  async run(seconds) {
+  async run(seconds, _, warmUps) {
     const medianMsOf = async (hasSigners: boolean): Promise<number> => {
-      const run = { validators: VALIDATORS, hasSigners, receipts: true, warmUpMs: WARM_UP_MS, measuredMs: 1_000 * seconds };
+      const run = { validators: VALIDATORS, hasSigners, receipts: true, warmUps, measuredMs: 1_000 * seconds };
       return (await measureProcessorTime(VIEWS_PLAN, run)).find(({ name }) => name === COMPARED)?.value ?? Number.NaN;
     };
     const [local, remote]: [number[], number[]] = [[], []];

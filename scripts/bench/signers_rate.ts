@@ -7,7 +7,8 @@ import { runChild } from "./child.ts";
 import type { Row, Side } from "./comparison.ts";
 import type { Figure } from "./report.ts";
 
-const WARM_UP_MS = 8_000;
+/** Both sides get a fixed time, since an earlier commit lacks the rule for warm-ups (SP23). */
+const WARM_UP_MS = 30_000;
 const DEADLINE_MS = 600_000;
 
 /** RS19: every block crosses a connection to a signer, and is written once more. */

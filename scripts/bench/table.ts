@@ -1,10 +1,12 @@
-/** Throughput, finality and memory at fixed loads, in about four minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
+/** Throughput, finality and memory at fixed loads, in about ten minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
  *  It means something only on a machine that does nothing else. */
 
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
 import { runCommand } from "../../node/command/run.ts";
+import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { runTestnet, type TestnetSummary } from "./cluster.ts";
+import { WARM_UP_SECONDS_MAX } from "./warm_ups.ts";
 
 const SECONDS = 12;
 
@@ -65,13 +67,14 @@ async function main(args: readonly string[]): Promise<number> {
   if (rows.length === 0)
     throw new CommandFailure("usage", `--only: no row has this text; the rows are ${ROWS.map(([offered]) => offered).join("; ")}`);
   // The first start after a change compiles the sources, those of the signature threads too.
-  await runTestnet(["--load", "1000"], 1, say);
+  await runTestnet(["--load", "1000"], 1, { say });
   print(COLUMNS);
   print(COLUMNS.map(() => "---"));
   let hasFailed = false;
   for (const [offered, testnetArgs, times = 1] of rows) {
+    const warmUps = { msMax: 1_000 * WARM_UP_SECONDS_MAX, onEnd: (warmUp: WarmUp) => say(`${offered}: ${describeWarmUp(warmUp)}`) };
     try {
-      print([offered, ...cellsOf(await runTestnet(testnetArgs.split(" "), times * seconds, say))]);
+      print([offered, ...cellsOf(await runTestnet(testnetArgs.split(" "), times * seconds, { say, warmUps }))]);
     } catch (error) {
       hasFailed = true;
       print([offered, messageOf(error)]);

@@ -6,11 +6,12 @@ import type { Checkout } from "../checkout.ts";
 import { runChild } from "../child.ts";
 import type { Side } from "../comparison.ts";
 import { untilInterrupted } from "../harness.ts";
-import { type Figure, figure } from "../report.ts";
+import { type Figure, figure, quotient } from "../report.ts";
+import type { WarmUpPlan } from "../warm_ups.ts";
 import type { HoldPlan } from "./hold.ts";
 import type { HoldReport } from "./hold_verdict.ts";
 import { STEPS, type StepResults } from "./steps.ts";
-import type { StepsPlan, WorkerPlan } from "./worker.ts";
+import type { StepsPlan, WarmResults, WorkerPlan } from "./worker.ts";
 
 export const ORDERS_BENCH = { name: "orders", about: "signed orders of 64 keys through the SDK, timed at the client" } as const;
 
@@ -26,7 +27,7 @@ interface Context {
 const SPARE_SECONDS = 1_200;
 
 async function runWorker<Result>(plan: WorkerPlan, { say, signal }: Context): Promise<Result> {
-  const seconds = "hold" in plan ? plan.hold.seconds : 2 * (plan.warmUpSeconds + plan.steps.length * plan.seconds);
+  const seconds = "hold" in plan ? plan.hold.seconds : 2 * plan.steps.length * (plan.warmUpMsMax / 1_000 + plan.seconds);
   const args = scriptArgs(OWN_RUNTIME, "scripts/bench/orders/worker.ts", [JSON.stringify(plan)]);
   const child = { command: process.execPath, args, cwd: PROJECT_ROOT, deadlineMs: 1_000 * (seconds + SPARE_SECONDS) };
   const { exitCode, output } = await runChild({ ...child, signal, onErrorLine: say });
@@ -41,11 +42,27 @@ export const ordersSideOf = ({ name, root }: Checkout, timing: OrdersTiming, con
   run: (steps) => runWorker({ root, steps, ...timing }, context),
 });
 
-export async function measureOrders(timing: OrdersTiming, say: Context["say"]): Promise<Figure[]> {
+export async function measureOrders(timing: OrdersTiming, say: Context["say"], { onEnd }: WarmUpPlan): Promise<Figure[]> {
   const plan = { root: PROJECT_ROOT, steps: timing.wanted ?? Object.keys(STEPS), ...timing };
-  const results = await untilInterrupted((signal) => runWorker<StepResults>(plan, { say, signal }));
+  const results = await untilInterrupted((signal) => runWorker<WarmResults>(plan, { say, signal }));
+  for (const { warmUp } of Object.values(results)) onEnd(warmUp);
+  return [...stepFiguresOf(results), ...encryptionRatiosOf(results)];
+}
+
+const isRate = (step: string): boolean => ["closed", "held"].includes(STEPS[step]?.arrivals.type ?? "");
+
+/** For each encrypted step whose unencrypted one ran too. */
+export function encryptionRatiosOf(results: StepResults): Figure[] {
+  return Object.entries(results).flatMap(([name, encrypted]) => {
+    const unencrypted = results[STEPS[name]?.unencrypted ?? ""];
+    const field = isRate(name) ? "perSecond" : "medianMs";
+    return unencrypted === undefined ? [] : figure(`${name}: over unencrypted`, quotient(encrypted[field], unencrypted[field]), "×");
+  });
+}
+
+function stepFiguresOf(results: StepResults): Figure[] {
   return Object.entries(results).flatMap(([name, { perSecond, medianMs, p99Ms, clientUs, requests, blocks, failed }]) => [
-    ...(["closed", "held"].includes(STEPS[name]?.arrivals.type ?? "")
+    ...(isRate(name)
       ? [figure(`${name}: orders`, perSecond, "/s"), figure(`${name}: client's CPU for one`, clientUs, "us")]
       : [figure(`${name}: median`, medianMs, "ms"), figure(`${name}: p99`, p99Ms, "ms")]),
     figure(`${name}: requests for one`, requests, "requests"),

@@ -1,5 +1,6 @@
 /** Sends orders in a closed loop or at random times, and times each from when it was due until its caller has the result. */
 
+import { hash } from "node:crypto";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 
@@ -30,6 +31,10 @@ export interface LoadPlan {
   readonly arrivals: Arrivals;
   readonly seconds: number;
   readonly signal: AbortSignal;
+  /** Decides the times of random arrivals. Default: a new one. */
+  readonly seed?: number | undefined;
+  /** The load runs unmeasured until this resolves. Default: for a second. */
+  readonly lead?: () => Promise<unknown>;
 }
 
 const LEAD_MS = 1_000;
@@ -41,7 +46,8 @@ const TIMER_MS = 1.5;
 const BUCKETS = { perMs: 10, count: 600_000 } as const;
 
 /** The rate counts results within the measured time. The times are those of the orders that were due in it, however late they end. */
-export async function runLoad(senders: readonly SendOrder[], { arrivals, seconds, signal }: LoadPlan): Promise<LoadResult> {
+export async function runLoad(senders: readonly SendOrder[], plan: LoadPlan): Promise<LoadResult> {
+  const { arrivals, seconds, signal, seed = Math.random(), lead = () => pause(LEAD_MS, undefined, { signal }) } = plan;
   const buckets = new Uint32Array(BUCKETS.count);
   const run = { isMeasuring: false, isOver: false, underWay: 0, done: 0, failed: 0, firstFailure: undefined as string | undefined };
 
@@ -64,10 +70,10 @@ export async function runLoad(senders: readonly SendOrder[], { arrivals, seconds
     }
   }
 
-  const loops = startLoops(arrivals, { keys: senders.length, send, isOver: () => run.isOver });
+  const loops = startLoops(arrivals, { keys: senders.length, seed, send, isOver: () => run.isOver });
   let measured: { readonly ms: number; readonly us: number };
   try {
-    await Promise.all([pause(LEAD_MS, undefined, { signal }), loops.started]);
+    await Promise.all([lead(), loops.started]);
     const [startMs, startUsage] = [performance.now(), process.cpuUsage()];
     run.isMeasuring = true;
     await pause(1_000 * seconds, undefined, { signal });
@@ -85,6 +91,7 @@ export async function runLoad(senders: readonly SendOrder[], { arrivals, seconds
 
 interface Loop {
   readonly keys: number;
+  readonly seed: number;
   send(key: number, dueMs?: number): Promise<void>;
   isOver(): boolean;
 }
@@ -92,7 +99,7 @@ interface Loop {
 /** `started`: every turn of a closed loop has had one result, so each client has connected. */
 function startLoops(
   arrivals: Arrivals,
-  { keys, send, isOver }: Loop,
+  { keys, seed, send, isOver }: Loop,
 ): { readonly started?: Promise<unknown>; readonly ended: Promise<unknown> } {
   if (arrivals.type === "closed") {
     const turnOf = (key: number) =>
@@ -107,9 +114,10 @@ function startLoops(
     for (let key = 0; !isOver(); key++) await send(key).then(() => pause(IDLE_PAUSE_MS));
   }
   async function random(perSecond: number): Promise<void> {
-    const gapMs = (): number => (-1_000 * Math.log(1 - Math.random())) / perSecond;
+    const uniformAt = (index: number): number => hash("sha256", `${seed} ${index}`, "buffer").readUInt32LE() / 2 ** 32;
+    const gapMs = (index: number): number => (-1_000 * Math.log(1 - uniformAt(index))) / perSecond;
     for (let key = 0, dueMs = performance.now(); !isOver(); await pause(Math.max(0, dueMs - performance.now())))
-      for (const nowMs = performance.now(); dueMs <= nowMs; dueMs += gapMs()) void send(key++, Math.min(nowMs, dueMs + TIMER_MS));
+      for (const nowMs = performance.now(); dueMs <= nowMs; dueMs += gapMs(key)) void send(key++, Math.min(nowMs, dueMs + TIMER_MS));
   }
   return { ended: arrivals.type === "idle" ? idle() : random(arrivals.perSecond) };
 }

@@ -10,6 +10,7 @@ import type { Account, Rpc } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { createSupervisor, ProcessEnded, type Supervisor } from "../../../testnet/processes/processes.ts";
 import type { ChainId } from "../../../types/ids.ts";
+import type { FinalityMode } from "../../../types/modules/fast_finality.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { inDirectory } from "../harness.ts";
 
@@ -91,6 +92,7 @@ export interface VenuePlan {
   readonly root: string;
   readonly isWithoutTables: boolean;
   readonly isWithoutThreads?: boolean | undefined;
+  readonly finality?: FinalityMode;
 }
 
 /** A checkout that has no tables or no threads would refuse the key. */
@@ -115,7 +117,7 @@ export async function withVenue<Result>(plan: VenuePlan, work: (venue: Venue) =>
     const [{ suite: bls }, sealing] = await Promise.all([parts.loadBlsBackend(), parts.loadSealingBackend()]);
     const chain = { application: "ledger", parameters: parts.parametersFor("ledger", 0), receipts: true, devName: "orders" } as const;
     const people = { validators: VALIDATORS, accounts: KEYS, extraAssets: { count: 2, owners: KEYS }, builders: 0, takesBids: false };
-    const files = await parts.writeNetworkFiles({ ...chain, ...people, directory, bls, sealing });
+    const files = await parts.writeNetworkFiles({ ...chain, ...people, directory, bls, sealing, finality: plan.finality });
     configure(plan, files.validators);
     const ending = new AbortController();
     const commandLine = parts.commandLineOf(OWN_RUNTIME, "scripts/programs/launcher.ts", []);
