@@ -13,7 +13,7 @@ import { type CheckedDurable, checkDurable, checkReplaced, checkSnapshot, contex
 import { invalidCall, StoreError, stoppedError, writeError } from "./errors.ts";
 import { type FileStoreOptions, recoveryOf } from "./file_store_options.ts";
 import type { FileLock } from "./files/files.ts";
-import { openIndex } from "./indexes/index_filling.ts";
+import { openIndex, reopenIndex } from "./indexes/index_filling.ts";
 import type { StoreIndex } from "./indexes/store_index.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
 import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
@@ -50,7 +50,7 @@ export async function openFileStore(options: FileStoreOptions): Promise<Store> {
 
 class FileStore implements Store {
   readonly #parts: StoreParts;
-  readonly #index: StoreIndex;
+  #index: StoreIndex;
   readonly #snapshots: Snapshots;
   readonly #limits: StoreLimits;
   readonly #locks: readonly FileLock[];
@@ -128,11 +128,11 @@ class FileStore implements Store {
     this.#requireOpen();
     checkReplaced(operations, this.#context);
     try {
-      const stored = this.#appendSynced(operations);
+      this.#appendSynced(operations);
       // Until the journal references the new entries, a restart would truncate them.
       this.#saveInJournal(NO_CHANGE, { isLazy: false, blockPayloads: [] });
       this.#count();
-      for (const operation of stored) this.#index.addOperations([operation]);
+      this.#index = reopenIndex(this.#index, this.#parts);
     } catch (error) {
       throw this.#stop(error);
     }

@@ -134,7 +134,9 @@ class MemoryStoreTwin implements MemoryStore {
   async replaceOperations(operations: readonly OperationEntry[]): Promise<void> {
     this.#requireOpen();
     checkReplaced(operations, contextOf(this.#disk));
-    for (const entry of operations) this.#disk.operations.set(entry.height, entry);
+    const { transactions } = this.#disk;
+    for (const [hash, at] of transactions) if (operations.some(({ height }) => height === at.height)) transactions.delete(hash);
+    for (const entry of operations) logOperation(this.#disk, entry);
   }
 
   async saveSnapshot(snapshot: ReplicaSnapshot): Promise<void> {

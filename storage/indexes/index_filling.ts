@@ -25,6 +25,19 @@ interface OpenDatabase extends RangeFile {
   readonly database: IndexDatabase;
 }
 
+/** The last operation whose transactions are indexed. */
+interface Indexed {
+  readonly height: Height;
+  readonly location: FrameLocation;
+}
+
+/** The part of the operation log that the index lacks. */
+interface Rest {
+  readonly from: LogPosition;
+  /** The last entry of each height that has several. */
+  readonly replacements: ReadonlyMap<Height, FrameLocation>;
+}
+
 /** Returns an index that covers all of the logs. An unusable range is deleted, and the one before it continues. */
 export function openIndex(options: IndexOptions): StoreIndex {
   const opened: OpenDatabase[] = [];
@@ -39,6 +52,12 @@ export function openIndex(options: IndexOptions): StoreIndex {
   }
 }
 
+/** I10: call it when the log has entries that replace earlier ones. */
+export function reopenIndex(index: StoreIndex, parts: StoreParts): StoreIndex {
+  index.close();
+  return openIndex({ ...index.location, parts });
+}
+
 /** Takes each range that it deletes out of `found`. */
 function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex {
   const { files, directory, parts } = options;
@@ -51,8 +70,10 @@ function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex
       if (newest === undefined) return undefined;
       found[position] = { name, first, database: newest };
       if (!fits(newest, parts)) return undefined;
+      const rest = restOf(parts, endOf(found));
+      if (rest === undefined) return undefined;
       const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, options) }));
-      return fill(new StoreIndex(place, ranges), parts, endOf(found));
+      return fill(new StoreIndex(place, ranges), parts, rest);
     };
     // Damage in our own logs also fails an attempt. It recurs with the fresh index, and is thrown there.
     const { opened } = confirmDamage(files.databasePath(path), { attempt, close });
@@ -62,7 +83,7 @@ function completeIndex(options: IndexOptions, found: OpenDatabase[]): StoreIndex
   }
   const fresh = new StoreIndex(place, []);
   try {
-    return fill(fresh, parts, undefined);
+    return fill(fresh, parts, restOf(parts, undefined) as Rest);
   } catch (error) {
     fresh.close();
     throw error;
@@ -107,20 +128,32 @@ function fits(database: IndexDatabase, { journal, finality, operations }: StoreP
   return location !== undefined && operations.read(last, location).height === last;
 }
 
-/** `indexed` is the last operation that is already fully indexed. */
-function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, indexed: FrameLocation | undefined): StoreIndex {
+/** Undefined if one of its entries replaces an operation that is indexed, since runs never change (I10). */
+function restOf({ operations }: StoreParts, indexed: Indexed | undefined): Rest | undefined {
+  const from: LogPosition =
+    indexed === undefined
+      ? { segment: operations.start.segment, length: 0 }
+      : { segment: indexed.location.segment, length: indexed.location.offset + indexed.location.length };
+  const replacements = new Map<Height, FrameLocation>();
+  let highest = 0;
+  for (const { entry, location } of operations.entries(from)) {
+    if (indexed !== undefined && entry.height <= indexed.height) return undefined;
+    if (entry.height <= highest) replacements.set(entry.height, location);
+    highest = Math.max(highest, entry.height);
+  }
+  return { from, replacements };
+}
+
+function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, { from, replacements }: Rest): StoreIndex {
   const { live } = journal;
   let next = Math.max(index.marks.finalHeight + 1, live.oldestHeight);
   const addFinality = (upTo: Height): void => {
     for (; live.oldestHeight > 0 && next <= upTo; next++) index.addFinality([finality.read(Height.of(next))]);
   };
-  const from: LogPosition =
-    indexed === undefined
-      ? { segment: operations.start.segment, length: 0 }
-      : { segment: indexed.segment, length: indexed.offset + indexed.length };
   let count = 0;
   for (const stored of operations.entries(from)) {
-    if (stored.entry.height < live.oldestHeight) continue;
+    const { segment, offset } = replacements.get(stored.entry.height) ?? stored.location;
+    if (stored.entry.height < live.oldestHeight || segment !== stored.location.segment || offset !== stored.location.offset) continue;
     if (stored.entry.height > live.finalHeight)
       throw corruptError(`The operation log holds height ${stored.entry.height}, which is not final.`);
     addFinality(stored.entry.height);
@@ -137,11 +170,12 @@ function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, 
 
 const FLUSHED_HEIGHTS = 1_024;
 
-/** The location of the last operation whose transactions are indexed. */
-function endOf(ranges: readonly OpenDatabase[]): FrameLocation | undefined {
+function endOf(ranges: readonly OpenDatabase[]): Indexed | undefined {
   for (const { database } of ranges.toReversed()) {
     const last = Height.of(Math.min(database.marks.operationHeight, database.runs.end.height));
-    if (last > Height.ZERO) return database.operationAt(last);
+    if (last === Height.ZERO) continue;
+    const location = database.operationAt(last);
+    return location && { height: last, location };
   }
   return undefined;
 }

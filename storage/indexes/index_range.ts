@@ -114,8 +114,8 @@ export class IndexRange {
   }
 
   close(): void {
+    if (!this.#isClosed) this.#database.close();
     this.#isClosed = true;
-    this.#database.close();
   }
 
   /** I9: throws StoreError "writeFailed" once a write has failed. Lookups go on, since unwritten entries stay in memory. */

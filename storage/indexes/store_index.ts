@@ -32,7 +32,7 @@ export interface OpenRange extends RangeFile {
 }
 
 export class StoreIndex {
-  readonly #location: IndexLocation;
+  readonly location: IndexLocation;
   /** Ascending. */
   #ranges: readonly OpenRange[];
   /** I5: the Bloom filters of the newest ranges. */
@@ -40,7 +40,7 @@ export class StoreIndex {
 
   /** `ranges` are the existing ranges. All but the newest are complete. */
   constructor(location: IndexLocation, ranges: readonly OpenRange[]) {
-    this.#location = location;
+    this.location = location;
     this.#ranges = ranges.length > 0 ? ranges : [createRange(location, rangeFileFrom(INDEX_NAME, Height.ZERO, true))];
   }
 
@@ -60,7 +60,7 @@ export class StoreIndex {
     this.#newest.range.addFinality(entries);
   }
 
-  /** The operations must belong to one range. They are new, or replace earlier ones. */
+  /** The operations must belong to one range. None replaces an earlier one (I10). */
   addOperations(operations: readonly StoredOperation[]): void {
     const [first] = operations;
     if (first !== undefined) this.#rangeOf(first.entry.height)?.range.addOperations(operations);
@@ -112,7 +112,7 @@ export class StoreIndex {
     this.#ranges = this.#ranges.slice(pruned.length);
     for (const { range, name } of pruned) {
       range.close();
-      removeDatabase(this.#location.files, `${this.#location.directory}/${name}`);
+      removeDatabase(this.location.files, `${this.location.directory}/${name}`);
     }
   }
 
@@ -134,7 +134,7 @@ export class StoreIndex {
   #isRangeFull(): boolean {
     const { range } = this.#newest;
     const { finalHeight, operationHeight } = range.marks;
-    if (finalHeight !== operationHeight || range.bytes < this.#location.limits.indexRangeBytes) return false;
+    if (finalHeight !== operationHeight || range.bytes < this.location.limits.indexRangeBytes) return false;
     return range.bytes >= this.bytes / RANGES_WANTED && !this.#ranges.slice(0, -1).some((older) => older.range.isBusy);
   }
 
@@ -143,7 +143,7 @@ export class StoreIndex {
     range.endRun();
     this.#filters = new PageFilters();
     const next = rangeFileFrom(INDEX_NAME, Height.next(range.marks.finalHeight), false);
-    this.#ranges = [...this.#ranges, createRange(this.#location, next)];
+    this.#ranges = [...this.#ranges, createRange(this.location, next)];
   }
 }
 

@@ -9,14 +9,21 @@ import { createMemoryStore } from "../../storage/memory_store.ts";
 import { Height } from "../../types/ids.ts";
 import { blockHashOf, describeStore, IDENTITY, operationOf, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
+/** The bundle of height 6 loses its first transaction to height 7. That of height 8 takes one of its block, which was refused there. */
+function bundleOf(height: number) {
+  const [first, second] = operationOf(6).bundleReceipts;
+  return { 6: [second], 7: [first], 8: [operationOf(8).receipts.at(1)] }[height];
+}
+
 t.test(
-  "replaceOperations: wherever the process ends meanwhile, a restart finds all of the old results or all of the new ones",
+  "replaceOperations, I10: wherever the process ends meanwhile, a restart finds all of the old results or all of the new ones",
   async (t) => {
     const saves = scriptedSaves(10);
     const next = saves.findIndex(({ blocks }) => blocks.some(({ block }) => block.header.height === 9));
     const replaced = [6, 7, 8].map((height) => ({
       ...operationOf(height),
       stateRoot: operationOf(height + 90).stateRoot,
+      bundleReceipts: bundleOf(height),
     }));
     const twin = createMemoryStore({ identity: IDENTITY });
     for (const save of saves.slice(0, next)) twin.saveNow(save);
@@ -30,7 +37,7 @@ t.test(
     for (const height of [4, 8]) await first.saveSnapshot(snapshotOf(height));
     await first.close();
     const seen = new Set<string>();
-    for (let left = 0; !seen.has("new"); left++) {
+    for (let left = 0; !seen.has("whole"); left++) {
       const directory = temporary(t);
       fs.cpSync(before, directory, { recursive: true });
       let callsLeft = Number.POSITIVE_INFINITY;
@@ -39,7 +46,11 @@ t.test(
       };
       const store = await openFileStore({ identity: IDENTITY, directory, onDurableWrite });
       callsLeft = left;
-      await store.replaceOperations(replaced).catch(() => undefined);
+      await store.replaceOperations(replaced).then(
+        () => seen.add("whole"),
+        () => undefined,
+      );
+      if (seen.has("whole")) t.equal(describeStore(store, 8), results.new, "also before a restart");
       await store.close().catch(() => undefined);
       for (const harm of ["nothing", "index"]) {
         if (harm === "index") for (const name of fs.readdirSync(directory)) if (/^index/.test(name)) fs.rmSync(path.join(directory, name));
@@ -55,7 +66,7 @@ t.test(
         await again.close();
       }
     }
-    t.ok(seen.has("old"));
+    t.ok(seen.has("old") && seen.has("new"));
   },
 );
 
