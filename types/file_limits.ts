@@ -9,4 +9,7 @@ export const FILE_BYTES_MAX = 64 * MIB;
  *  wrote one. */
 export const LARGE_FILE_BYTES_MAX = 512 * MIB;
 
+/** For the state beside a genesis, which a node holds in memory twice while it starts. A million accounts take 130 MB. */
+export const STATE_FILE_BYTES_MAX = 32 * 1024 * MIB;
+
 export const sizeText = (bytes: number): string => (bytes % MIB === 0 ? `${bytes / MIB} MiB` : `${bytes} bytes`);

@@ -2,10 +2,11 @@
  *  prefixed by its length in 4 bytes little-endian. It needs no checksum, because the ledger verifies all of it against the root in
  *  genesis. */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import type { Inheritance } from "../../ledger/modules/hooks.ts";
 import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
+import { STATE_FILE_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
@@ -30,12 +31,13 @@ export async function writeStateFile(path: string, { candidates = membersCodec.e
 }
 
 /** Throws CommandFailure "usage". */
-export function readStateFile(path: string): Inheritance {
+export function readStateFile(path: string, bytesMax = STATE_FILE_BYTES_MAX): Inheritance {
   let file: number | undefined;
   try {
     file = openSync(path, "r");
+    requireWithin(fstatSync(file).size, bytesMax);
     if (!bytesEqual(take(file, FORMAT.length), FORMAT)) throw new Error("it is no state of format 1");
-    const [candidates, manifest, ...chunks] = partsOf(file);
+    const [candidates, manifest, ...chunks] = partsOf(file, bytesMax);
     if (manifest === undefined) throw new Error("it ends too early");
     return { candidates, manifest, chunks };
   } catch (cause) {
@@ -50,11 +52,19 @@ export function stateFailure(path: string, cause: unknown): CommandFailure {
   return new CommandFailure("usage", `state ${path} cannot be used (${messageOf(cause)}); ${advice}`, { cause });
 }
 
-function* partsOf(file: number): Generator<Uint8Array> {
+function requireWithin(bytes: number, bytesMax: number): void {
+  if (bytes > bytesMax) throw new Error(`it is larger than ${sizeText(bytesMax)}`);
+}
+
+/** It counts the bytes, since a pipe has no size. */
+function* partsOf(file: number, bytesMax: number): Generator<Uint8Array> {
+  let bytes = FORMAT.length;
   for (let head = take(file, LENGTH_BYTES); head.length > 0; head = take(file, LENGTH_BYTES)) {
     const length = new DataView(head.buffer).getUint32(0, true);
     const part = take(file, Math.min(length, PART_BYTES_MAX));
     if (length === 0 || part.length !== length) throw new Error("it is damaged, or ends too early");
+    bytes += LENGTH_BYTES + length;
+    requireWithin(bytes, bytesMax);
     yield part;
   }
 }

@@ -1,13 +1,14 @@
 /** The limits on the size of users' files, as the manual states them. Large files are sparse, so they cost no disk. */
 
 import { execFileSync, spawn } from "node:child_process";
-import { truncateSync, writeFileSync } from "node:fs";
+import { statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { readScenarioFile } from "../../../chaos/scenario/read_file.ts";
 import { textOfFile } from "../../../client/dashboard/customers/file_text.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
+import { readStateFile, writeStateFile } from "../../../node/config/state_file.ts";
 import { readTextFileSync } from "../../../node/config/text_file.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { IDENTITY_FILE, readIdentity } from "../../../storage/files/identity_file.ts";
@@ -16,7 +17,7 @@ import { createRealFiles } from "../../../storage/files/real_files.ts";
 
 const MIB = 2 ** 20;
 const stated = blocksOf("docs/operate/node.md").find(({ markers }) => markers["tested-by"]?.endsWith("file_limits.test.ts"));
-const [usualMib, largeMib] = stated.text.match(/\d+(?= MiB)/g).map(Number);
+const [usualMib, largeMib, stateMib] = stated.text.match(/\d+(?= MiB)/g).map(Number);
 const directory = t.testdir();
 
 function fileOf(name: string, content: string | Uint8Array | number): string {
@@ -66,6 +67,16 @@ t.test("readIdentity, textOfFile: an oversized file of a backup, or one that a c
   const path = fileOf(IDENTITY_FILE, largeMib * MIB + 1);
   t.throws(() => readIdentity(createRealFiles(), directory), { code: "corrupt", message: `${path} is larger than ${largeMib} MiB` });
   await t.rejects(textOfFile({ size: largeMib * MIB + 1 }), { message: `larger than ${largeMib} MiB` });
+});
+
+t.test("readStateFile: an oversized state is refused unread, and a pipe at the limit", async (t) => {
+  const message = new RegExp(`is larger than ${stateMib} MiB`);
+  t.throws(() => readStateFile(fileOf("large.state", stateMib * MIB + 1)), { code: "usage", message });
+  const path = join(directory, "small.state");
+  await writeStateFile(path, { manifest: Uint8Array.of(1), chunks: [Uint8Array.of(2, 3)] });
+  const { size } = statSync(path);
+  t.equal(readStateFile(pipeFrom(t, path), size).chunks.length, 1);
+  t.throws(() => readStateFile(pipeFrom(t, path), size - 1), { message: /is larger than \d+ bytes/ });
 });
 
 t.test("readTextFileSync: a byte-order mark, CRLF and UTF-16 give the same JSON", async (t) => {
