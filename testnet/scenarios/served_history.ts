@@ -1,5 +1,5 @@
 /** CF10 What a validator has served of the past, it serves again after the faults. Once a second, this notes each validator's newest
- *  receipt, proofs, fills and events. After the heal it asks for them again. */
+ *  receipt, proofs, fills and events. After the heal it asks for them again, and asks another validator for the fills and events. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { type Check, checkOf } from "../../chaos/verdict/verdict.ts";
@@ -22,6 +22,8 @@ const INTERVAL_MS = 1_000;
 const ASK_AGAIN_MS = 250;
 /** Of one kind and validator. Beyond it, every second one is dropped. */
 const SAMPLES_MAX = 12;
+/** What no state root covers once it is served, so that a wrong execution can leave it behind (HK9). */
+const COMPARED_KINDS = ["events", "fills", "margin fills", "proofs of fills"];
 
 /** Takes the first samples at once. */
 export function watchServedHistory({ validators, askOf, isRequired }: ServedHistoryOptions): ServedHistory {
@@ -58,12 +60,17 @@ export function watchServedHistory({ validators, askOf, isRequired }: ServedHist
     async check(waitMs) {
       stopped.abort();
       await sampling;
-      const untilMs = performance.now() + waitMs;
-      const results = await Promise.all(
-        validators().map((validator) =>
-          askAgain(validator, askOf(validator), [...(samples.get(validator)?.values() ?? [])].flat(), untilMs),
-        ),
+      const samplesOf = (validator: number): readonly Sample[] => [...(samples.get(validator)?.values() ?? [])].flat();
+      const own = await Promise.all(
+        validators().map((validator) => askAgain({ validator, source: validator }, askOf(validator), samplesOf(validator), waitMs)),
       );
+      const compared = await Promise.all(
+        pairsOf(own).map((pair) => {
+          const asked = samplesOf(pair.source).filter(({ kind }) => COMPARED_KINDS.includes(kind));
+          return askAgain(pair, askOf(pair.validator), asked, waitMs);
+        }),
+      );
+      const results = [...own, ...compared];
       const count = results.reduce((sum, result) => sum + result.count, 0);
       const detail = results.find(({ lost }) => lost !== undefined)?.lost;
       const incomplete = results.find(({ open }) => open !== undefined)?.open;
@@ -79,7 +86,15 @@ export function watchServedHistory({ validators, askOf, isRequired }: ServedHist
   };
 }
 
+/** `validator` is asked for what `source` has served. */
+interface Pair {
+  readonly validator: number;
+  readonly source: number;
+}
+
 interface Result {
+  /** Set if it has served all that it still keeps. */
+  readonly whole?: { readonly validator: number; readonly oldestHeight: number };
   /** The samples that were served again. */
   readonly count: number;
   readonly lost?: string | undefined;
@@ -87,7 +102,17 @@ interface Result {
   readonly open?: string | undefined;
 }
 
-async function askAgain(validator: number, ask: Ask, samples: readonly Sample[], untilMs: number): Promise<Result> {
+/** Each validator with the next one that keeps the same heights. */
+function pairsOf(results: readonly Result[]): readonly Pair[] {
+  const all = results.flatMap(({ whole }) => whole ?? []);
+  return all.flatMap(({ validator: source, oldestHeight }, at) => {
+    const next = [...all.slice(at + 1), ...all.slice(0, at)].find((other) => other.oldestHeight === oldestHeight);
+    return next === undefined ? [] : [{ validator: next.validator, source }];
+  });
+}
+
+async function askAgain({ validator, source }: Pair, ask: Ask, samples: readonly Sample[], waitMs: number): Promise<Result> {
+  const untilMs = performance.now() + waitMs;
   let count = 0;
   for (let waiting = samples; ; await pause(ASK_AGAIN_MS)) {
     const differing: { readonly sample: Sample; readonly response: Awaited<ReturnType<Ask>> }[] = [];
@@ -101,7 +126,7 @@ async function askAgain(validator: number, ask: Ask, samples: readonly Sample[],
     const status = await ask("/v1/status");
     const { oldestHeight = 0, finalHeight = 0, historyGaps } = status?.json ?? ({} as Json);
     const owed = differing.filter(({ sample }) => sample.height >= oldestHeight);
-    if (status?.status === 200 && owed.length === 0 && historyGaps === undefined) return { count };
+    if (status?.status === 200 && owed.length === 0 && historyGaps === undefined) return { count, whole: { validator, oldestHeight } };
     waiting = owed.map(({ sample }) => sample);
     if (performance.now() < untilMs) continue;
     if (status?.status !== 200) return { count, open: `validator ${validator} does not say which heights it has` };
@@ -114,6 +139,7 @@ async function askAgain(validator: number, ask: Ask, samples: readonly Sample[],
     const kinds = [...new Set(lost.map(({ sample }) => sample.kind))].join(", ");
     const now = first.response?.json.error?.message ?? "other content";
     const example = `For height ${first.sample.height}, ${first.sample.path} now gives: ${now}.`;
-    return { count, lost: `Validator ${validator} no longer serves ${lost.length} of ${samples.length} responses (${kinds}). ${example}` };
+    const failure = source === validator ? "no longer serves" : `differs from validator ${source} in`;
+    return { count, lost: `Validator ${validator} ${failure} ${lost.length} of ${samples.length} responses (${kinds}). ${example}` };
   }
 }

@@ -117,7 +117,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   servedHistory: {
     holds: "After a restart, a validator serves the receipts, proofs, fills and events that it served before.",
-    broken: "A validator lost a part of its history",
+    broken: "A validator lost a part of its history, or serves a wrong one",
   },
   clientCalls: {
     holds: "The recorded clients had results after the heal, and each kind of call was ok at least once.",

@@ -53,3 +53,22 @@ for (const [name, change, expected] of CASES) {
     t.match(await history.check(0), expected);
   });
 }
+
+const EVENTS = "/v1/modules/margin/events";
+const differs = { outcome: "violated", kind: "safety", detail: /differs from validator . in 1 of 4 responses \(events\)/ };
+const SECOND_VALIDATORS = [
+  ["serves the same", {}, { outcome: "held", count: 22 }],
+  ["has always served the event of a wrong execution", { [EVENTS]: { events: [{ height: 7, index: 0, sum: 1_005 }] } }, differs],
+  ["has never had an event", { [EVENTS]: { events: [] } }, differs],
+  ["has pruned it", { [EVENTS]: { events: [] }, "/v1/status": { ...STATUS, oldestHeight: 8 } }, { outcome: "held" }],
+] as const;
+
+for (const [name, change, expected] of SECOND_VALIDATORS) {
+  t.test(`CF10, HK9: a second validator ${name}`, async (t) => {
+    const askOf = (validator: number) => async (path: string) => ({
+      status: 200,
+      json: { ...SERVED, ...(validator === 1 && change) }[path.split("?")[0]],
+    });
+    t.match(await watchServedHistory({ validators: () => [0, 1], askOf, isRequired: true }).check(0), expected);
+  });
+}
