@@ -13,7 +13,7 @@ import type { ClientCalls } from "./client_calls.ts";
 import type { ChainAccess, LedgerHost, LedgerOptions } from "./interface.ts";
 import type { SentReply, SentRequest } from "./sent_messages.ts";
 
-/** TH2. Notices are bounded by the one block under way (EL3), and questions by `openBytesMax` each. A full port ends the node. */
+/** TH2. Notices are bounded by the one request for blocks that is under way (EL3, EL7), and questions by `openBytesMax` each. A full port ends the node. */
 export const LEDGER_QUEUE_LIMITS = { bytesMax: 512 * 1024 * 1024, openBytesMax: 16 * 1024 * 1024 } as const;
 
 export interface LedgerSetup extends Pick<LedgerOptions, "config" | "genesis" | "connectionsMax"> {

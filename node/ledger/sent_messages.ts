@@ -1,8 +1,15 @@
 /** EL1: the requests and replies as they cross between threads. A block is packed. A snapshot leaves its chunks behind, and the other side
  *  fetches those that it needs, so the state is never in memory twice (TH8). */
 
-import type { ExecutedReply, LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
-import { type PackedBlock, packBlock, unpackBlock } from "../../engine/replica/ledger/packed_block.ts";
+import type { ExecutedReply, ExecuteRequest, LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
+import {
+  type PackedBlock,
+  type PackedRequest,
+  packBlock,
+  packRequest,
+  unpackBlock,
+  unpackRequest,
+} from "../../engine/replica/ledger/packed_block.ts";
 import type { ChunkSource } from "../../storage/interface.ts";
 import type { StateSnapshot } from "../../types/application.ts";
 import type { ApplicationFormat } from "../../types/application_view.ts";
@@ -16,7 +23,7 @@ type Sent<Request> = Request extends { readonly block: unknown }
 /** With the length of each chunk in its place. */
 type Listed<Snapshot> = Omit<Snapshot, "chunks"> & { readonly chunks: readonly number[] };
 
-export type SentRequest = Sent<LedgerRequest>;
+export type SentRequest = PackedRequest | Sent<Exclude<LedgerRequest, ExecuteRequest>>;
 export type SentReply =
   | Exclude<LedgerReply, ExecutedReply>
   | (Omit<ExecutedReply, "snapshot"> & {
@@ -29,6 +36,7 @@ const listed = <Snapshot extends StateSnapshot>(snapshot: Snapshot): Listed<Snap
 });
 
 export function sentRequestOf(request: LedgerRequest): SentRequest {
+  if (request.type === "execute") return packRequest(request);
   if (request.type === "restore") return { ...request, snapshot: listed(request.snapshot) };
   return "block" in request ? { ...request, block: packBlock(request.block) } : request;
 }
@@ -48,6 +56,7 @@ export function createRequestSender(send: (requests: readonly SentRequest[]) => 
 }
 
 export function requestOf(sent: SentRequest, format: ApplicationFormat, chunkAt: (index: number) => Uint8Array): LedgerRequest {
+  if (sent.type === "execute") return unpackRequest(sent, format);
   if (sent.type !== "restore") return "block" in sent ? { ...sent, block: unpackBlock(sent.block, format) } : sent;
   const chunks = sent.snapshot.chunks.map((length, index) => ({ length, copyTo: (target: Uint8Array) => target.set(chunkAt(index)) }));
   return { ...sent, snapshot: { ...sent.snapshot, chunks } };

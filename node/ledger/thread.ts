@@ -21,6 +21,8 @@ import { requestOf, sentReplyOf } from "./sent_messages.ts";
 
 /** While a node catches up, the engine's messages may never end. */
 const MESSAGES_BEFORE_REQUEST = 16;
+/** EL7: the RPC waits while the blocks of a request run, so no further one begins after this time. */
+const LATER_BLOCKS_MS = 100;
 
 export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ setup, port, log, loadModules, fail }) => {
   const { config, genesis, blocking } = setup;
@@ -99,9 +101,14 @@ function ledgerEndOf(
     onRequests(requests) {
       if (isReplyOwed) return;
       isReplyOwed = true;
+      const endMs = performance.now() + LATER_BLOCKS_MS;
+      function mayGoOn(): boolean {
+        noteProven?.(application.height, performance.now());
+        return performance.now() < endMs;
+      }
       const replies = requests.map((request) => {
         if (request.type === "execute" && request.isParentProven) noteProven?.(application.height, performance.now());
-        const reply = host.server.respond(requestOf(request, application, engine.chunkAt));
+        const reply = host.server.respond(requestOf(request, application, engine.chunkAt), mayGoOn);
         if (reply.type === "executed" && reply.snapshot !== undefined)
           snapshots.set(reply.snapshot.state.height, reply.snapshot.state.chunks);
         return sentReplyOf(reply);

@@ -1,4 +1,4 @@
-/** EL6: how fast a late validator catches up with threads and without, on a quiet machine and beside busy loops. Three validators go on
+/** EL7: how fast a late validator catches up with threads and without, on a quiet machine and beside busy loops. Three validators go on
  *  from the chain of `long_chain.ts` under load, and the fourth begins with an empty store each time. */
 
 import fs from "node:fs";
@@ -32,7 +32,7 @@ const TRANSFERS_PER_SECOND = 3;
 const GIVE_UP_MS = 60_000;
 
 export const CATCH_UP_BENCH: ClusterBench = {
-  name: "catch-up",
+  name: "catch-up-threads",
   about: `a late validator executes blocks of ten transfers, with threads and without; busy: ${LOOPS_PER_CORE.busy} busy loops for each core`,
   run: (_, say) => inDirectory((directory) => benchCatchUp({ directory, machines: ["quiet", "busy"], pairs: PAIRS }, say)),
 };
@@ -56,9 +56,9 @@ export const benchCatchUp = ({ directory: parent, machines, pairs }: CatchUpPlan
         for (let pair = 0; pair < pairs; pair++) {
           for (const side of pair % 2 === 0 ? (["with", "without"] as const) : (["without", "with"] as const)) {
             AbortSignal.any([signal, load.signal]).throwIfAborted();
-            const rate = await blocksPerSecond({ configFile, loops, threads: side === "with" ? THREAD_NAMES.length : 0 });
+            const { rate, processorMs } = await blocksPerSecond({ configFile, loops, threads: side === "with" ? THREAD_NAMES.length : 0 });
             rates[side].push(rate);
-            say(`  ${machine}, ${side} threads: ${Math.round(rate)} blocks a second`);
+            say(`  ${machine}, ${side} threads: ${Math.round(rate)} blocks a second, ${processorMs.toFixed(1)} ms of CPU for each`);
           }
         }
         const [parted, whole] = [middleOf(rates.with), middleOf(rates.without)];
@@ -88,7 +88,7 @@ async function blocksPerSecond({
   readonly configFile: string;
   readonly threads: number;
   readonly loops: number;
-}): Promise<number> {
+}): Promise<{ readonly rate: number; readonly processorMs: number }> {
   fs.rmSync(path.join(path.dirname(configFile), "data"), { recursive: true, force: true });
   addToConfig(configFile, { threads, preferBlockSync: true, counterFile: undefined });
   const node = watchNode({ configFile, reportsHeights: true });
@@ -101,7 +101,8 @@ async function blocksPerSecond({
     const first = await node.next("stored");
     let last = await node.next("stored");
     while (last.ms - first.ms < MEASURED_MS && last.height < endOf(SIZE)) last = await node.next("stored");
-    return (1_000 * (last.height - first.height)) / (last.ms - first.ms);
+    const blocks = last.height - first.height;
+    return { rate: (1_000 * blocks) / (last.ms - first.ms), processorMs: (last.processorMs - first.processorMs) / blocks };
   } finally {
     clearTimeout(deadline);
     await Promise.all(spinning.map((worker) => worker.terminate()));

@@ -4,13 +4,16 @@
 import { createStream } from "../../chaos/trace/streams.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { LedgerPort, LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
-import { packBlock, unpackBlock } from "../../engine/replica/ledger/packed_block.ts";
+import { packRequest, unpackRequest } from "../../engine/replica/ledger/packed_block.ts";
 import type { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Application } from "../../types/application.ts";
 import type { Host } from "./host.ts";
 
 /** Undefined: the ledger replies at once. */
 export type ConnectLedger = (server: LedgerServer, application: Application) => LedgerPort | undefined;
+
+/** EL7: for each later block of a request. */
+const OUT_OF_TIME_CHANCE = 0.03;
 
 interface Process {
   readonly index: number;
@@ -71,15 +74,16 @@ export function ledgerThreadOf(node: Process, { fixture, scheduler }: Host, afte
     const toEngine = createQueue<LedgerReply>((reply) =>
       node.ledgerStall.pass(() => node.input({ type: "ledger", reply }), scheduler.nowUs),
     );
-    const toLedger = createQueue<LedgerRequest>((request) => toEngine(copyOfReply(server.respond(request))));
+    const toLedger = createQueue<LedgerRequest>((request) =>
+      toEngine(copyOfReply(server.respond(request, () => !stream.chance(OUT_OF_TIME_CHANCE)))),
+    );
     return (request) => void toLedger(copyOfRequest(request, application));
   };
 }
 
 function copyOfRequest(request: LedgerRequest, application: Application): LedgerRequest {
   if (request.type !== "execute") return structuredClone(request);
-  const copy = structuredClone({ ...request, block: packBlock(request.block) });
-  return { ...copy, block: unpackBlock(copy.block, application) };
+  return unpackRequest(structuredClone(packRequest(request)), application);
 }
 
 /** A snapshot's chunks never change, and a node fetches them while it writes them. */

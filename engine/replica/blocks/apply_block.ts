@@ -19,6 +19,7 @@ import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { type Bid, hasBundle } from "../../../types/blocks/bid.ts";
 import { type BlockHeader, decryptionCountOf } from "../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
@@ -27,12 +28,12 @@ import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import { type Outcome, outcomesOf, ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
-import type { Keygen, KeygenBlock } from "../../sealing/keygen/interface.ts";
+import type { Keygen, KeygenBlock, KeygenResult } from "../../sealing/keygen/interface.ts";
 import { orderOfExecution } from "../../sealing/lane_draw.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
 import { isBeforeMembers } from "../epochs/before_members.ts";
 import { memberBindingOf } from "../epochs/choose_set.ts";
-import type { EpochMachine } from "../epochs/epoch_machine.ts";
+import type { EpochBlock, EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
 import type { ParseTransaction } from "./bodies.ts";
@@ -77,9 +78,10 @@ export interface AppliedBlock {
 
 /** Receipt codes of key generation messages. */
 const KEYGEN_CODES = { counted: 0, ignored: 1 } as const;
+const NO_DIGEST = new Uint8Array(0);
 
 /** True for protocol messages, which the application never sees. */
-const isMessage = ({ keygen, readinessProof }: ParsedTransaction): boolean => keygen !== undefined || readinessProof !== undefined;
+export const isMessage = ({ keygen, readinessProof }: ParsedTransaction): boolean => keygen !== undefined || readinessProof !== undefined;
 
 /** A block that the DKG and the epoch machine have taken, and that the application is to execute. */
 export interface PreparedBlock {
@@ -94,14 +96,36 @@ export function applyBlock(parts: ExecutionParts & { readonly application: Appli
 }
 
 export function prepareBlock(parts: ExecutionParts, block: ApplicableBlock): PreparedBlock {
-  const { application, keygen } = parts;
+  return prepareAfterKeygen(parts, block, parts.keygen?.apply(keygenBlockOf(block)) ?? []);
+}
+
+/** EL7: prepares a block without protocol messages ahead of its turn. Undefined if the DKG or the epoch machine would change with it. */
+export function prepareInertBlock(parts: ExecutionParts, block: ApplicableBlock): PreparedBlock | undefined {
+  const { application, keygen, epochs } = parts;
+  const { header } = block;
+  // KG8: the first block under rules 2 suspends a key that is not whole.
+  if (keygen !== undefined && (keygen.live === undefined || (!keygen.live.isWhole && header.rules !== 1))) return undefined;
+  const hasEpochs = epochs !== undefined && !isBeforeMembers(application, header.height);
+  if (hasEpochs && !epochs.isUnchangedBy(epochBlockOf(application, header, []))) return undefined;
+  return prepareAfterKeygen(parts, block, []);
+}
+
+/** EL7: the turn of an inert block has come. The DKG and the epoch machine take it now, so a wrong forecast stops the node. */
+export function confirmInertBlock(parts: ExecutionParts, block: ApplicableBlock, { executable }: PreparedBlock): void {
+  parts.keygen?.apply(keygenBlockOf(block));
+  const digest = applyToEpochs(parts, block.header, [])?.update.digest;
+  assert(bytesEqual(digest ?? NO_DIGEST, executable.epoch?.digest ?? NO_DIGEST), "EL7: an inert block leaves the epoch machine as it was");
+  assert(parts.keygen?.live?.key === executable.keySharing?.key, "EL7: an inert block leaves the sealing key as it was");
+}
+
+function prepareAfterKeygen(parts: ExecutionParts, block: ApplicableBlock, keygenResults: readonly KeygenResult[]): PreparedBlock {
+  const { application } = parts;
   const { header, transactions, opened } = block;
   const { height, timeMs, rules } = header;
   assert(opened.length === decryptionCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
   const protocolMessages = objectsOf(transactions).filter(isMessage);
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
-  const keygenResults = keygen?.apply(keygenBlockOf(block)) ?? [];
   const answers = protocolMessages.flatMap(({ readinessProof }) => readinessProof ?? []);
   const turned = applyToEpochs(parts, header, answers);
   const bundle = bundleOf(parts, block);
@@ -164,8 +188,7 @@ export function applyToEpochs(
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
-  const isAnswerAwaited = application.query("changesAt", application.height).answeredAbsence;
-  const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all, isAnswerAwaited });
+  const { verdicts, seated } = epochs.apply(epochBlockOf(application, header, answers));
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
     update: {
@@ -174,6 +197,11 @@ export function applyToEpochs(
       ...(seated === undefined ? {} : { seated }),
     },
   };
+}
+
+function epochBlockOf(application: ApplicationView, header: BlockHeader, answers: readonly SignedReadinessProof[]): EpochBlock {
+  const isAnswerAwaited = application.query("changesAt", application.height).answeredAbsence;
+  return { header, answers, members: application.query("candidates").all, isAnswerAwaited };
 }
 
 /** Positions of the sealed lane in execution order; under rules 1 that is block order. */

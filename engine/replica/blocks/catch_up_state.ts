@@ -1,8 +1,9 @@
 /** The state of catch-up between steps; see `catch_up.ts`. */
 
+import type { ParsedTransaction } from "../../../types/application.ts";
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import type { BlockHash, Height, ValidatorIndex } from "../../../types/ids.ts";
-import type { DecryptionResult } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
@@ -30,6 +31,8 @@ export interface ServedBlock {
   readonly from: PeerKey;
   /** When the block itself arrived. */
   readonly sinceMs: number;
+  /** EL7: set once it is parsed and its decryption results are verified, which happens only once. */
+  checked?: { readonly transactions: readonly ParsedTransaction[]; readonly opened: readonly OpenResult[] };
 }
 
 export interface CatchUp {

@@ -20,8 +20,8 @@ import type { LedgerClient } from "../ledger/client.ts";
 import { LedgerJob } from "../ledger/job.ts";
 import { resultOfReply } from "../ledger/result.ts";
 import type { Outbox } from "../outbox.ts";
-import type { PreparedBlock } from "./apply_block.ts";
-import { type AppliedBlock, type ExecutionParts, prepareBlock } from "./apply_block.ts";
+import { type AppliedBlock, confirmInertBlock, type ExecutionParts, type PreparedBlock, prepareBlock } from "./apply_block.ts";
+import type { ServedBlock } from "./catch_up_state.ts";
 import type { BlockTransactions } from "./contents.ts";
 import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 
@@ -29,6 +29,9 @@ import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 export const ROOTS_KEPT = 4 * EXECUTION_LAG_MAX;
 /** E26: after a long time without CCs, a header may name one of the snapshot heights that were executed in one batch. */
 export const COMMON_ROOTS_KEPT = 16;
+
+/** EL7: with the first one, as many blocks as a peer's response has. */
+export const LATER_BLOCKS_MAX = 63;
 
 const NO_KEYGEN = new Uint8Array(0);
 
@@ -50,7 +53,14 @@ export interface FinalPosition {
   readonly view: View;
 }
 
+/** EL7: a downloaded block that goes to the ledger in the request of an earlier one. */
+export interface LaterBlock {
+  readonly served: ServedBlock;
+  readonly prepared: PreparedBlock;
+}
+
 export interface Execution {
+  readonly parts: ExecutionParts;
   /** The last executed block. */
   readonly final: FinalPosition;
   /** The last executed block that has a checked CC. */
@@ -63,7 +73,10 @@ export interface Execution {
   gasCounterAt(height: Height): GasCounter | undefined;
   /** EL3: the block after `final`, from `begin` until `finish`. The DKG and the epoch machine have taken it already. */
   readonly running: RunningBlock | undefined;
-  begin(next: ExecutableFinalBlock): void;
+  /** EL7: the block after `final`, if its result came with an earlier one. It must begin in this step. */
+  readonly executedAhead: LaterBlock | undefined;
+  /** `laterOf` is called once the DKG and the epoch machine have taken `next`. */
+  begin(next: ExecutableFinalBlock, laterOf: (countMax: number) => readonly LaterBlock[]): void;
   /** Call when the running block's job has its reply. */
   finish(): { readonly executed: ExecutedBlock; readonly applied: AppliedBlock };
   /** The executed block after `proven` has a checked CC: its finality, result and snapshot go to `outbox`. */
@@ -120,37 +133,66 @@ export function createExecution(options: {
   const roots = new Map(options.roots.map((executed) => [executed.height, executed]));
   roots.set(application.height, executedHeightOf(application));
   const unproven: Unproven[] = [];
-  /** Those that the running block was sent with. */
-  let senders: readonly string[] = [];
+  /** The last request: the height of its first block, and what went with that. */
+  let sent:
+    | { readonly height: Height; readonly senders: readonly string[]; readonly later: readonly LaterBlock[]; readonly job: LedgerJob }
+    | undefined;
+  let laterCountMax = LATER_BLOCKS_MAX;
 
   function forgetRoot(height: Height): void {
     if (!isCommon(height, commonHeightsApart)) roots.delete(height);
     else roots.delete(Height.of(Math.max(0, height - COMMON_ROOTS_KEPT * commonHeightsApart)));
   }
 
-  function begin(next: ExecutableFinalBlock): void {
+  function begin(next: ExecutableFinalBlock, laterOf: Parameters<Execution["begin"]>[1]): void {
     const { header } = next;
     assert(execution.running === undefined, "EL3: one block is with the ledger at a time");
     assert(header.height === execution.final.height + 1, "final blocks are executed in order of height");
     assert(header.parentHash === execution.final.blockHash, "a final block extends the final head");
-    const prepared = prepareBlock(parts, next);
     const wantsSnapshot = schedule.isDueAfter(header.height, header.bodyBytes + (next.bid?.bundle.length ?? 0));
-    senders = options.senders.prune(execution.final.height, options.hasWaiting);
+    if (execution.executedAhead !== undefined) return beginExecuted(next, execution.executedAhead);
+    const prepared = prepareBlock(parts, next);
+    // M11: the blocks of one request count as one, or a sender would be forgotten while its quote is on the way.
+    const senders = options.senders.prune(sent?.height ?? execution.final.height, options.hasWaiting);
+    const later = options.ledger.isOnThread ? laterOf(laterCountMax) : [];
     const job = new LedgerJob(options.ledger, {
       type: "execute",
       block: prepared.executable,
       wantsSnapshot,
       senders,
       isParentProven: execution.proven.height === execution.final.height,
+      later: later.map(({ served: { block }, prepared: { executable } }) => ({
+        block: executable,
+        executedHeight: block.header.executedHeight,
+        executedRoot: block.header.executedRoot,
+      })),
     });
+    sent = { height: header.height, senders, later, job };
     execution.running = { ...next, prepared, job };
+  }
+
+  function beginExecuted(next: ExecutableFinalBlock, { prepared }: LaterBlock): void {
+    assert(sent !== undefined, "a result follows a request");
+    confirmInertBlock(parts, next, prepared);
+    sent.job.advance();
+    execution.running = { ...next, prepared, job: sent.job };
+  }
+
+  /** EL7: blocks that the ledger leaves out are prepared again, so the next request has only as many as it took. */
+  function noteLaterResults(height: Height, { job, later, height: firstHeight }: NonNullable<typeof sent>): void {
+    const taken = height - firstHeight;
+    execution.executedAhead = job.hasLater ? later[taken] : undefined;
+    if (job.hasLater || later.length === 0) return;
+    laterCountMax = taken < later.length ? Math.max(1, taken) : Math.min(LATER_BLOCKS_MAX, 2 * laterCountMax);
   }
 
   function finish(): ReturnType<Execution["finish"]> {
     const next = execution.running;
     assert(next?.job.reply !== undefined, "the ledger has executed the block");
     const { blockHash, header, prepared } = next;
-    options.senders.update(senders, next.job.reply.senders ?? [], header.height);
+    assert(sent !== undefined, "a result follows a request");
+    noteLaterResults(header.height, sent);
+    options.senders.update(sent.senders, next.job.reply.senders ?? [], header.height);
     const { height, view } = header;
     const applied = prepared.complete(resultOfReply(next.job.reply, prepared.executable, application));
     execution.running = undefined;
@@ -180,6 +222,8 @@ export function createExecution(options: {
   }
 
   const execution: Writable<Execution> = {
+    parts,
+    executedAhead: undefined,
     final: options.final,
     proven: options.final,
     get isSnapshotHeld() {

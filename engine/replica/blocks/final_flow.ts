@@ -106,6 +106,7 @@ export function drainFinalQueue(context: Context): void {
     }
     context.blocks.finalQueue.shift();
   }
+  assert(execution.executedAhead === undefined, "EL7: one step takes all results of a reply");
   if (finalized.length > 0) context.outbox.effects.push({ type: "finalized", blocks: finalized });
   if (executed.length > 0) afterExecution(context, executed);
   else if (finalized.length > 0) settleAwaiting(context);
@@ -144,6 +145,9 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
 function beginFinal(context: Context, next: HashedHeader): void {
   // UP7: the block waits for another release. The driver ends the process.
   if (next.header.height === context.application.query("missingModules")?.height) return;
+  // EL7: another response may have replaced or removed the download that the ledger has executed.
+  const { executedAhead } = context.blocks.execution;
+  if (executedAhead !== undefined) context.blocks.catchUp.served.set(next.blockHash, executedAhead.served);
   const served = takeServed(context, next.blockHash);
   if (served !== undefined) {
     if (served.openings.length === decryptionCountOf(next.header)) return beginServed(context, next, served);
@@ -165,15 +169,15 @@ function beginFinal(context: Context, next: HashedHeader): void {
 
 /** Begins a downloaded block with the decryption results that came with it. */
 function beginServed(context: Context, next: HashedHeader, served: ServedBlock): void {
-  const { block, openings, from } = served;
+  const { block, openings, from, checked } = served;
   const { blockHash, header } = next;
-  const transactions = parseBody(context.parse, block);
+  const transactions = checked?.transactions ?? parseBody(context.parse, block);
   if (transactions === undefined || isAnyTooEarly(context.application, transactions, header) || differsFromOurs(context, header)) {
     diverge(context, header);
     return;
   }
   const { bid, lists } = block;
-  const opened = validateServedDecryptions(context, { header, bid, transactions }, openings);
+  const opened = checked?.opened ?? validateServedDecryptions(context, { header, bid, transactions }, openings);
   if (opened === undefined) {
     penalizePeer(context, from, "wrongResponse");
     context.blocks.syncPeers.noteFailure(from, context.nowMs);

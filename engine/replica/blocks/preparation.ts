@@ -5,11 +5,12 @@ import { KEYGEN_STEP_POINTS_MAX } from "../../sealing/keygen/interface.ts";
 import { armTimer, type Context } from "../context.ts";
 import { keygenBlockOf } from "./apply_block.ts";
 import type { ExecutableFinalBlock } from "./execution.ts";
+import { laterBlocksOf } from "./later_blocks.ts";
 
 /** Begins the block's execution, at once unless the DKG has much to compute. */
 export function beginWhenPrepared(context: Context, block: ExecutableFinalBlock): void {
   const pieces = context.sealing?.keygen.prepare(keygenBlockOf(block));
-  if (pieces === undefined) return context.blocks.execution.begin(block);
+  if (pieces === undefined) return begin(context, block);
   context.blocks.preparing = { ...block, pieces };
   continuePreparation(context);
 }
@@ -22,9 +23,13 @@ export function continuePreparation(context: Context): void {
     const piece = pieces.next();
     if (piece.done === true) {
       blocks.preparing = undefined;
-      return blocks.execution.begin(block);
+      return begin(context, block);
     }
     outbox.keygenPoints += piece.value;
   }
   armTimer(context, "keygen", 0);
+}
+
+function begin(context: Context, block: ExecutableFinalBlock): void {
+  context.blocks.execution.begin(block, (countMax) => laterBlocksOf(context, block.header, countMax));
 }

@@ -49,7 +49,7 @@ export function refusalBeforeMembers(chain: Chain, transaction: ParsedTransactio
 }
 
 /** A key generation message names its author only in a handover. */
-const needsMembers = ({ changesCandidates, readinessProof, evidence, keygen }: ParsedTransaction): boolean =>
+export const needsMembers = ({ changesCandidates, readinessProof, evidence, keygen }: ParsedTransaction): boolean =>
   (changesCandidates ?? readinessProof ?? evidence ?? keygen?.author) !== undefined;
 
 /** Every pair that FF11 adds has a vote payload of a new kind. */

@@ -48,6 +48,8 @@ export interface EpochMachine {
   isAwaited(answer: SignedReadinessProof): boolean;
   /** Returns whether each readiness proof counted, and the new active members if they change. */
   apply(block: EpochBlock): { readonly verdicts: readonly boolean[]; readonly seated: readonly AccountId[] | undefined };
+  /** EL7: true if no selection is under way, and a block without readiness proofs would change nothing. */
+  isUnchangedBy(block: EpochBlock): boolean;
   readonly digest: Uint8Array;
   encode(): Uint8Array;
   /** False, and nothing changed, unless the bytes are a state that this configuration allows after `height`. */
@@ -252,6 +254,15 @@ export function createEpochMachine(options: {
       getReady(block);
       noteCustody();
       return { verdicts, seated: undefined };
+    },
+    isUnchangedBy(block) {
+      const before = state;
+      if (before.selection !== undefined) return false;
+      switchIfDue(block.header);
+      selectSetIfDue(block, undefined);
+      if (state === before) return true;
+      enter(before);
+      return false;
     },
     get digest() {
       digest ??= sha256(epochStateCodec.encode(state));

@@ -6,6 +6,8 @@ import type { LedgerView } from "./view.ts";
 
 export class LedgerClient {
   readonly view: LedgerView;
+  /** True once a reply has not come at once. */
+  isOnThread = false;
   readonly #port: LedgerPort;
   /** Each flow bounds its own open requests. */
   readonly #waiting: ((reply: never) => void)[] = [];
@@ -24,7 +26,8 @@ export class LedgerClient {
     this.#waiting.push(onReply);
     const reply = this.#port(request);
     assert(reply === undefined || this.#waiting.length === 1, "EL1: no reply overtakes another");
-    if (reply !== undefined) this.receive(reply);
+    if (reply === undefined) this.isOnThread = true;
+    else this.receive(reply);
   }
 
   receive(reply: LedgerReply): void {

@@ -19,6 +19,15 @@ export interface ExecuteRequest {
   readonly senders: readonly string[];
   /** TH11: the block before it has a checked CC. */
   readonly isParentProven: boolean;
+  /** EL7: the blocks after it, each with a checked CC. The ledger may stop before any of them. */
+  readonly later: readonly LaterRequest[];
+}
+
+/** With the state that the block's header names. */
+export interface LaterRequest {
+  readonly block: ExecutableBlock;
+  readonly executedHeight: Height;
+  readonly executedRoot: StateRoot;
 }
 
 /** MK42: asks for the free transactions that a holder of the sealing key owes. */
@@ -74,6 +83,8 @@ export interface ExecutedReply extends Pick<ExecutionResult, "stateRoot" | "bund
   readonly biddersBefore: LedgerUpdate["bidders"];
   readonly senders?: SenderStates;
   readonly snapshot?: { readonly state: StateSnapshot; readonly candidates: Uint8Array } | undefined;
+  /** EL7: the results of the request's later blocks, as far as they were executed. They have no snapshot. */
+  readonly later?: readonly ExecutedReply[];
 }
 
 /** A free transaction with a blank signature. */

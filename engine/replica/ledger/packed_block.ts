@@ -10,6 +10,7 @@ import { LazySequence } from "../../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { createPlainFields, NO_SENDER, type Span } from "../../../types/transactions/plain.ts";
 import { isPlain } from "../../mempool/batch_rows.ts";
+import type { ExecuteRequest, LaterRequest } from "./messages.ts";
 
 interface PackedTransactions {
   readonly bytes: Uint8Array<ArrayBuffer>;
@@ -24,9 +25,24 @@ export interface PackedBlock extends Omit<ExecutableBlock, "transactions" | "bun
   readonly bundle: readonly PackedTransactions[] | undefined;
 }
 
+export interface PackedRequest extends Omit<ExecuteRequest, "block" | "later"> {
+  readonly block: PackedBlock;
+  readonly later: readonly (Omit<LaterRequest, "block"> & { readonly block: PackedBlock })[];
+}
+
 type Parser = Pick<ApplicationFormat, "parse" | "plain">;
 
 const SENDER_BYTES = 32;
+
+export function packRequest(request: ExecuteRequest): PackedRequest {
+  const later = request.later.map((each) => ({ ...each, block: packBlock(each.block) }));
+  return { ...request, block: packBlock(request.block), later };
+}
+
+export function unpackRequest(request: PackedRequest, parser: Parser): ExecuteRequest {
+  const later = request.later.map((each) => ({ ...each, block: unpackBlock(each.block, parser) }));
+  return { ...request, block: unpackBlock(request.block, parser), later };
+}
 
 export function packBlock(block: ExecutableBlock): PackedBlock {
   return { ...block, transactions: pack(block.transactions), bundle: block.bundle?.map(pack) };

@@ -3,6 +3,7 @@
 import type { Application, ExecutableBlock } from "../../../types/application.ts";
 import { assert, unreachable } from "../../../types/assert.ts";
 import { recordOfBuilder } from "../../../types/blocks/builder.ts";
+import type { Height, StateRoot } from "../../../types/ids.ts";
 import type { KeyHolder } from "../../../types/sealing/key_holder.ts";
 import type { SealingBackend } from "../../../types/sealing/sealing.ts";
 import { outcomesOf } from "../../../types/transactions/receipt_column.ts";
@@ -14,6 +15,7 @@ import type {
   LedgerReplies,
   LedgerReply,
   LedgerRequest,
+  LedgerSummary,
   LedgerUpdate,
   UnsignedDuty,
 } from "./messages.ts";
@@ -21,6 +23,8 @@ import { quote, readSenders } from "./quoting.ts";
 import { Summarizer } from "./summary.ts";
 
 const BLANK_SIGNATURE = new Uint8Array(64);
+/** EL7: what the engine has read of the state to prepare a request's later blocks. */
+const PREMISES: readonly (keyof LedgerSummary)[] = ["all", "activation", "changes", "missingModules"];
 
 export class LedgerServer {
   readonly #application: Application;
@@ -41,14 +45,15 @@ export class LedgerServer {
     return this.#summarizer.whole();
   }
 
-  readonly respond = (request: LedgerRequest): LedgerReply => {
+  /** EL7: `mayGoOn` is asked before each later block of a request. */
+  readonly respond = (request: LedgerRequest, mayGoOn = (): boolean => true): LedgerReply => {
     switch (request.type) {
       case "execute":
         assert(this.#awaiting === undefined, "EL3: one block is with the ledger at a time");
-        return this.#try(request);
+        return this.#try(request, mayGoOn);
       case "retry":
         assert(this.#awaiting !== undefined, "only a block that waits is tried again");
-        return this.#try(this.#awaiting);
+        return this.#try(this.#awaiting, mayGoOn);
       case "replay":
         return this.#execute(request.block);
       case "restore": {
@@ -66,7 +71,7 @@ export class LedgerServer {
     }
   };
 
-  #try(request: ExecuteRequest): LedgerReplies["execute"] {
+  #try(request: ExecuteRequest, mayGoOn: () => boolean): LedgerReplies["execute"] {
     const application = this.#application;
     this.#awaiting = application.query("isAwaitingProofs", request.block) ? request : undefined;
     if (this.#awaiting !== undefined) return { type: "awaiting" };
@@ -74,7 +79,24 @@ export class LedgerServer {
     const snapshot = request.wantsSnapshot
       ? { state: application.snapshot(), candidates: application.query("candidates").encode() }
       : undefined;
-    return { ...executed, snapshot, senders: readSenders(application, request.senders) };
+    const first = { ...executed, snapshot, senders: readSenders(application, request.senders) };
+    return request.later.length === 0 ? first : { ...first, later: this.#executeLater(request, first, mayGoOn) };
+  }
+
+  /** EL7: stops before a block that the engine would not have sent in this form, had it known the results so far. */
+  #executeLater({ later, senders }: ExecuteRequest, first: ExecutedReply, mayGoOn: () => boolean): readonly ExecutedReply[] {
+    const application = this.#application;
+    const replies: ExecutedReply[] = [];
+    const roots = new Map<Height, StateRoot>();
+    for (const { block, executedHeight, executedRoot } of later) {
+      const { update, stateRoot } = replies.at(-1) ?? first;
+      roots.set(application.height, stateRoot);
+      if (PREMISES.some((name) => name in update.summary)) break;
+      if ((roots.get(executedHeight) ?? executedRoot) !== executedRoot) break;
+      if (!mayGoOn() || application.query("isAwaitingProofs", block)) break;
+      replies.push({ ...this.#execute(block), senders: readSenders(application, senders) });
+    }
+    return replies;
   }
 
   #execute(block: ExecutableBlock): ExecutedReply {
