@@ -9,8 +9,8 @@
 import { x25519 } from "@noble/curves/ed25519.js";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import sodium from "sodium-native";
 import { asciiBytes, concatBytes } from "../types/bytes.ts";
+import { SODIUM_NOISE } from "./noise_sodium.ts";
 
 export const NOISE_KEY_BYTES = 32;
 export const NOISE_TAG_BYTES = 16;
@@ -104,10 +104,8 @@ const NOTHING = new Uint8Array(0);
 /** It has exactly the length of a hash, and so is the first hash itself. */
 const PROTOCOL_NAME = asciiBytes("Noise_IK_25519_ChaChaPoly_SHA256");
 
-type Aead = (output: Uint8Array, ...input: readonly (Uint8Array | null)[]) => number;
-/** Every block that a validator votes for passes this cipher (RS19), so it is libsodium's. The package's types lack these two. */
-const { crypto_aead_chacha20poly1305_ietf_encrypt: encrypt, crypto_aead_chacha20poly1305_ietf_decrypt: decrypt } =
-  sodium as unknown as Record<`crypto_aead_chacha20poly1305_ietf_${"encrypt" | "decrypt"}`, Aead>;
+/** Every block that a validator votes for passes this cipher (RS19), so it is libsodium's. */
+const { crypto_aead_chacha20poly1305_ietf_encrypt: encrypt, crypto_aead_chacha20poly1305_ietf_decrypt: decrypt } = SODIUM_NOISE;
 
 const outputOf = (length: number, into: Uint8Array | undefined): Uint8Array => into?.subarray(0, length) ?? new Uint8Array(length);
 

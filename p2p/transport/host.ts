@@ -21,6 +21,7 @@ import { forgetDepartedPeers, storeOnlyOwnRecord } from "./departed_peers.ts";
 import { leanMuxer } from "./internals.ts";
 import { createListeners, type Listeners } from "./listeners.ts";
 import { boundedMuxer } from "./muxer_bounds.ts";
+import { noiseOptions } from "./noise_crypto.ts";
 import { AGENTS, createAddressFilter, watchAgents } from "./private_addresses.ts";
 import { gateUnfinished } from "./unfinished_sockets.ts";
 
@@ -66,7 +67,7 @@ export async function createHost(
       tcp({ dialOpts, outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
       ...(await webSocketTransports(options)),
     ].map(listeners.watch),
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [noise(noiseOptions())],
     streamMuxers: [boundedMuxer(leanMuxer(yamuxOf(limits)), limits)],
     connectionManager: {
       maxConnections: limits.connectionsMax,

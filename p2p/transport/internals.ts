@@ -132,7 +132,7 @@ export function leanMuxer(create: () => StreamMuxerFactory): () => StreamMuxerFa
 
 interface NoiseDecoder {
   readonly buffer: Uint8ArrayList;
-  decode(data: Uint8Array | Uint8ArrayList): Iterable<Uint8ArrayList>;
+  decode(data: Uint8Array | Uint8ArrayList): Iterable<Uint8Array>;
 }
 
 const NOISE_LENGTH_BYTES = 2;
@@ -143,7 +143,7 @@ const CHUNKS_MAX = 1_024;
 export function cutFramesQuietly(connection: object): boolean {
   const { decoder } = connection as { readonly decoder?: Partial<NoiseDecoder> };
   const buffer = decoder?.buffer;
-  if (typeof decoder?.decode !== "function" || typeof buffer?.sublist !== "function") return false;
+  if (typeof decoder?.decode !== "function" || typeof buffer?.subarray !== "function") return false;
   let pieces = 0;
   decoder.decode = function* (data) {
     buffer.append(data);
@@ -156,7 +156,8 @@ export function cutFramesQuietly(connection: object): boolean {
     while (buffer.byteLength >= NOISE_LENGTH_BYTES) {
       const end = NOISE_LENGTH_BYTES + ((buffer.get(0) << 8) | buffer.get(1));
       if (buffer.byteLength < end) return;
-      const frame = buffer.sublist(NOISE_LENGTH_BYTES, end);
+      // noise decrypts a frame of one piece in place. It would join the pieces of another twice.
+      const frame = buffer.subarray(NOISE_LENGTH_BYTES, end);
       buffer.consume(end);
       pieces = 0;
       if (frame.byteLength > 0) yield frame;

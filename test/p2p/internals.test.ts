@@ -14,11 +14,11 @@ t.test("cutFramesQuietly: wherever chunks end, the same frames but for empty one
   holds(
     t,
     fc.property(fc.array(fc.nat(600), { maxLength: 6 }), fc.integer({ min: 1, max: 700 }), (lengths, chunkBytes) => {
-      const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8ArrayList> => [] };
+      const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8Array> => [] };
       cutFramesQuietly({ decoder });
       const frames = lengths.map((length, index) => new Uint8Array(length).fill(index));
       const bytes = concatBytes(frames.flatMap((frame) => [Uint8Array.of(frame.length >> 8, frame.length), frame]));
-      const found: Uint8ArrayList[] = [];
+      const found: Uint8Array[] = [];
       for (let at = 0; at < bytes.length; at += chunkBytes) found.push(...decoder.decode(bytes.subarray(at, at + chunkBytes)));
       const wanted = frames.filter(({ length }) => length > 0).map((frame) => toHex(frame));
       return found.map((frame) => toHex(frame.subarray())).join() === wanted.join() && decoder.buffer.byteLength === 0;
@@ -29,15 +29,19 @@ t.test("cutFramesQuietly: wherever chunks end, the same frames but for empty one
 });
 
 t.test("Z7: cutFramesQuietly, a frame that comes byte by byte is whole, and is never held in many pieces", async (t) => {
-  const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8ArrayList> => [] };
+  const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8Array> => [] };
   cutFramesQuietly({ decoder });
   const frame = Uint8Array.from({ length: 0x20_00 }, (_, index) => index % 251);
-  const found = [0x20, 0, ...frame].flatMap((byte) => [...decoder.decode(Uint8Array.of(byte))]);
+  let piecesMax = 0;
+  const found = [0x20, 0, ...frame].flatMap((byte, index) => {
+    if (index % 64 === 0) piecesMax = Math.max(piecesMax, [...decoder.buffer].length);
+    return [...decoder.decode(Uint8Array.of(byte))];
+  });
   t.strictSame(
     found.map((each) => toHex(each.subarray())),
     [toHex(frame)],
   );
-  t.ok([...(found[0] ?? [])].length <= 1_025);
+  t.ok(piecesMax <= 1_025);
 });
 
 t.test("corkSocketPerTurn: a turn writes more than the socket buffers while the system takes it, and no longer", async (t) => {
