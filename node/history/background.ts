@@ -1,5 +1,6 @@
 /** Runs background work that follows execution without delaying it, in steps of a few milliseconds with long rests between them.
- *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. */
+ *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. Light work waits for a
+ *  second, because one write for many blocks costs little more than one for a single block (HK10). */
 
 import { fullDiskOf, withDiskCause } from "../../storage/files/full_disk.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
@@ -8,6 +9,8 @@ import { blockedMs } from "../threads/blocked_time.ts";
 export interface BackgroundWork {
   /** Signals that there is more work. */
   noteMore(): void;
+  /** HK10: call it before a read. Does now what the work would have done if it had not waited. */
+  catchUp(): void;
   /** Runs a piece of the work now, also after `stop`. False if it failed, which is handled like the failure of a step. */
   attempt(run: () => void): boolean;
   stop(): void;
@@ -28,8 +31,10 @@ const LATE_HEIGHTS = 32;
 const LATE_REST_FACTOR = 3;
 /** A busy event loop makes rests longer than planned, so a late step may be longer too. */
 const LATE_STEP_MS_MAX = 20;
-/** Blocks that become final soon after each other are read together. */
-const FOLLOW_MS = 50;
+/** The wait for more blocks, after the work has run out. */
+const WAIT_MS = { min: 50, max: 1_000 } as const;
+/** A wait gathers about this much work at most, since a read may have to do all of it. */
+const GATHERED_MS_MAX = 40;
 /** The delay after a failure, such as a locked or missing file. */
 const RETRY_MS = 30_000;
 
@@ -56,7 +61,48 @@ export function createPace(): (now: { readonly lag: number; readonly restedMs: n
   };
 }
 
-export function createBackgroundWork(options: {
+/** HK10: decides how long work that has run out waits for more, and how much time a read may spend to make up for that wait. */
+class Waiting {
+  #waitMs: number = WAIT_MS.max;
+  #idleSinceMs = performance.now();
+  #workedMs = 0;
+  #beganMs: number | undefined;
+  #unusedMs = 0;
+
+  /** Returns the length of the wait. */
+  begin(): number {
+    this.#beganMs = performance.now();
+    return this.#waitMs;
+  }
+
+  end(): void {
+    if (this.#beganMs === undefined) return;
+    const share = hasRests ? 1 / (1 + REST_FACTOR) : 1;
+    this.#unusedMs = STEP_MS + Math.min(GATHERED_MS_MAX, share * (performance.now() - this.#beganMs));
+    this.#beganMs = undefined;
+  }
+
+  /** The time that the work did not use while it waited. It is given out once, so readers cannot enlarge the work's share. */
+  takeUnusedMs(): number {
+    this.end();
+    const ms = this.#unusedMs;
+    this.#unusedMs = 0;
+    return ms;
+  }
+
+  noteWorked(ms: number, { isBusy }: { readonly isBusy: boolean }): void {
+    this.#workedMs += ms;
+    if (isBusy) return;
+    const nowMs = performance.now();
+    const fittingMs = this.#workedMs === 0 ? WAIT_MS.max : (GATHERED_MS_MAX * (nowMs - this.#idleSinceMs)) / this.#workedMs;
+    this.#waitMs = Math.min(WAIT_MS.max, Math.max(WAIT_MS.min, fittingMs));
+    this.#idleSinceMs = nowMs;
+    this.#workedMs = 0;
+    this.#unusedMs = 0;
+  }
+}
+
+interface BackgroundOptions {
   /** Does one short piece of work. Returns false when nothing is left. */
   readonly proceed: () => boolean;
   /** The number of heights that wait. Work without it is never late. */
@@ -65,7 +111,9 @@ export function createBackgroundWork(options: {
   readonly onFailure: (reason: string) => void;
   /** HK5: `fail` is called once, in place of `onFailure`. Nothing is done afterwards. Without it, a full disk is a failure like any other. */
   readonly disk?: { readonly directory: string; readonly fail: (error: unknown) => void };
-}): BackgroundWork {
+}
+
+export function createBackgroundWork(options: BackgroundOptions): BackgroundWork {
   const { proceed, onFailure } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let hasStopped = false;
@@ -74,6 +122,7 @@ export function createBackgroundWork(options: {
   let endedMs = performance.now();
   let blockedBeforeMs = blockedMs();
   const pace = createPace();
+  const waiting = new Waiting();
   const extraMs = (): number => (hasRests ? 0 : Math.min(EXTRA_MS_MAX, blockedMs() - blockedBeforeMs));
 
   function attempt(run: () => void): boolean {
@@ -93,16 +142,20 @@ export function createBackgroundWork(options: {
     }
   }
 
-  function step(): void {
+  /** `unusedMs` is set for a read, and replaces the length of the step. */
+  function step(unusedMs?: number): void {
+    clearTimeout(timer);
     timer = undefined;
+    waiting.end();
     const startMs = performance.now();
     const isDone = attempt(() => {
       const { stepMs, restFactor } = hasRests ? pace({ lag: options.lag?.() ?? 0, restedMs: startMs - endedMs }) : UNRESTED;
       let isBusy = true;
-      while (isBusy && performance.now() - startMs < stepMs + extraMs()) isBusy = proceed();
+      while (isBusy && performance.now() - startMs < (unusedMs ?? stepMs) + extraMs()) isBusy = proceed();
       blockedBeforeMs = blockedMs();
       endedMs = performance.now();
-      if (isBusy) schedule(restFactor * (endedMs - startMs));
+      waiting.noteWorked(endedMs - startMs, { isBusy });
+      if (isBusy) schedule(restFactor * (unusedMs === undefined ? endedMs - startMs : STEP_MS));
     });
     if (!isDone) schedule(RETRY_MS);
   }
@@ -114,7 +167,11 @@ export function createBackgroundWork(options: {
   }
 
   return {
-    noteMore: () => schedule(FOLLOW_MS),
+    noteMore: () => void (timer === undefined && schedule(waiting.begin())),
+    catchUp() {
+      const unusedMs = waiting.takeUnusedMs();
+      if (unusedMs > 0 && complaint === "" && !hasStopped) step(unusedMs);
+    },
     attempt,
     stop() {
       hasStopped = true;

@@ -102,12 +102,16 @@ export function startHistory(options: {
   work.noteMore();
   return {
     get height() {
+      work.catchUp();
       return history.height;
     },
     get bytes() {
       return history.bytes;
     },
-    find: (account, wanted) => history.find(account, wanted).filter(({ height }) => height >= store.oldestHeight),
+    find(account, wanted) {
+      work.catchUp();
+      return history.find(account, wanted).filter(({ height }) => height >= store.oldestHeight);
+    },
     noteFinal: work.noteMore,
     stop() {
       work.stop();

@@ -112,18 +112,24 @@ export function createModuleEventRecorder(options: {
   });
   const { flush, sync, stop } = recording;
 
+  /** HK10: a read sees the queued blocks too. If they cannot be written, `height` says so. */
+  function written(): ModuleEvents {
+    if (queue.length > 0) flush();
+    return file();
+  }
+
   return {
     get first() {
-      return file().first;
+      return written().first;
     },
     get height() {
-      return file().height;
+      return written().height;
     },
     get bytes() {
       return opened?.bytes ?? 0;
     },
     find: (key, range) =>
-      file()
+      written()
         .find(key, range)
         .map(({ text, ...position }) => ({ ...position, ...(JSON.parse(text) as EventJson) })),
     note(block) {

@@ -106,12 +106,14 @@ export function createMarketHistory(parts: {
       return recorder.first;
     },
     get indexedHeight() {
+      index.beforeRead();
       return index.height;
     },
     eventsAt,
     eventAt: (position) => eventsAtPosition(position)[0],
     latestFills,
     trades: (owner, wanted) => {
+      index.beforeRead();
       const recent = unindexedTradesOf(owner, wanted, { recorder, index, blockAt });
       const count = wanted.count - recent.length;
       return count === 0 ? recent : [...recent, ...index.tradesOf(owner, { ...wanted, count }).flatMap(eventsAtPosition)];
@@ -139,6 +141,7 @@ function createOrderReader(
   }
 
   return (name, from = 0) => {
+    index.beforeRead();
     const first = Math.max(index.height + 1, recorder.first, from);
     const last = name.id < ORDER_ID_MAX ? Math.min(recorder.height, first + UNINDEXED.heightsMax - 1) : 0;
     const unindexed: StreamedEvent[] = [];

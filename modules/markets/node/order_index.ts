@@ -24,6 +24,8 @@ export interface EventIndex {
   readonly height: Height;
   /** Call it when there are new heights. */
   noteFinal(): void;
+  /** HK10: ends the index's wait for more blocks. */
+  beforeRead(): void;
   /** Indexes a few of the heights that wait, now. */
   catchUp(): void;
   stop(): void;
@@ -104,7 +106,9 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
       return places.height;
     },
     noteFinal: work.noteMore,
+    beforeRead: work.catchUp,
     catchUp() {
+      work.catchUp();
       for (let heights = 0, bytes = 0; heights < CATCH_UP.heightsMax && bytes < CATCH_UP.bytesMax && !places.isBehind; heights++) {
         const block = readNext();
         if (block === undefined) return;

@@ -148,6 +148,23 @@ t.test("X59: siblingsOfEntry: heights beyond 32 bits", async (t) => {
   t.strictSame(asked.slice(0, 2), [2 ** 33, 2 ** 32 + 1]);
 });
 
+t.test("HK10: orders and trades are found at once, also after more blocks than are scanned", async (t) => {
+  // A read's time for catching up must not run out on a slow machine.
+  t.capture(performance, "now", () => 0);
+  const node = new TradedNode(t);
+  t.teardown(() => node.stop());
+  node.fixture.open();
+  const tradeLater = (id: number) => {
+    for (let count = 0; count < 33; count++) node.run({});
+    return node.run({ open: [ALICE, BOB].map((owner) => [owner, place(owner === ALICE ? "buy" : "sell", { id })]) });
+  };
+  const toHeight = tradeLater(1);
+  t.match(node.history.order({ owner: ALICE, number: 0, id: 1 }), { status: "filled", toHeight });
+  tradeLater(2);
+  t.equal(node.history.trades(ALICE, { before: undefined, count: 9 }).length, 2);
+  t.equal(tradeLater(3), node.history.indexedHeight);
+});
+
 t.test("CL28: an order's status includes the blocks that the index lacks, and only that subaccount's events", async (t) => {
   const node = new TradedNode(t);
   t.teardown(() => node.stop());
@@ -155,6 +172,7 @@ t.test("CL28: an order's status includes the blocks that the index lacks, and on
   const name = { owner: ALICE, number: 0, id: 1 };
   node.run({ open: [[ALICE, place("buy", {})]] });
   await node.indexed();
+  node.isIndexLate = true;
   const height = node.run({ open: [[BOB, place("sell", { size: 4 })]] });
   t.ok(node.history.indexedHeight < height);
   t.match(node.history.order(name), { status: "open", filledSize: 4, openSize: 6, toHeight: height });

@@ -41,6 +41,8 @@ export class TradedNode {
   readonly history: MarketHistory;
   readonly depth: DepthLog;
   readonly trust: { readonly chainId: MarketFixture["ledger"]["chainId"]; readonly validators: ReturnType<typeof validatorsOf> };
+  /** The index learns of new blocks only in `indexed`. */
+  isIndexLate = false;
   readonly #events: MarketEvents;
   readonly #recorder: ReturnType<typeof createMarketRecorder>;
   readonly #index: ReturnType<typeof startOrderIndex>;
@@ -74,12 +76,14 @@ export class TradedNode {
     const result = execute(block);
     this.#recorder.note(block, result, marketsOf(this.fixture.ledger));
     this.depth.note(block, marketsOf(this.fixture.ledger));
-    this.#index.noteFinal();
+    if (!this.isIndexLate) this.#index.noteFinal();
     return result;
   }
 
   /** Until all is written, and orders and trades of all blocks are found. */
   async indexed(): Promise<void> {
+    this.#recorder.flush();
+    this.#index.noteFinal();
     const isBehind = () => Math.min(this.history.indexedHeight, this.#events.height) < this.fixture.ledger.height;
     while (isBehind()) await new Promise((resolve) => setTimeout(resolve, 10));
   }

@@ -84,6 +84,24 @@ t.test("I7: startHistory: blocks are pruned ahead of it and behind it, all that 
   indexer.stop();
 });
 
+t.test("HK10: startHistory: a read finds a block that has just been stored, without the timer", async (t) => {
+  t.capture(performance, "now", () => 0);
+  const store = {
+    oldestHeight: Height.of(1),
+    finalHeight: Height.of(1),
+    finality: finalityOf,
+    blockAt: (height: Height) => blockOf(height),
+    operation: (height: Height) => (height > store.finalHeight ? undefined : { ...operationOf(height, 1), bundleReceipts: [] }),
+  };
+  const contents = () => () => ({ sender: SENDER, operations: undefined });
+  const indexer = startHistory({ directory: t.testdir(), store, contents, log: { warn: () => t.fail("nothing goes wrong") } });
+  t.equal(indexer.height, 1);
+  store.finalHeight = Height.of(2);
+  indexer.noteFinal();
+  t.match(indexer.find(SENDER, { before: undefined, count: 100 }), [{ height: 2 }, { height: 1 }]);
+  indexer.stop();
+});
+
 /** Simulates a minute of 20 blocks a second, in an event loop whose other turns take `turnMs`. */
 function follow(given: { readonly blockMs: number; readonly backlog: number; readonly turnMs: number }) {
   const pace = createPace();

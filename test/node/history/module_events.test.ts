@@ -42,7 +42,6 @@ function recorderOn(t: Test, file: string, { isBroken = () => false, chain = cha
     recorder.note({ height: Height.of(height), timeMs: TimestampMs.of(height), events: emitted });
   };
   const positionsOf = (value: number): string => {
-    recorder.flush();
     const range = { fromHeight: Height.ZERO, before: { height: Height.of(1e9), index: 0 }, count: 100 };
     const found = recorder.find(keyOfEvents({ module: 9, event: second.events.counted, filter: { field: "number", value } }), range);
     return found.map(({ height, index }) => `${height}-${index}`).join();
@@ -50,22 +49,25 @@ function recorderOn(t: Test, file: string, { isBroken = () => false, chain = cha
   return { recorder, note, positionsOf, stop, warnings, file: () => events as ModuleEvents };
 }
 
-t.test("events survive a restart, replayed blocks add none, and a later version finds those of an earlier one", async (t) => {
-  const file = join(t.testdir(), "events.sqlite");
-  const before = recorderOn(t, file);
-  t.notOk(existsSync(file), "no file before the first block");
-  before.note(5, [1, 2, 1]);
-  before.note(6, []);
-  before.stop();
-  const after = recorderOn(t, file);
-  after.note(5, [1, 2, 1]);
-  after.note(6, []);
-  after.note(7, [1], second);
-  t.equal(after.positionsOf(1), "7-0,5-2,5-0");
-  t.strictSame([after.recorder.first, after.recorder.height], [5, 7]);
-  after.stop();
-  t.equal(recorderOn(t, file, { chain: "cd".repeat(32) as ChainId }).positionsOf(1), "", "the file of another chain is replaced");
-});
+t.test(
+  "HK10: queued events are found, events survive a restart, replayed blocks add none, and a later version finds those of an earlier one",
+  async (t) => {
+    const file = join(t.testdir(), "events.sqlite");
+    const before = recorderOn(t, file);
+    t.notOk(existsSync(file), "no file before the first block");
+    before.note(5, [1, 2, 1]);
+    before.note(6, []);
+    before.stop();
+    const after = recorderOn(t, file);
+    after.note(5, [1, 2, 1]);
+    after.note(6, []);
+    after.note(7, [1], second);
+    t.equal(after.positionsOf(1), "7-0,5-2,5-0");
+    t.strictSame([after.recorder.first, after.recorder.height], [5, 7]);
+    after.stop();
+    t.equal(recorderOn(t, file, { chain: "cd".repeat(32) as ChainId }).positionsOf(1), "", "the file of another chain is replaced");
+  },
+);
 
 t.test("E34, HK7: pruning and a gap move the first height, and only pruning deletes rows", async (t) => {
   const { recorder, note, positionsOf, file } = recorderOn(t, join(t.testdir(), "events.sqlite"));
