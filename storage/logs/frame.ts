@@ -5,7 +5,7 @@
  *  `checksum` is the first 16 bytes of SHA-256 over header bytes 0..28 and the payload; `previous` is the checksum of the
  *  frame before, so that a log is a hash chain. The checksum verifies a frame, and a scan verifies the order. */
 
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { bytesEqual } from "../../types/bytes.ts";
 
 export const FRAME_HEADER_BYTES = 44;
@@ -56,14 +56,12 @@ export function frameHeader(options: {
   readonly previous: Uint8Array;
   readonly parts: readonly Uint8Array[];
 }): Uint8Array {
-  let length = 0;
-  for (const part of options.parts) length += part.length;
   const header = new Uint8Array(FRAME_HEADER_BYTES);
   const view = new DataView(header.buffer);
   header.set(MAGIC);
   view.setUint8(4, FRAME_FORMAT);
   view.setUint8(5, options.type);
-  view.setUint32(8, length, true);
+  view.setUint32(8, lengthOf(options.parts), true);
   header.set(options.previous, 12);
   header.set(checksumOf(header, options.parts), CHECKSUM_OFFSET);
   return header;
@@ -105,9 +103,27 @@ export function containsFrame(bytes: Uint8Array, counts: (frame: Frame, end: num
 
 const MAGIC = Uint8Array.of(0xf5, 0x53, 0x4c, 0x53);
 const CHECKSUM_OFFSET = 28;
+/** A frame that fits is copied here and hashed in one call, because a hash object costs more than hashing a vote's record. */
+const smallFrame = new Uint8Array(8 * 1024);
 
 function checksumOf(header: Uint8Array, parts: readonly Uint8Array[]): Uint8Array {
-  const hash = createHash("sha256").update(header.subarray(0, CHECKSUM_OFFSET));
-  for (const part of parts) hash.update(part);
-  return hash.digest().subarray(0, CHECKSUM_BYTES);
+  const head = header.subarray(0, CHECKSUM_OFFSET);
+  if (CHECKSUM_OFFSET + lengthOf(parts) > smallFrame.length) {
+    const state = createHash("sha256").update(head);
+    for (const part of parts) state.update(part);
+    return state.digest().subarray(0, CHECKSUM_BYTES);
+  }
+  smallFrame.set(head);
+  let end = CHECKSUM_OFFSET;
+  for (const part of parts) {
+    smallFrame.set(part, end);
+    end += part.length;
+  }
+  // A result as text needs no buffer outside the heap.
+  const text = hash("sha256", smallFrame.subarray(0, end), "binary");
+  const checksum = new Uint8Array(CHECKSUM_BYTES);
+  for (let at = 0; at < CHECKSUM_BYTES; at++) checksum[at] = text.charCodeAt(at);
+  return checksum;
 }
+
+const lengthOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, { length }) => sum + length, 0);

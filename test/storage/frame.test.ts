@@ -1,5 +1,6 @@
 /** Framing: a frame proves itself against any single change; a scan proves order; a torn tail is told from damage. */
 
+import { createHash } from "node:crypto";
 import t from "tap";
 import { BLOCK_SHARES_BYTES_MAX } from "../../storage/limits.ts";
 import { checksumIn, containsFrame, decodeFrame, FRAME_PAYLOAD_BYTES_MAX, FRAME_TYPES, frameHeader } from "../../storage/logs/frame.ts";
@@ -23,6 +24,19 @@ import * as fixtures from "./fixtures.ts";
 function frameOf(payload: Uint8Array, previous = new Uint8Array(16)): Uint8Array {
   return concatBytes([frameHeader({ type: FRAME_TYPES.save, previous, parts: [payload] }), payload]);
 }
+
+t.test("frameHeader: the checksum is the same function below and above the size that is hashed in one call", async (t) => {
+  for (const length of [8_165, 8_164, 8_163, 1, 0]) {
+    const payload = Uint8Array.from({ length }, (_, index) => index % 251);
+    const header = frameHeader({
+      type: FRAME_TYPES.save,
+      previous: new Uint8Array(16),
+      parts: [payload.subarray(0, 9), payload.subarray(9)],
+    });
+    const digest = createHash("sha256").update(header.subarray(0, 28)).update(payload).digest();
+    t.same([...checksumIn(header)], [...digest.subarray(0, 16)], `${length} bytes`);
+  }
+});
 
 t.test("decodeFrame: gives back what frameHeader sealed, however the payload was split", async (t) => {
   fc.assert(
