@@ -50,6 +50,8 @@ export function foldPauses(blocks: readonly ScheduleBlock[], validators: Validat
   const [first] = window;
   if (first === undefined) return NO_PAUSES;
   const before = first.height === start.height ? pausesAtStart(start, validators) : NO_PAUSES;
+  // Views increase along a chain, so none was lost if the first and the last are as far apart as their blocks.
+  if (before.size === 0 && window.at(-1)?.view === first.view + window.length - 1) return NO_PAUSES;
   const after = new Array<Pauses>(window.length).fill(before);
   let pauses = before;
   for (let index = 1; index < window.length; index++) {
