@@ -1,6 +1,6 @@
 /** The engine's half of a builder's node: what the packing beside the ledger needs of replica, network and keys (TH7). */
 
-import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { Machine } from "../machine/machine.ts";
@@ -19,7 +19,7 @@ export function builderAccessOf(
     replica,
     network,
     suite: sealing?.suite,
-    sign: (message) => signEd25519(keys.ed25519Seed, message),
+    sign: createEd25519Signer(keys.ed25519Seed),
     verify: (checks) =>
       new Promise((resolve) => {
         if (!workers.verify(checks, resolve)) resolve(undefined);

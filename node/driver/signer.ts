@@ -34,9 +34,8 @@ export interface SignerIdentity {
 
 export interface SignerOptions extends SignerIdentity {
   readonly blsSecretKey: Uint8Array;
-  readonly ed25519Seed: Uint8Array;
   readonly bls: BlsBackend;
-  readonly signEd25519: (seed: Uint8Array, message: Uint8Array) => Uint8Array;
+  readonly signEd25519: (message: Uint8Array) => Uint8Array;
 }
 
 /** The number of views whose signatures are remembered. */
@@ -109,7 +108,7 @@ export function createSigner(options: SignerOptions): Signer {
       const { header, blockHash, transactionHashes, lists, bid, parentCertificate, timeoutCertificates } = proposal;
       const { view } = header;
       indexIn(header.epoch);
-      const sign = () => options.signEd25519(options.ed25519Seed, proposalSigningBytes(domain, view, blockHash));
+      const sign = () => options.signEd25519(proposalSigningBytes(domain, view, blockHash));
       const signature = signOnce({ kind: "proposal", view, blockHash, sign });
       return { header, parentCertificate, timeoutCertificates, transactionHashes, lists, bid, signature };
     },

@@ -1,6 +1,6 @@
 /** The extra state of a node for changes of the validator set: the epoch state machine, the link numbers, and its own keys. */
 
-import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
@@ -54,7 +54,7 @@ export function createNodeEpochs(
     get store() {
       return remoteSigner === undefined ? localId : (remoteSigner.store ?? ANY_STORE);
     },
-    sign: keys && ((message: Uint8Array) => signEd25519(keys.ed25519Seed, message)),
+    sign: keys && createEd25519Signer(keys.ed25519Seed),
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
   return {

@@ -1,6 +1,6 @@
 /** Builds everything below the driver: keys, store, the application at the final head, and the replica state machine. */
 
-import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { createEd25519Signer, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
@@ -123,7 +123,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   store.releaseRecovered();
   const protocols = await ledger.host.endReplay();
   reportInactivity({ application, epochs, replica }, log);
-  const signer = identity.isValidator ? keys && createSigner({ ...keys, domain, self, bls, signEd25519 }) : undefined;
+  const signing = identity.isValidator ? keys : undefined;
+  const signer = signing && createSigner({ ...signing, domain, self, bls, signEd25519: createEd25519Signer(signing.ed25519Seed) });
   const keygen = sealing?.keygen;
   return options.wrapMachine({
     ...parts,

@@ -4,7 +4,7 @@
  *  The secret sealing key is derived from the validator's Ed25519 seed, so one key file protects everything. It never leaves this
  *  process. */
 
-import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
 import { type CustodyOptions, createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -120,7 +120,7 @@ export function createSealingOptions(given: {
     return {
       ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
       sealingSecretKey: sealing.secretKey ?? sealingSecretKeyOf(suite, ed25519Seed),
-      sign: (message) => signEd25519(ed25519Seed, message),
+      sign: createEd25519Signer(ed25519Seed),
     };
   };
   const own = isValidator ? ownKeys() : undefined;

@@ -41,7 +41,8 @@ export function guardVotes({ cluster: { fixture }, onEvent }: Stage): void {
     const { validator: node, vote } = event;
     const identity = { domain: { ...fixture.domain, epoch: vote.ballot.epoch }, self: vote.validator };
     const keys = { blsSecretKey: fixture.blsSecretKeys[node] as Uint8Array, ed25519Seed: fixture.ed25519SecretKeys[node] as Uint8Array };
-    const signer = signers.get(node) ?? createSigner({ ...identity, ...keys, bls: fixture.bls, signEd25519: fixture.ed25519.sign });
+    const signEd25519 = (message: Uint8Array) => fixture.ed25519.sign(keys.ed25519Seed, message);
+    const signer = signers.get(node) ?? createSigner({ ...identity, ...keys, bls: fixture.bls, signEd25519 });
     signers.set(node, signer);
     signer.enterEpoch(identity);
     signer.signVote(vote.ballot);

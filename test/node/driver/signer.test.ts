@@ -31,7 +31,8 @@ const domain: SigningDomain = {
   epoch: Epoch.ZERO,
   validatorSetHash: "02".repeat(32) as ValidatorSetHash,
 };
-const newSigner = (): Signer => createSigner({ domain, self: ValidatorIndex.of(0), blsSecretKey, ed25519Seed, bls, signEd25519 });
+const newSigner = (): Signer =>
+  createSigner({ domain, self: ValidatorIndex.of(0), blsSecretKey, bls, signEd25519: (message) => signEd25519(ed25519Seed, message) });
 const A = "aa".repeat(32) as BlockHash;
 const B = "bb".repeat(32) as BlockHash;
 
