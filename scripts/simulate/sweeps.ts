@@ -20,7 +20,7 @@ const WORKER_FILE = new URL("../simulate_thread.ts", import.meta.url);
 /** Returns the exit code. */
 export async function runSweeps(given: CasePlan, choice: LoadedChoice, output: Output): Promise<number> {
   const plan: LoadedPlan = { ...given, ...choice };
-  const expectedOperations = plan.everyOperation ? operationNamesOf(combinedModulesOf(plan.modules), plan.revision) : [];
+  const expectedOperations = plan.everyOperation ? operationNamesOf(combinedModulesOf(plan.modules)) : [];
   const perSweep = casesPerSweep(plan);
   const sweeps = (plan.scenarios.length === 0 ? [undefined] : plan.scenarios).map((file) => {
     const isSingle = file !== undefined && perSweep === 1;
