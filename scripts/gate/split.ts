@@ -45,6 +45,7 @@ export const ON_DENO: readonly string[] = [
   "test/node/operator/validator_process.test.ts",
   "test/node/orders/",
   "test/node/rpc/events.test.ts",
+  "test/node/rpc/unfinished_bodies.test.ts",
   "test/node/signer/",
   "test/node/threads.test.ts",
   "test/p2p/listeners.test.ts",
