@@ -1,8 +1,9 @@
 /** Splits the bytes of a direct stream into frames, regardless of chunk boundaries. A frame's length is checked against its type's limit
- *  before any of its body is buffered, and memory never exceeds the bytes received of one frame. After a failure the framing is lost, and
- *  the caller resets the stream. */
+ *  before any of its body is buffered, and it holds at most twice the bytes received of one frame. After a failure the framing is lost,
+ *  and the caller resets the stream. */
 
-import { concatBytes } from "../../types/bytes.ts";
+import { Buffer } from "node:buffer";
+import { plainBytes } from "../../types/bytes.ts";
 import { FRAME_HEADER_BYTES, frameBytesMax } from "../wire.ts";
 
 export type FrameFailure = "unknownType" | "oversize" | "empty";
@@ -38,7 +39,7 @@ export function createFrameParser(bytesMaxOf: (type: number) => number | undefin
   }
 
   function finish(onFrame: (body: Uint8Array) => void): void {
-    const body = pieces.length === 1 ? (pieces[0] as Uint8Array) : concatBytes(pieces);
+    const body = pieces.length === 1 ? (pieces[0] as Uint8Array) : joined(pieces, bodyBytes);
     pieces = [];
     prefixBytes = 0;
     bodyBytes = 0;
@@ -65,7 +66,7 @@ export function createFrameParser(bytesMaxOf: (type: number) => number | undefin
         }
       } else {
         const taken = Math.min(missingBytes, chunk.length - offset);
-        pieces.push(chunk.slice(offset, offset + taken));
+        pieces.push(kept(chunk.subarray(offset, offset + taken)));
         offset += taken;
         missingBytes -= taken;
       }
@@ -86,4 +87,18 @@ export function createFrameParser(bytesMaxOf: (type: number) => number | undefin
     },
     push,
   };
+}
+
+/** A view keeps its whole buffer alive, so a piece that is less than half of that is copied. */
+const kept = (piece: Uint8Array): Uint8Array => (2 * piece.length >= piece.buffer.byteLength ? piece : new Uint8Array(piece));
+
+/** The pieces fill the body, so it is not zeroed first. */
+function joined(pieces: readonly Uint8Array[], length: number): Uint8Array {
+  const body = plainBytes(Buffer.allocUnsafeSlow(length));
+  let end = 0;
+  for (const piece of pieces) {
+    body.set(piece, end);
+    end += piece.length;
+  }
+  return body;
 }

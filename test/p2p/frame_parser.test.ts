@@ -1,5 +1,6 @@
 /** Frames out of arbitrary chunks, against the simplest second version: join everything, then cut. */
 
+import { Buffer } from "node:buffer";
 import t from "tap";
 import { createFrameParser } from "../../p2p/links/frame_parser.ts";
 import { CONTROL_PING, CONTROL_PONG, controlFrame, FRAME_HEADER_BYTES, frameBytesMax, lengthPrefixed, tokenBytes } from "../../p2p/wire.ts";
@@ -35,6 +36,18 @@ t.test("createFrameParser: any split of a stream, the same frames", async (t) =>
     );
   });
   t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }));
+});
+
+t.test("createFrameParser: an unfinished frame keeps no view of a Buffer that is mostly other bytes", async (t) => {
+  const frame = lengthPrefixed(Uint8Array.of(1, 2, 3, 4));
+  const large = Buffer.alloc(65_536);
+  large.set(frame);
+  const parser = createFrameParser();
+  const parsed: number[][] = [];
+  parser.push(large.subarray(0, frame.length - 1), () => t.fail("no frame yet"));
+  large.fill(0);
+  parser.push(frame.subarray(-1), (body) => parsed.push([...body]));
+  t.same(parsed, [[1, 2, 3, 4]]);
 });
 
 t.test("createFrameParser: hostile bytes, never throws and never holds more than it received", async (t) => {
