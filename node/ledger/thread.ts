@@ -22,7 +22,7 @@ import { requestOf, sentReplyOf } from "./sent_messages.ts";
 /** While a node catches up, the engine's messages may never end. */
 const MESSAGES_BEFORE_REQUEST = 16;
 /** EL7: the RPC waits while the blocks of a request run, so no further one begins after this time. */
-const LATER_BLOCKS_MS = 100;
+const LATER_BLOCKS_MS = 250;
 
 export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ setup, port, log, loadModules, fail }) => {
   const { config, genesis, blocking } = setup;

@@ -18,26 +18,28 @@ import { watchNode } from "./watched_node.ts";
 export interface CatchUpPlan {
   /** The chain is built here, unless an earlier run has left it. */
   readonly directory: string;
-  readonly machines: readonly (keyof typeof LOOPS_PER_CORE)[];
-  readonly pairs: number;
+  /** How often each side runs. */
+  readonly pairs: Readonly<Record<(typeof MACHINES)[number], number>>;
 }
 
 const SIZE: ChainSize = { heights: 64, accounts: 1_024 };
+const MACHINES = ["quiet", "busy"] as const;
 const LOOPS_PER_CORE = { quiet: 0, busy: 3 } as const;
 /** A run ends earlier if it reaches the end of the prepared chain. */
-const MEASURED_MS = 6_000;
-const PAIRS = 2;
+const MEASURED_MS = 5_000;
+/** The rates on a busy machine vary more. */
+const PAIRS = { quiet: 1, busy: 2 };
 /** The chain goes on, and leaves the machine quiet. */
 const TRANSFERS_PER_SECOND = 3;
-const GIVE_UP_MS = 60_000;
+const GIVE_UP_MS = 120_000;
 
 export const CATCH_UP_BENCH: ClusterBench = {
   name: "catch-up-threads",
   about: `a late validator executes blocks of ten transfers, with threads and without; busy: ${LOOPS_PER_CORE.busy} busy loops for each core`,
-  run: (_, say) => inDirectory((directory) => benchCatchUp({ directory, machines: ["quiet", "busy"], pairs: PAIRS }, say)),
+  run: (_, say) => inDirectory((directory) => benchCatchUp({ directory, pairs: PAIRS }, say)),
 };
 
-export const benchCatchUp = ({ directory: parent, machines, pairs }: CatchUpPlan, say: (line: string) => void): Promise<Figure[]> =>
+export const benchCatchUp = ({ directory: parent, pairs }: CatchUpPlan, say: (line: string) => void): Promise<Figure[]> =>
   untilInterrupted(async (signal) => {
     await prepareNetwork(parent, SIZE);
     const { directory, configFiles } = await copyNetwork({ directory: parent, size: SIZE, stage: "whole", stores: VALIDATORS - 1 });
@@ -50,10 +52,10 @@ export const benchCatchUp = ({ directory: parent, machines, pairs }: CatchUpPlan
       const urls = await Promise.all(nodes.map(async (node) => (await node.next("started")).rpcUrl));
       sending = sendTransfers(urls, SIZE, load.signal, TRANSFERS_PER_SECOND).catch((error: unknown) => load.abort(error));
       const figures: Figure[] = [];
-      for (const machine of machines) {
+      for (const machine of MACHINES) {
         const loops = LOOPS_PER_CORE[machine] * availableParallelism();
         const rates = { with: [] as number[], without: [] as number[] };
-        for (let pair = 0; pair < pairs; pair++) {
+        for (let pair = 0; pair < pairs[machine]; pair++) {
           for (const side of pair % 2 === 0 ? (["with", "without"] as const) : (["without", "with"] as const)) {
             AbortSignal.any([signal, load.signal]).throwIfAborted();
             const { rate, processorMs } = await blocksPerSecond({ configFile, loops, threads: side === "with" ? THREAD_NAMES.length : 0 });
@@ -79,7 +81,7 @@ export const benchCatchUp = ({ directory: parent, machines, pairs }: CatchUpPlan
 /** The median, or the mean of the two values in the middle. */
 const middleOf = (rates: readonly number[]): number => (medianOf(rates) - medianOf(rates.map((rate) => -rate))) / 2;
 
-/** Counts from the first stored block, which leaves out the start and the dialling. */
+/** The busy loops and the count begin after the first stored block, which leaves out the start and the download of the headers. */
 async function blocksPerSecond({
   configFile,
   threads,
@@ -97,6 +99,7 @@ async function blocksPerSecond({
   try {
     await node.next("started");
     deadline = setTimeout(() => void node.stop(), GIVE_UP_MS);
+    await node.next("stored");
     spinning = Array.from({ length: loops }, () => new Worker("for (;;);", { eval: true }));
     const first = await node.next("stored");
     let last = await node.next("stored");
