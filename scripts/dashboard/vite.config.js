@@ -107,6 +107,14 @@ const withoutHints = {
   },
 };
 
+/** Only the ledger applies a module's rules for rows, and a declaration's hash does not cover them. */
+const withoutRowRules = {
+  name: "without-row-rules",
+  enforce: "pre",
+  transform: (code, id) =>
+    /\/modules\/\w+\/(api|wire\/first_version)\.ts$/.test(id) ? code.replace(/^ {2}rows: \{\n( {4}.*\n)+ {2}\},\n/m, "") : undefined,
+};
+
 /** Only nodes and commands say what stays open at an earlier revision. */
 const withoutRevisionWarnings = {
   name: "without-revision-warnings",
@@ -203,7 +211,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutDescriptions,
     withoutUnusedSchemas,
     withoutHints,
-    withoutRevisionWarnings,
+    withoutRevisionWarnings, withoutRowRules,
     withoutConstantChecks,
     withoutPretrade,
     ...plugins,
