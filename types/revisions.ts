@@ -266,6 +266,21 @@ export const CHANGES = {
     modules: ["kernel"],
     without: "There is no reserve operation, and the payer of a pending transfer can take it back by posting one smallest unit.",
   },
+  admittedAssetsPinned: {
+    revision: 4,
+    modules: ["settlement"],
+    without: "With rent, anybody can evict the idle holders of a listed asset, who then miss its first dividend.",
+  },
+  dividendsInAnyAsset: {
+    revision: 4,
+    modules: ["settlement"],
+    without: "A dividend in ETH counts as so many dollars, so it needs 100 ETH, and can leave old bids for its holders to sell into.",
+  },
+  zeroLimitHoldsClaims: {
+    revision: 4,
+    modules: ["bridges"],
+    without: "No limit stops a held claim, so a forged one is paid if a halt delays the thaw beyond the end of the pause.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

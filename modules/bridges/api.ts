@@ -231,7 +231,7 @@ export const bridges = defineModule({
         ),
       },
     },
-    /** The open claims from the number `from` on. Held claims fall due in that order. */
+    /** The open claims from the number `from` on. Held claims fall due in that order, unless a limit is 0. */
     claimsOf: { input: range, output: { claims: t.list(t.object({ claim: t.u64, ...claim, isDue: t.bool }), terms.LISTED_MAX) } },
   },
   errors: {
@@ -252,7 +252,7 @@ export const bridges = defineModule({
     badCall: `Send 1 to ${terms.CALL_OPERATIONS_MAX} operations, with a gas limit from the number of their slots to ${terms.CALL_GAS_MAX}.`,
     notHome: "Pledge an asset whose home is this chain.",
     claimNotFound: "No open claim has this number. It has been paid or voided.",
-    claimNotDue: "This claim is still held. Try again when it is due.",
+    claimNotDue: "This claim is still held, or its route's limit is 0. Try again when it is due.",
     pausedRecently: "A bridge can be paused once a week.",
     badEvidence: "The evidence is malformed, is for another chain, or has not the parts that this operation takes.",
     wrongSet: "These are not the peer's newest validators. Submit the peer's epoch boundaries with `advance`, and use a newer header.",

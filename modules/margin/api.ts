@@ -60,7 +60,7 @@ const riskView = t.object({
 export const margin = defineModule({
   id: 7,
   name: "margin",
-  version: 3,
+  version: 4,
   added: {
     2: {
       tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
@@ -95,6 +95,7 @@ export const margin = defineModule({
       events: ["triggerUpdated", "marginSegregated", "contractIsolated"],
       errors: ["openSizeDiffers", "otherProduct", "badLastDay", "alreadySegregated"],
     },
+    4: { tables: ["offerProducts"] },
   },
   maturity: "beta",
   hasCache: true,
@@ -224,6 +225,8 @@ export const margin = defineModule({
     triggerOptions: { key: { ...id, id: t.u32 }, value: { ...triggerOptions, ...triggerProgress }, depth: 19, ordered: true },
     /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
     contractStates: { key: { market: t.u32 }, value: contractState, depth: 9, ordered: true },
+    /** The isolated product that an offer was made for, by the slot of its fund (X424). Other offers have no row. */
+    offerProducts: { key: id, value: { fundSlot: t.u32, isSeries: t.bool }, depth: 9, ordered: true },
   },
   rows: {
     accounts: { deposit: true, max: 2 ** 20 },
@@ -239,6 +242,7 @@ export const margin = defineModule({
     fundStates: "operator",
     triggerOptions: { follows: "triggers" },
     contractStates: "operator",
+    offerProducts: { follows: "offers" },
   },
   operations: {
     deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },

@@ -122,7 +122,7 @@ export const settlement = defineModule({
     notAdmitted: "Dividends are for assets that the venue has admitted to the markets.",
     notIssuer: "Only the issuer of an asset pays dividends on it.",
     badPayAsset: "Pay in another asset, and in one in which the markets quote prices.",
-    dividendTooSmall: `Pay at least ${DIVIDEND_UNITS_MIN} units, which is about as many dollars.`,
+    dividendTooSmall: `Pay at least ${DIVIDEND_UNITS_MIN} units, about as many dollars, or one lot of an asset with a spot market.`,
     badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone settlement dividend list), at most ${RECORD_DAYS_MAX} days ahead.`,
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
     holdersOmitted:

@@ -98,6 +98,7 @@ const REVISIONS_OF_VERSIONS: Readonly<Record<string, number>> = {
   "custody 3": 3,
   "channels 2": 3,
   "blobs 3": 3,
+  "margin 4": 4,
 };
 
 /** UP17: leaves out the versions of later releases, so that a chosen revision keeps its chain id, and its release can run the chain. */

@@ -32,8 +32,9 @@ const VALIDATOR = {
   weight: 1,
 };
 
-/** Each of `people` has 10,000,000 USD and 1,000 ETH. `modules` are added to the file's, and `edit` changes its text. */
-export async function openExampleVenue({ people, modules = [], edit = (text) => text, revision = LATEST_REVISION }) {
+/** Each of `people` has 10,000,000 USD and 1,000 ETH. `modules` are added to the file's, and `edit` changes its text. `bls` is for
+ *  modules that verify certificates. */
+export async function openExampleVenue({ people, modules = [], edit = (text) => text, revision = LATEST_REVISION, bls = {} }) {
   const accounts = people.map((name) => `  ${name}: { balances: [10000000 USD, 1000 ETH] }\n`).join("");
   const text = (await exampleVenue("venue", MODULES))
     .replace("\naccounts:\n", `$&${accounts}`)
@@ -42,7 +43,7 @@ export async function openExampleVenue({ people, modules = [], edit = (text) => 
   const identity = { name: "venue", application: "ledger", timeMs: START_MS, epoch: 0, validators: [VALIDATOR] };
   const genesis = withRevision({ ...chain, ...identity }, revision);
   const isUsed = ({ api }) => api.legacy !== undefined || genesis.plan.modules.some(({ id }) => id === api.id);
-  const options = { modules: await loadStates(MODULES.filter(isUsed)), hasher: nativePairHasher, backends: { bls: {}, verifyEd25519 } };
+  const options = { modules: await loadStates(MODULES.filter(isUsed)), hasher: nativePairHasher, backends: { bls, verifyEd25519 } };
   return new ExampleVenue(genesis, createLedger({ ...options, genesis, chainId: chainIdOf(genesis) }));
 }
 

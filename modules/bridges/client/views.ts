@@ -24,6 +24,8 @@ export interface BridgeClaimView {
   readonly isRefund: boolean;
   /** 0: anybody may have it paid. The time does not run while the chain stands still. */
   readonly dueInMs: number;
+  /** Also false while its route's limit is 0. */
+  readonly isDue: boolean;
 }
 
 export interface BridgeView extends BridgeSummary {
@@ -58,8 +60,8 @@ export async function viewOf({ bridge, client, raw }: End): Promise<BridgeView> 
     minimum: textOf(asset, route.amountMin),
   }));
   const open = orThrow(await raw.claimsOf({ bridge, from: 0 }), READ).value?.claims ?? [];
-  const claims = open.map(({ claim, to, asset, amount, isRefund, dueMs }) => {
-    return { claim, to, amount: textOf(asset, amount), isRefund, dueInMs: Math.max(0, dueMs - status.disputeMs) };
+  const claims = open.map(({ claim, to, asset, amount, isRefund, isDue, dueMs }) => {
+    return { claim, to, amount: textOf(asset, amount), isRefund, isDue, dueInMs: Math.max(0, dueMs - status.disputeMs) };
   });
   return { ...summary, routes, claims };
 }

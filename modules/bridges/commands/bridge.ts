@@ -122,8 +122,9 @@ function describeBridge(view: BridgeView): string {
     each.available,
     each.limit,
   ]);
-  const claims = view.claims.map(({ claim, amount, dueInMs, to }) => {
-    return [`${claim}`, amount, dueInMs === 0 ? "now" : `in ${formatDuration(1_000 * Math.ceil(dueInMs / 1_000))}`, to];
+  const claims = view.claims.map(({ claim, amount, dueInMs, isDue, to }) => {
+    const afterHold = isDue ? "now" : "after a raise";
+    return [`${claim}`, amount, dueInMs === 0 ? afterHold : `in ${formatDuration(1_000 * Math.ceil(dueInMs / 1_000))}`, to];
   });
   return [
     describeList([view]),

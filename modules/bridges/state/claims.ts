@@ -26,7 +26,7 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   if (typeof end === "string") return end;
   const claim = context.tables.claims.get(key);
   if (claim === undefined) return "claimNotFound";
-  if (claim.dueMs > clockOf(context).disputeMs) return "claimNotDue";
+  if (!isDue(end, claim)) return "claimNotDue";
   context.bank.pay(claim);
   // A refund has kept its packet's row, and so its deposit, until now (BR37).
   if (claim.isRefund && context.changes.pricedBridgeQueues) context.tables.outbox.delete({ bridge: key.bridge, packet: claim.packet });
@@ -36,6 +36,12 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   saveEnd(end);
   context.emit.claimPaid({ ...key, ...claim });
   return "ok";
+}
+
+/** BR7: a limit of 0 stops held claims for as long as a thaw takes, which a pause cannot. */
+export function isDue(end: Pick<End, "context" | "bridge">, { asset, dueMs, isRefund }: Claim): boolean {
+  if (dueMs > clockOf(end.context).disputeMs) return false;
+  return isRefund || !end.context.changes.zeroLimitHoldsClaims || routeOf(end, asset)?.size !== 0n;
 }
 
 /** BR34: drops the held claims in a range of numbers, and returns how many. On the source chain their money returns to the escrow. */

@@ -4,6 +4,7 @@ import type { Handlers } from "../../../ledger/modules/interface.ts";
 import type { bridges } from "../api.ts";
 import { encodePacket } from "../wire/packet.ts";
 import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, bridgeStateOf, LISTED_MAX, stoppedMsOf } from "../wire/terms.ts";
+import { isDue } from "./claims.ts";
 import { type BridgesContext, clockOf, entriesOf } from "./context.ts";
 import { refilled } from "./routes.ts";
 
@@ -46,9 +47,8 @@ export function createQueries(context: BridgesContext): Handlers<typeof bridges>
     },
     claimsOf({ bridge, from }) {
       if (!tables.bridges.has({ bridge })) return undefined;
-      const { disputeMs } = clockOf(context);
       const entries = entriesOf(tables.claims, { bridge, claim: from }, LISTED_MAX);
-      return { claims: entries.map(({ key, value }) => ({ claim: key.claim, ...value, isDue: value.dueMs <= disputeMs })) };
+      return { claims: entries.map(({ key, value }) => ({ claim: key.claim, ...value, isDue: isDue({ context, bridge }, value) })) };
     },
   };
 }

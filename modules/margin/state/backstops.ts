@@ -3,7 +3,7 @@
 import { HALVINGS_MAX, OVERDUE_EXTRA_PPM, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM, sumOf } from "./numbers.ts";
 import type { Pool } from "./pool.ts";
-import { groupOf, heldGroupOf, mayTakeOver, SHARED_GROUP } from "./products.ts";
+import { groupOf, heldGroupOf, mayTakeOver, offeredGroupOf, SHARED_GROUP } from "./products.ts";
 import type { Account, Contract, Position, SeriesRules } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
@@ -79,7 +79,7 @@ export class Backstops {
     this.#isPartial = store.context.changes.partialBackstops;
     store.context.work.charge(offersWorkOf(store));
     const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
-    for (const [key, own] of Map.groupBy(offers, ({ account }) => queueKeyOf(account.pool, heldGroupOf(store, account)))) {
+    for (const [key, own] of Map.groupBy(offers, ({ account }) => queueKeyOf(account.pool, offeredGroupOf(store, account)))) {
       const queue = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
       const first = store.context.block.height % queue.length;
       this.#queues.set(key, [...queue.slice(first), ...queue.slice(0, first)]);
@@ -167,7 +167,6 @@ export class Backstops {
   }
 }
 
-/** X424: an offer of an account that holds nothing covers no isolated contract, or dust in one could take it from all the others. */
 const queueKeyOf = ({ asset }: Pool, group = SHARED_GROUP): string => `${asset} ${group}`;
 
 /** X157: the share that brings h a little above 1, and is enough for X44's least value after rounding to lots. */

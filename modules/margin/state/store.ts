@@ -254,7 +254,7 @@ export class Store extends Cache implements Undoable {
     undo.saveAction(this, KIND.account, account.slot);
     if (grains === 0) {
       tables.offers.delete(this.keyOf(account));
-      this.offers.delete(account.slot);
+      if (this.offers.delete(account.slot) && this.context.api.version >= 4) tables.offerProducts.delete(this.keyOf(account));
     } else {
       tables.offers.put(this.keyOf(account), { grains });
       this.offers.set(account.slot, grains);

@@ -9,8 +9,8 @@ import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order, REPORTERS, slotsOf, U
 import { encoded, observe, termsWith } from "./maker_fixture.ts";
 
 /** Alice makes markets. By default her budget is 18,000, of which each market gets 6,000. */
-function open(settings = {}, revision = LATEST_REVISION, fees = {}) {
-  const venue = new MarginFixture({ revision, fees }).open("alice", 40_000).open("bob", 1_000_000);
+function open(settings = {}, revision = LATEST_REVISION, fees = {}, more = {}) {
+  const venue = new MarginFixture({ revision, fees, ...more }).open("alice", 40_000).open("bob", 1_000_000);
   const terms = termsWith({ capital: "40000 USD", positionMax: "6000", ...settings }, DOLLAR);
   const plan = (changes = {}) => decide(terms, { ...observe(venue.ledger, idOf("alice"), DOLLAR), hasTimer: revision > 0, ...changes });
   const send = ({ cancels, operations }) =>
@@ -256,4 +256,12 @@ t.test("MM1, MM4: it sends no taker order into an auction, and a delayed one doe
   t.equal(venue.sizeOf("bob"), 0);
   venue.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 5_000 }]);
   t.equal(plan({ hasTimer: false }).operations.length, operations.length - 1);
+});
+
+t.test("MM3, X424: the maker of an isolated contract makes its offer once its quotes stand", async (t) => {
+  const { venue, round } = open({ markets: { "ETH/USD": {} } }, LATEST_REVISION, {}, { secondTerms: { isIsolated: true } });
+  round();
+  t.equal(venue.health("alice").backstop, 0);
+  round();
+  t.ok(venue.health("alice").backstop > 0);
 });

@@ -9,6 +9,7 @@ import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/module
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
+import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import { settlement } from "../api.ts";
 import { type Register, type SettlementEvent, SettlementModel } from "./model.ts";
@@ -25,6 +26,7 @@ export function createTestOracle(
   const model = new SettlementModel();
   const accounts = new Set(known);
   let heldByModules: ReadonlySet<string> = new Set();
+  let cold: ReadonlyMap<number, bigint> = new Map();
   return {
     follow({ timeMs }, { moduleEvents, moduleFailures = [] }) {
       const active = activeOf(ledger, settlement);
@@ -41,12 +43,21 @@ export function createTestOracle(
       const silent = findSilentOmission(ledger, eventsOf(moduleEvents), heldByModules);
       if (silent !== undefined) return silent;
       heldByModules = assetsInModules(ledger);
+      const evicted = [...cold].find(([asset, before]) => postedOf(ledger, COLD_ACCOUNT, asset) > before);
+      if (evicted !== undefined) return `X119: a holder of the admitted asset ${evicted[0]} has gone cold`;
+      cold = coldSharesOf(ledger, feeAsset);
       const owed = entriesOf<Owed>(active.tables.owed as TableReader);
       for (const dividend of model.dividends.values())
         if (dividend.due === undefined) dividend.register = registerOf(ledger, dividend, { model, owed, accounts });
       return findImbalance(ledger, active, { model, owed, feeAsset });
     },
   };
+}
+
+/** X119: by asset, the cold amounts that must not grow. */
+function coldSharesOf(ledger: Ledger, feeAsset: number): ReadonlyMap<number, bigint> {
+  const assets = changesOf(ledger.modules.revision).admittedAssetsPinned ? (ledger.service("markets") as MarketsReader).assets() : [];
+  return new Map(assets.filter(({ asset }) => asset !== feeAsset).map(({ asset }) => [asset, postedOf(ledger, COLD_ACCOUNT, asset)]));
 }
 
 /** As "module asset": the admitted assets in the accounts of modules whose holders get no dividend. */

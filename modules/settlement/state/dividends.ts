@@ -20,7 +20,7 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   if (markets.asset(asset) === undefined) return "notAdmitted";
   if (bank.issuerOf(asset) !== context.sender.id) return "notIssuer";
   if (payAsset === asset || (markets.asset(payAsset)?.unit ?? 0) === 0) return "badPayAsset";
-  if (amount < BigInt(DIVIDEND_UNITS_MIN) * unitOf(context, payAsset) * grainOf(context, payAsset)) return "dividendTooSmall";
+  if (!isLargeEnough(context, input)) return "dividendTooSmall";
   const aheadMs = recordMs - block.timeMs;
   if (aheadMs < Math.max(1, 1_000 * parameters.noticeSeconds) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
   if (tables.dividends.has({ asset })) return "dividendPending";
@@ -32,6 +32,13 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   tables.schedule.put({ recordMs, asset }, {});
   context.emit.dividendAnnounced(input);
   return "ok";
+}
+
+/** X53: the unit of an asset that was listed as a base is one whole, whatever that is worth. So a lot of it is enough. */
+function isLargeEnough(context: Context, { payAsset, amount }: Pick<Dividend, "payAsset" | "amount">): boolean {
+  const grains = amount / grainOf(context, payAsset);
+  if (grains >= BigInt(DIVIDEND_UNITS_MIN) * unitOf(context, payAsset)) return true;
+  return context.changes.dividendsInAnyAsset && context.markets.spotMarketsOf(payAsset).some(({ lot }) => grains >= lot);
 }
 
 /** Each record and each turn of a payout is a step of its own (MK19), so that one cannot hold up the others. */
@@ -57,8 +64,11 @@ export function listenerOf(context: Context): HoldingListener {
 }
 
 /** X119: the record cannot see accounts that have gone cold, so those in such an asset must not. */
-export const mayPayDividends = ({ tables, markets, bank }: Context, asset: number): boolean =>
-  asset !== bank.feeAsset && (markets.asset(asset)?.unit === 0 || tables.dividends.has({ asset }) || tables.records.has({ asset }));
+export function mayPayDividends({ tables, markets, bank, changes }: Context, asset: number): boolean {
+  if (asset === bank.feeAsset) return false;
+  if (changes.admittedAssetsPinned) return markets.asset(asset) !== undefined;
+  return markets.asset(asset)?.unit === 0 || tables.dividends.has({ asset }) || tables.records.has({ asset });
+}
 
 const dueAt = ({ tables, limits }: Context, timeMs: number) =>
   tables.schedule.list({ limit: limits.turnsMax }).entries.flatMap(({ key }) => (key.recordMs <= timeMs ? [key] : []));
@@ -78,13 +88,14 @@ function record(context: Context, due: { readonly recordMs: number; readonly ass
   return true;
 }
 
-/** X117: only where the dividend on a lot is worth a tick. Values in two quote assets compare by their units. */
+/** X117: orders stay only where the dividend on a lot is known to be worth less than a tick. */
 function endOrders(context: Context, asset: number, { payAsset, amount, supply }: Dividend): void {
   const { markets } = context;
   for (const { market, quote, lot, tickValue } of markets.spotMarketsOf(asset)) {
     const ofLot = amount * BigInt(lot) * grainOf(context, asset) * unitOf(context, quote);
     const ofTick = BigInt(tickValue) * supply * grainOf(context, payAsset) * unitOf(context, payAsset);
-    if (ofLot >= ofTick) markets.endSpotOrders(market, GONE_REASONS.marketClosed);
+    const isInOtherAsset = quote !== payAsset && context.changes.dividendsInAnyAsset;
+    if (ofLot >= ofTick || isInOtherAsset) markets.endSpotOrders(market, GONE_REASONS.marketClosed);
   }
 }
 

@@ -9,6 +9,7 @@ import { admitAsset, openMarket, openSubaccount } from "../../../client/market_o
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { planListings } from "../../../types/markets/listing.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
 import { revisionStateOf } from "../../revision/state/index.ts";
@@ -24,7 +25,8 @@ export const PARAMETERS = { offerDeposit: DEPOSIT, noticeSeconds: NOTICE_MS / 1_
 export const PEOPLE = ["ann", "bob", "cat", "dan"];
 export const CASH = 10n ** 9n;
 
-/** The issuer has given each of PEOPLE 1,000 ACME and CASH. A scaled base unit of USD is 10 units, and a lot of ACME 1. */
+/** The issuer has given each of PEOPLE 1,000 ACME and CASH. A scaled base unit of USD is 10 units, and a lot of ACME 1.
+ *  ACME is listed as `spot market open` does it. */
 export function openFixture({ limits = {}, earlier = [], hasTwin = false, parameters = {}, revision = LATEST_REVISION } = {}) {
   const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
   const revised = revision === 0 ? [] : [{ state: revisionStateOf(revision) }];
@@ -50,8 +52,10 @@ export function openFixture({ limits = {}, earlier = [], hasTwin = false, parame
     for (const operation of operations) assert.equal(chain.send(name, [operation]), "ok");
   };
   must("issuer", registerAsset({ asset: ACME, decimals: 0 }), registerAsset({ asset: USD, decimals: 0 }));
-  must("venue", admitAsset({ asset: ACME, grainDigits: 0, unit: 0 }), admitAsset({ asset: USD, grainDigits: 1, unit: 1 }));
-  must("venue", openMarket({ market: 1, base: ACME, quote: USD, lot: 1, tickValue: 1 }));
+  const cash = { asset: USD, grainDigits: 1, unit: 1 };
+  const request = { base: { asset: ACME, symbol: "ACME", decimals: 0 }, quote: { asset: USD, symbol: "USD", decimals: 0 } };
+  const { assets, markets } = planListings([{ ...request, lot: "1", tick: "10" }], { feeLevels: [], orderUnitsMin: 1 }, [cash]);
+  must("venue", ...[...assets, cash].map(admitAsset), openMarket({ market: 1, ...markets[0] }));
   for (const name of PEOPLE) {
     const to = account(name);
     const gifts = [transfer({ to, asset: ACME, amount: 1_000n }), transfer({ to, asset: USD, amount: CASH })];

@@ -224,21 +224,24 @@ t.test("X119: a holder for whose debt there is no room is named", async (t) => {
   t.match(events.at(-1), { name: "dividendEnded", returned: 1_000n });
 });
 
+/** An asset that is admitted after some of its holders have gone cold. */
+const LATE = 4;
+
 for (const revision of REVISIONS)
   t.test(
     `X119, CS2: cold holders stop an announcement, nobody goes cold after one, and a revival earns (revision ${revision})`,
     async (t) => {
       const fixture = openFixture({ revision, earlier: [{ state: rent, parameters: { rentPerDay: 0, dayMs: 10 } }] });
       const { chain, account, announce, must } = fixture;
-      const evicting = (name) => chain.send("issuer", evict([{ account: account(name), asset: USD }]));
-      const onCash = (isPartial) => announce(4_000n, { asset: USD, payAsset: FEE, isPartial });
-      must("venue", admitAsset({ asset: FEE, grainDigits: 0, unit: 1 }));
+      const evicting = (name) => chain.send("issuer", evict([{ account: account(name), asset: LATE }]));
+      const onLate = (isPartial) => announce(4_000n, { asset: LATE, payAsset: FEE, isPartial });
+      must("issuer", registerAsset({ asset: LATE, decimals: 0 }));
+      for (const to of PEOPLE.map(account))
+        must("issuer", openAccount({ account: to, asset: LATE }), transfer({ to, asset: LATE, amount: CASH }));
       chain.advance(2_000);
-      t.equal(chain.send("issuer", evict([{ account: account("ann"), asset: ACME }])), "nothingToEvict");
-      t.same(
-        [evicting("ann"), evicting("bob"), onCash(false), onCash(true), evicting("cat")],
-        ["ok", "ok", "holdersOmitted", "ok", "nothingToEvict"],
-      );
+      t.same([evicting("ann"), evicting("bob")], ["ok", "ok"], "before the asset is admitted");
+      must("venue", ...[FEE, LATE].map((asset) => admitAsset({ asset, grainDigits: 0, unit: 1 })));
+      t.same([onLate(false), onLate(true), evicting("cat")], ["holdersOmitted", "ok", "nothingToEvict"]);
       t.match(chain.queries.openDividends({ from: 0 }).dividends, [{ isPartial: true }]);
       t.equal(chain.send("ann", revive(leavesOf(chain.ledger, account("ann"))[0])), "ok");
       chain.advance(NOTICE_MS);

@@ -88,7 +88,7 @@ export function decide(terms: MakerTerms, seen: Observation): Decision {
   const markets = limited.map((market) => decideMarket(market, terms, seen));
   const orders = markets.flatMap(({ operations }) => operations);
   const timer = orders.length > 0 && seen.hasTimer ? [cancelAfter({ subaccount, timeMs: seen.timeMs + terms.cancelAfterMs })] : [];
-  const offer = terms.backstopShare > 0 && seen.hasFeeFunds ? offerOf(limited, budget, seen) : 0;
+  const offer = terms.backstopShare > 0 && seen.hasFeeFunds && coversOwnProduct(limited, seen) ? offerOf(limited, budget, seen) : 0;
   const isOfferDue = offer !== seen.account.backstop && !isLate(terms, seen);
   return {
     markets,
@@ -228,6 +228,10 @@ function ladderOf(market: LimitedMarket, { side, lots }: { readonly side: Side; 
 /** MM2: what stands may be taken just before its replacement arrives, so both together must fit. */
 const replacementOf = ({ free, standing }: Readonly<Record<"free" | "standing", number>>): number =>
   Math.max(0, Math.floor(Math.min(free / 2, free - standing)));
+
+/** X424: a new offer of an account that holds nothing covers the shared contracts, so an isolated one waits for its quotes. */
+const coversOwnProduct = (markets: readonly LimitedMarket[], { account }: Observation): boolean =>
+  account.backstop > 0 || account.positions.length > 0 || !markets.some(({ isQuoted, contract }) => isQuoted && contract.isIsolated);
 
 /** MM3: the offer gets the part of the budget that positions and quotes cannot use. */
 function offerOf(markets: readonly LimitedMarket[], budget: number, { account, unit }: Observation): number {

@@ -20,7 +20,7 @@ import {
 import { sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
 import { orderRules } from "./orders.ts";
-import { contractsOf, holdsCovered, lineNameOf } from "./products.ts";
+import { contractsOf, holdsCovered, lineNameOf, offeredContractsOf } from "./products.ts";
 import type { Account, Contract, Model, Position } from "./store.ts";
 import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 import { fire, type Held, selectTriggers } from "./triggers.ts";
@@ -168,7 +168,7 @@ function hasMarket(bestOf: BestPrice, { contract, size }: Position): boolean {
 
 function linesOf(model: Model): ReadonlyMap<string, Account[]> {
   const backstops = model.store.accounts.filter(({ offer }) => offer > 0n);
-  const groups = Map.groupBy(backstops, (account) => lineNameOf(account, contractsOf(model, account)));
+  const groups = Map.groupBy(backstops, (account) => lineNameOf(account, offeredContractsOf(model, account)));
   return new Map(Array.from(groups, ([name, own]) => [name, lineOf(model, own)]));
 }
 

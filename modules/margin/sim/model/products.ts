@@ -23,6 +23,15 @@ export const isOtherProduct = (model: Model, account: Account, contract: Contrac
 
 export const holdsCovered = (model: Model, account: Account): boolean => contractsOf(model, account).some(isCovered);
 
+/** X424: what an account's offer covers. */
+export function offeredContractsOf(model: Model, account: Account): readonly Contract[] {
+  const held = contractsOf(model, account);
+  return held.length > 0 || account.offer === 0n || account.offeredIn === undefined ? held : [account.offeredIn];
+}
+
+export const offeredIsolatedOf = (model: Model, account: Account): Contract | undefined =>
+  model.context.api.version < 4 ? undefined : offeredContractsOf(model, account).find(isIsolated);
+
 /** X424: names the line of backstops in which the holder of these contracts stands, and which takes them over. */
 export function lineNameOf({ pool }: Pick<Account, "pool">, contracts: readonly Contract[]): string {
   const isolated = contracts.find(isIsolated);

@@ -47,6 +47,9 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
     pools: store.pools.map((pool) => ({ ...pool })),
     offers: accounts.filter(({ offer }) => offer > 0n).map(({ id, offer }) => ({ ...id, grains: offer })),
+    offerProducts: accounts.flatMap(({ id, offer, offeredIn }) =>
+      offer > 0n && offeredIn !== undefined ? [{ ...id, fundSlot: offeredIn.fund.slot, isSeries: offeredIn.series !== undefined }] : [],
+    ),
     clock: [{ second, sequence, isWaiting }],
     settings:
       store.frozenUntilMs === undefined && tiers.length === 0

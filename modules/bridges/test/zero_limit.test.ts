@@ -1,0 +1,87 @@
+/** The manual's defence against a forgery, on the example venue: pause, set the limit to 0, and thaw. A halt makes the first plan late. */
+
+import t from "tap";
+import { openAccount } from "../../../client/operations.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { DAY_MS, idOf, openExampleVenue, slotsOf } from "../../../test/support/example_venue.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { activeOf, signedPlanOf } from "../../margin/sim/fixture.ts";
+import { venue as venueApi } from "../../venue/api.ts";
+import { bridges } from "../api.ts";
+import { evidenceCodec } from "../wire/evidence.ts";
+import { encodePacket } from "../wire/packet.ts";
+import { BRIDGE, bls, Chain, COIN, op, VOUCHER } from "./fixture.ts";
+
+const LOOT = 1_000_000n;
+const asset = { bridge: BRIDGE, asset: VOUCHER };
+const withBridges = (text) => text.replace("\nmodules:\n", "$&  bridges: { hold: 10s }\n");
+
+/** The peer's quorum has forged a transfer above the limit. The guardian has paused, and has set the limit to 0. */
+async function openForged(revision) {
+  const venue = await openExampleVenue({ people: ["thief"], edit: withBridges, revision, bls });
+  const peer = new Chain("peer");
+  const catchUp = () => venue.run([], Math.max(1, peer.timeMs - venue.timeMs));
+  const pass = (seconds) => Array.from({ length: seconds }, () => venue.run([], 1_000));
+  const record = () => venue.query("bridges", "status").bridges[0];
+  let announcements = 0;
+  function govern(name, input) {
+    venue.must("signer-1", slotsOf(venueApi, "announce", announcementOf(bridges, name, { bridge: BRIDGE, ...input })));
+    venue.must("signer-2", slotsOf(venueApi, "approve", { announcement: ++announcements }));
+    venue.run([], 2 * DAY_MS);
+    pass(70);
+  }
+  catchUp();
+  peer.reach(venue.timeMs);
+  const terms = { decimals: 6, homeAsset: COIN, amountMin: 10n, size: 1_000n, ratePerSecond: 0n };
+  govern("open", peer.checkpoint);
+  govern("route", { ...terms, asset: VOUCHER, isHome: false });
+  venue.must("thief", openAccount({ account: idOf("thief"), asset: VOUCHER }));
+  peer.reach(venue.timeMs);
+  peer.must(["venue", op("open", { ...peer.checkpoint, peerChain: venue.ledger.chainId })]);
+  const transfer = { kind: "transfer", sender: idOf("thief"), to: idOf("thief"), amount: LOOT, deadlineMs: peer.timeMs + DAY_MS };
+  const packet = encodePacket({ ...transfer, ...terms, isFromHome: true, gas: 0, market: 0, subaccount: 0, operations: new Uint8Array(0) });
+  const evidence = peer.forgePackets({ record: record(), reach: catchUp }, [packet]);
+  venue.must("thief", op("relay", { evidence: evidenceCodec.encode(evidence) }));
+  venue.must("guardian", op("pause"), op("limit", { ...asset, size: 0n, ratePerSecond: 0n }));
+
+  function planThaw(heightsAhead) {
+    const { pausedMs: stoppedMs, received, receivedHead, acknowledged } = record();
+    peer.reach(venue.timeMs);
+    const thaw = { thaw: BRIDGE, stoppedMs, received, receivedHead, acknowledged, voidFrom: 0, voidTo: 1, ...peer.checkpoint };
+    const { ledger } = venue;
+    const modules = [plannedModuleOf(bridges, { ...activeOf(ledger, bridges).parameters, ...thaw })];
+    const plan = { name: "thaw", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + heightsAhead, modules };
+    venue.must("signer-1", signedPlanOf(ledger, plan));
+  }
+  const claims = () => venue.query("bridges", "claimsOf", { bridge: BRIDGE, from: 0 }).claims;
+  return { venue, pass, govern, planThaw, claims, claim: () => venue.send("thief", op("claim", { claim: 0 })) };
+}
+
+t.test("BR7, BR34: at a limit of 0 a forged claim is not paid after the pause, and the next pause voids it", async (t) => {
+  for (const revision of [3, LATEST_REVISION]) {
+    const { venue, pass, planThaw, claims, claim } = await openForged(revision);
+    planThaw(100);
+    venue.run([], DAY_MS);
+    pass(70);
+    t.same([claims()[0].isDue, claim()], revision === 3 ? [true, "ok"] : [false, "claimNotDue"]);
+    if (revision === 3) continue;
+    t.throws(() => pass(40), /cannot thaw "venue": it is not stopped/, "the late plan is dropped");
+    venue.run([], 6 * DAY_MS);
+    pass(70);
+    t.equal(claim(), "claimNotDue");
+    venue.must("guardian", op("pause"));
+    planThaw(100);
+    pass(101);
+    t.same([claims(), venue.available("thief", VOUCHER)], [[], 0n]);
+  }
+});
+
+t.test("BR7: once the venue has raised the limit again, a held claim is paid", async (t) => {
+  const { venue, pass, govern, claim } = await openForged(LATEST_REVISION);
+  govern("limit", { ...asset, size: 1n, ratePerSecond: 0n });
+  t.equal(claim(), "claimNotDue");
+  venue.run([], 2 * DAY_MS);
+  pass(70);
+  t.same([claim(), venue.available("thief", VOUCHER)], ["ok", LOOT]);
+});
