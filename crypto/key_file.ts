@@ -4,7 +4,7 @@
  *  Sources: RFC 7914; draft-irtf-cfrg-xchacha-03. */
 
 import { xchacha20poly1305 } from "@noble/ciphers/chacha.js";
-import { scrypt } from "@noble/hashes/scrypt.js";
+import { scrypt as portableScrypt } from "@noble/hashes/scrypt.js";
 import { assert } from "../types/assert.ts";
 import type { BlsBackend } from "../types/backends.ts";
 import { asciiBytes, concatBytes, toHex, tryFromHex } from "../types/bytes.ts";
@@ -51,6 +51,9 @@ export function publicKeysOf(
   };
 }
 
+/** An implementation of RFC 7914. The default is portable, and a runtime's own is several times faster. */
+export type Scrypt = (passphrase: string, salt: Uint8Array, costs: Readonly<Record<"N" | "r" | "p" | "dkLen", number>>) => Uint8Array;
+
 /** `salt` and `nonce` are fresh random bytes; the passphrase is taken in Unicode form NFKC. */
 export interface KeyFileSealing {
   readonly publicKeys: KeyFilePublicKeys;
@@ -58,6 +61,7 @@ export interface KeyFileSealing {
   readonly salt: Uint8Array;
   readonly nonce: Uint8Array;
   readonly cost: number;
+  readonly scrypt?: Scrypt | undefined;
 }
 
 /** The text of a key file. `publicKeys` are those of `keys` (`publicKeysOf`). */
@@ -75,13 +79,13 @@ export function sealSecrets(secret: Uint8Array, sealing: KeyFileSealing & { read
   assert(salt.length === KEY_FILE_SALT_BYTES, "a salt is 32 bytes");
   assert(nonce.length === KEY_FILE_NONCE_BYTES, "a nonce is 24 bytes");
   const header: Header = { format, publicKeys, cost, salt, nonce };
-  const sealed = cipherOf(header, passphrase).encrypt(secret);
+  const sealed = cipherOf(header, passphrase, sealing.scrypt).encrypt(secret);
   return `${JSON.stringify(toJson(header, sealed), undefined, 2)}\n`;
 }
 
 /** Opens a key file. Never throws on any text. An altered file and a wrong passphrase cannot be told apart. */
-export function openKeyFile(text: string, passphrase: string): OpenedKeyFile {
-  const opened = openSecrets(text, { passphrase, format: KEY_FILE_FORMAT });
+export function openKeyFile(text: string, passphrase: string, scrypt?: Scrypt): OpenedKeyFile {
+  const opened = openSecrets(text, { passphrase, format: KEY_FILE_FORMAT, scrypt });
   if (!opened.ok) return opened;
   const { secret } = opened;
   const keys = {
@@ -94,11 +98,11 @@ export function openKeyFile(text: string, passphrase: string): OpenedKeyFile {
 
 export function openSecrets(
   text: string,
-  { passphrase, format }: { readonly passphrase: string; readonly format: string },
+  { passphrase, format, scrypt }: Pick<KeyFileSealing, "passphrase" | "scrypt"> & { readonly format: string },
 ): { readonly ok: true; readonly secret: Uint8Array; readonly publicKeys: KeyFilePublicKeys } | KeyFileFailure {
   const parsed = parseKeyFile(text, format);
   if (!parsed.ok) return parsed;
-  const secret = tryOpen(parsed.header, parsed.sealed, passphrase);
+  const secret = tryOpen(cipherOf(parsed.header, passphrase, scrypt), parsed.sealed);
   return secret === undefined ? { ok: false, reason: "wrongPassphrase" } : { ok: true, secret, publicKeys: parsed.header.publicKeys };
 }
 
@@ -138,15 +142,14 @@ function toJson(header: Header, sealed: Uint8Array) {
 }
 
 /** The associated data does not depend on how the JSON is laid out. */
-function cipherOf({ format, publicKeys, cost, salt, nonce }: Header, passphrase: string) {
+function cipherOf({ format, publicKeys, cost, salt, nonce }: Header, passphrase: string, scrypt: Scrypt = portableScrypt) {
   const key = scrypt(passphrase.normalize("NFKC"), salt, { N: 2 ** cost, r: 8, p: 1, dkLen: 32 });
   const shown = [format, String(KEY_FILE_VERSION), publicKeys.bls, publicKeys.ed25519, publicKeys.node, String(cost), toHex(salt)];
   return xchacha20poly1305(key, nonce, asciiBytes(shown.join("\n")));
 }
 
 /** The cipher throws when the tag does not match, which is how a wrong passphrase shows. */
-function tryOpen(header: Header, sealed: Uint8Array, passphrase: string): Uint8Array | undefined {
-  const cipher = cipherOf(header, passphrase);
+function tryOpen(cipher: ReturnType<typeof cipherOf>, sealed: Uint8Array): Uint8Array | undefined {
   try {
     return cipher.decrypt(sealed);
   } catch {

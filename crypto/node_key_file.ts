@@ -3,7 +3,7 @@
 
 import { assert } from "../types/assert.ts";
 import { concatBytes, fromHex } from "../types/bytes.ts";
-import { type KeyFileFailure, type KeyFileSealing, openSecrets, sealSecrets } from "./key_file.ts";
+import { type KeyFileFailure, type KeyFileSealing, openSecrets, type Scrypt, sealSecrets } from "./key_file.ts";
 
 export const NODE_KEY_FILE_FORMAT = "sealstone-node-keys";
 
@@ -30,8 +30,12 @@ export function sealNodeKeyFile(keys: Pick<NodeKeys, "nodeSeed" | "linkSecret" |
 }
 
 /** Never throws on any text. */
-export function openNodeKeyFile(text: string, passphrase: string): { readonly ok: true; readonly keys: NodeKeys } | KeyFileFailure {
-  const opened = openSecrets(text, { passphrase, format: NODE_KEY_FILE_FORMAT });
+export function openNodeKeyFile(
+  text: string,
+  passphrase: string,
+  scrypt?: Scrypt,
+): { readonly ok: true; readonly keys: NodeKeys } | KeyFileFailure {
+  const opened = openSecrets(text, { passphrase, format: NODE_KEY_FILE_FORMAT, scrypt });
   if (!opened.ok) return opened;
   const { secret, publicKeys } = opened;
   const secrets = { nodeSeed: secret.slice(0, 32), linkSecret: secret.slice(32, 64), sealingSecretKey: secret.slice(64, 96) };

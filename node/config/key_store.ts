@@ -14,6 +14,7 @@ import {
   type KeyFileSealing,
   openKeyFile,
   publicKeysOf,
+  type Scrypt,
   sealKeyFile,
   type ValidatorKeys,
 } from "../../crypto/key_file.ts";
@@ -24,6 +25,7 @@ import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { Warn } from "./json_file.ts";
 import { readJson } from "./json_text.ts";
 import type { Passphrase } from "./passphrase.ts";
+import { scrypt } from "./scrypt.ts";
 import { readTextFile } from "./text_file.ts";
 
 const MODE = 0o600;
@@ -57,7 +59,7 @@ export function freshSealing(given: string | Passphrase, { cost }: { readonly co
       "the passphrase holds bytes that are not UTF-8, which another machine may read otherwise; save its file as UTF-8",
     );
   }
-  return { passphrase, salt: randomBytes(KEY_FILE_SALT_BYTES), nonce: randomBytes(KEY_FILE_NONCE_BYTES), cost };
+  return { passphrase, salt: randomBytes(KEY_FILE_SALT_BYTES), nonce: randomBytes(KEY_FILE_NONCE_BYTES), cost, scrypt };
 }
 
 /** Writes a new key file. Throws CommandFailure "usage" when the file exists: keys are never replaced, since a validator that signs again
@@ -91,7 +93,7 @@ export function readKeyFile(path: string, passphrase: string | Passphrase, warn?
 }
 
 type Opened<Keys> = { readonly ok: true; readonly keys: Keys } | KeyFileFailure;
-type Open<Keys> = (text: string, passphrase: string) => Opened<Keys>;
+type Open<Keys> = (text: string, passphrase: string, scrypt: Scrypt) => Opened<Keys>;
 
 /** What to say of a key file of this format where the other one is needed. */
 const MISPLACED: ReadonlyMap<unknown, string> = new Map([
@@ -135,10 +137,10 @@ export async function readSealedFile<Keys>(
 }
 
 function openWithAny<Keys>(open: Open<Keys>, text: string, [first, ...others]: Passphrase): Opened<Keys> {
-  let opened = open(text, first);
+  let opened = open(text, first, scrypt);
   for (const passphrase of others) {
     if (opened.ok || opened.reason !== "wrongPassphrase") break;
-    opened = open(text, passphrase);
+    opened = open(text, passphrase, scrypt);
   }
   return opened;
 }

@@ -17,7 +17,7 @@ const REPLACED = new Map([
   [new URL("../../../crypto/secp256k1.ts", import.meta.url).href, "createSecp256k1Verifier"],
   [new URL("../../../client/runtime_ed25519.ts", import.meta.url).href, "signerOfSeed"],
   [new URL("../../../crypto/ed25519_noble.ts", import.meta.url).href, "ed25519PublicKeyOf"],
-  [import.meta.resolve("@noble/hashes/scrypt.js"), "scrypt"],
+  [new URL("../../../node/config/scrypt.ts", import.meta.url).href, "scrypt"],
 ]);
 
 export function installRuntime(): void {

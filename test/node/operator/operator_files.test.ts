@@ -8,7 +8,7 @@ import t, { type Test } from "tap";
 import { createNobleBackend } from "../../../crypto/bls_noble.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
-import { publicKeysOf, sealKeyFile } from "../../../crypto/key_file.ts";
+import { openKeyFile, publicKeysOf, sealKeyFile } from "../../../crypto/key_file.ts";
 import { CommandFailure, exitCodeOf } from "../../../node/command/failure.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS, genesisToJson, readGenesis, writeGenesis } from "../../../node/config/genesis_file.ts";
@@ -252,6 +252,12 @@ t.test("writeKeyFile and readKeyFile: round trip, mode 0600, never overwritten",
   t.notMatch(await readFile(file, "utf8"), new RegExp(toHex(keys.blsSecretKey)), "no secret in clear");
   t.match((await rejection(writeKeyFile(file, keys, "correct horse", { cost: 10 }))).message, /exists and is not overwritten/);
   t.match((await rejection(writeKeyFile(`${file}2`, keys, "short", { cost: 10 }))).message, /fewer than 8 characters/);
+});
+
+t.test("writeKeyFile: the runtime's scrypt derives the portable one's key, also above the runtime's default memory limit", async (t) => {
+  const file = join(await directory(t), "keys.json");
+  await writeKeyFile(file, keys, "\uFB01nal Pferd ä 🐎", { cost: 15 });
+  t.same(openKeyFile(await readFile(file, "utf8"), "final Pferd a\u0308 🐎"), { ok: true, keys });
 });
 
 t.test("readKeyFile: wrong passphrase, loose mode, damage, each with its own advice", async (t) => {
