@@ -5,12 +5,14 @@ import process from "node:process";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
+import { requirePlanted } from "../simulator/mutant_variable.ts";
 import { printList } from "./chaos/list.ts";
 import { CHAOS_USAGE, type ChaosOptions, parseChaosOptions } from "./chaos/options.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
+  requirePlanted();
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
   if (parsed.type === "schema") process.stdout.write((await import("../chaos/scenario/json_schema.ts")).scenarioJsonSchema());

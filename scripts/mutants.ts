@@ -40,7 +40,8 @@ async function run({ mutants, seconds, jobs, json }: MutantOptions, modules: rea
   const summary = summaryOf(results);
   output.say(describeSummary(summary));
   output.event({ ...summary });
-  return summary.survived.length === 0 ? EXIT_CODES.ok : EXIT_CODES.safety;
+  if (summary.survived.length > 0) return EXIT_CODES.safety;
+  return summary.untested === undefined ? EXIT_CODES.ok : EXIT_CODES.environment;
 }
 
 await runCommand({ name: "mutants", run: main });

@@ -3,10 +3,17 @@
 import process from "node:process";
 import { useCompileCache } from "../node/command/compile_cache.ts";
 import { runCommand } from "../node/command/run.ts";
+import { requirePlanted } from "../simulator/mutant_variable.ts";
 
 useCompileCache();
 const run = process.argv.includes("--clients")
   ? (await import("./clients/command.ts")).simulateClients
   : (await import("./simulate_clusters.ts")).simulateClusters;
 
-await runCommand({ name: "simulate", run });
+await runCommand({
+  name: "simulate",
+  run(args) {
+    requirePlanted();
+    return run(args);
+  },
+});

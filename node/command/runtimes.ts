@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { COMPILE_CACHE } from "./compile_cache.ts";
 import { CommandFailure } from "./failure.ts";
-import { moduleFile } from "./module_file.ts";
+import { IS_PACKAGE, moduleFile } from "./module_file.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 import { neededVersionOf } from "./versions.ts";
@@ -33,6 +33,13 @@ export interface CommandLine {
 const SEMI_SPACE_FLAG = "--max-semi-space-size=8";
 const FLAG_VARIABLES = { node: "NODE_OPTIONS", deno: "DENO_V8_FLAGS" } as const;
 const VERSION_DEADLINE_MS = 20_000;
+
+let preload: { readonly file: string; readonly env: CommandLine["env"] } | undefined;
+
+/** From now on, each script of this project that `commandLineOf` starts imports `file` first, and has these variables. */
+export function preloadInScripts(file: string, env: CommandLine["env"]): void {
+  preload = { file, env };
+}
 
 /** Which runtime validator `index` runs on; mixed alternates, so that no runtime has a quorum of its own. */
 export function runtimeOf(choice: RuntimeChoice, index: number): RuntimeName {
@@ -68,11 +75,14 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   const flags = /max.semi.space.size/.test(process.env[FLAG_VARIABLES[name]] ?? "") ? [] : [SEMI_SPACE_FLAG];
   const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
   const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
-  if (name === "node") return { command: runtime.executable, args: [...flags, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
-  const options = ["run", "-A", "--no-prompt", ...flags.map((flag) => `--v8-flags=${flag}`)];
-  // Deno looks for no configuration above a file in node_modules, where the prebuild lies.
-  if (checkout !== undefined || file !== path) options.push("--config", join(checkout ?? PROJECT_ROOT, "deno.json"));
-  return { command: runtime.executable, args: [...options, file, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };
+  const first = checkout === undefined ? preload : undefined;
+  const imports = first === undefined ? [] : [name === "node" ? "--import" : "--preload", first.file];
+  const env = { ...first?.env, ...(name === "node" ? { NODE_COMPILE_CACHE: COMPILE_CACHE } : { DENO_NO_UPDATE_CHECK: "1" }) };
+  if (name === "node") return { command: runtime.executable, args: [...flags, ...imports, file, ...args], env };
+  const options = ["run", "-A", "--no-prompt", ...flags.map((flag) => `--v8-flags=${flag}`), ...imports];
+  // Deno looks for no configuration above a file in node_modules, where a checkout's prebuild lies.
+  if (checkout !== undefined || (file !== path && !IS_PACKAGE)) options.push("--config", join(checkout ?? PROJECT_ROOT, "deno.json"));
+  return { command: runtime.executable, args: [...options, file, ...args], env };
 }
 
 function candidatesOf(name: RuntimeName): string[] {

@@ -19,6 +19,7 @@ const LOAD_ADDON = { format: "commonjs", shortCircuit: true, source: "process.dl
 /** The mutated text of each file of the planted bug, and the files that nothing has loaded yet, by URL. */
 const sources = new Map<string, string>();
 const waiting = new Map<string, string>();
+let notify: ((file: string) => void) | undefined;
 
 export interface AppliedMutant {
   /** The mutant's files that no module has imported yet; empty once the bug is in force. */
@@ -26,7 +27,8 @@ export interface AppliedMutant {
 }
 
 /** Throws MutantDoesNotFit at once, before anything is loaded, when the table does not fit the sources. */
-export function applyMutant(mutant: Mutant): AppliedMutant {
+export function applyMutant(mutant: Mutant, onLoaded?: (file: string) => void): AppliedMutant {
+  notify = onLoaded;
   for (const file of filesOf(mutant)) {
     const path = join(PROJECT_ROOT, file);
     const url = pathToFileURL(path).href;
@@ -38,7 +40,7 @@ export function applyMutant(mutant: Mutant): AppliedMutant {
       if (OWN_RUNTIME === "deno" && url.endsWith(".node")) return LOAD_ADDON;
       const source = sources.get(url);
       if (source === undefined) return nextLoad(url, context);
-      waiting.delete(url);
+      noteLoaded(url);
       if (OWN_RUNTIME === "deno") return { format: "module", shortCircuit: true, source: stripTypeScriptTypes(source) };
       return { format: "module-typescript", shortCircuit: true, source };
     },
@@ -54,6 +56,12 @@ export function applyMutant(mutant: Mutant): AppliedMutant {
 export function readPlanted(file: string): string {
   const path = join(PROJECT_ROOT, file);
   const url = pathToFileURL(path).href;
-  waiting.delete(url);
+  noteLoaded(url);
   return sources.get(url) ?? readFileSync(path, "utf8");
+}
+
+function noteLoaded(url: string): void {
+  const file = waiting.get(url);
+  waiting.delete(url);
+  if (file !== undefined) notify?.(file);
 }

@@ -16,7 +16,8 @@ import { PRELOAD, runMutantByTest } from "./test_run.ts";
 
 export interface MutationResult {
   readonly mutant: Mutant;
-  readonly outcome: "killed" | "survived";
+  /** "untested": the bug's test never loaded its file, or ended early. */
+  readonly outcome: "killed" | "survived" | "untested";
   /** CPU time until the bug was found or the search gave up, excluding control runs. */
   readonly seconds: number;
   /** Cases that were run with the bug. */

@@ -29,6 +29,7 @@ export function describeResult(result: MutationResult): string {
     lines.push(`         ${mutant.what}`);
     if (mutant.needs !== undefined) lines.push(`         It takes: ${mutant.needs}`);
   }
+  if (result.outcome === "untested") lines.push(`         ${mutant.test} did not load the bug, or ended without a failed assertion.`);
   if (stuckIn !== undefined) lines.push(`         The process had to be ended: ${stuckIn} did not end.`);
   if (unsound.length > 0) lines.push(`         These cases fail without the bug too: ${unsound.join(", ")}`);
   return lines.join("\n");
@@ -39,6 +40,8 @@ export interface MutantSummary {
   readonly mutants: number;
   readonly killed: number;
   readonly survived: readonly string[];
+  /** Left out if there are none. */
+  readonly untested?: readonly string[];
   /** The median over the killed mutants; null if there are none. */
   readonly medianSecondsToKill: number | null;
 }
@@ -49,18 +52,21 @@ export function summaryOf(results: readonly MutationResult[]): MutantSummary {
   const middle = seconds.length >> 1;
   const upper = seconds[middle];
   const lower = seconds.length % 2 === 0 ? seconds[middle - 1] : upper;
+  const untested = results.filter(({ outcome }) => outcome === "untested").map(({ mutant }) => mutant.name);
   return {
     type: "summary",
     mutants: results.length,
     killed: killed.length,
     survived: results.filter(({ outcome }) => outcome === "survived").map(({ mutant }) => mutant.name),
+    ...(untested.length > 0 && { untested }),
     medianSecondsToKill: upper === undefined || lower === undefined ? null : rounded((lower + upper) / 2),
   };
 }
 
-export function describeSummary({ mutants, killed, survived, medianSecondsToKill }: MutantSummary): string {
+export function describeSummary({ mutants, killed, survived, untested, medianSecondsToKill }: MutantSummary): string {
   const median = medianSecondsToKill === null ? "" : `, after ${medianSecondsToKill} s in the median`;
-  return `${killed} of ${mutants} planted bugs found${median}${survived.length === 0 ? "" : `; survived: ${survived.join(", ")}`}`;
+  const listed = (word: string, names: readonly string[] = []): string => (names.length === 0 ? "" : `; ${word}: ${names.join(", ")}`);
+  return `${killed} of ${mutants} planted bugs found${median}${listed("survived", survived)}${listed("untested", untested)}`;
 }
 
 export function describeMutant({ name, rule, file, what, needs }: Mutant): string {

@@ -25,9 +25,10 @@ interface Runs {
 /** Reports wall-clock seconds. */
 export async function runMutantByTest(mutant: Mutant, test: string, { running, controls }: Runs) {
   const startMs = performance.now();
-  const { failed } = await runTest(test, mutant, running);
+  const { failed, code } = await runTest(test, mutant, running);
   const ended = { mutant, seconds: (performance.now() - startMs) / 1_000, cases: 1, stuckIn: undefined, unsound: [] };
-  if (failed === undefined) return { ...ended, outcome: "survived", found: undefined } as const;
+  // PB6: a test that ends otherwise without a failed assertion has not tried the bug.
+  if (failed === undefined) return { ...ended, outcome: code === 0 ? "survived" : "untested", found: undefined } as const;
   const isSound = controls.get(test) ?? runTest(test, undefined, running).then(({ code }) => code === 0);
   controls.set(test, isSound);
   if (!(await isSound)) return { ...ended, outcome: "survived", found: undefined, unsound: [test] } as const;

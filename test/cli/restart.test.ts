@@ -16,8 +16,6 @@ import { clientOf } from "../../node/cli/client.ts";
 import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { findPeerFolder } from "../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
-import { PRELOAD } from "../../simulator/mutants/test_run.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
@@ -72,10 +70,7 @@ const flagOf = (days: number) => Object.values(dated(days)).join(":");
 /** Returns a function that waits for a text in the program's output. */
 function startProgram(t, words: readonly string[], node = url) {
   const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--node", node]);
-  // A planted bug must be in the program's own process, which then runs from the sources.
-  const preload = OWN_RUNTIME === "deno" ? ["run", "-A", "--preload", PRELOAD] : ["--import", PRELOAD];
-  const args = process.env[MUTANT_VARIABLE] ? [...preload, "scripts/programs/sealstone.ts", ...words, "--node", node] : line.args;
-  const child = spawn(line.command, args, {
+  const child = spawn(line.command, line.args, {
     cwd: PROJECT_ROOT,
     env: { ...process.env, ...line.env },
     stdio: ["ignore", "pipe", "pipe"],

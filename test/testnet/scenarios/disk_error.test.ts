@@ -1,4 +1,4 @@
-/** The scenario `disk_error` on real processes (V10, V14). A planted bug reaches the validators too, which then run from the sources. */
+/** The scenario `disk_error` on real processes (V10, V14). */
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -7,24 +7,14 @@ import t from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
-import { MUTANT_VARIABLE } from "../../../simulator/mutant_variable.ts";
 
 t.setTimeout(600_000);
-
-const planted = process.env[MUTANT_VARIABLE] ?? "";
-const planting = planted !== "" && {
-  [MUTANT_VARIABLE]: planted,
-  SEALSTONE_SOURCES: "1",
-  NODE_OPTIONS: `--import ${JSON.stringify(join(PROJECT_ROOT, "simulator/mutants/preload.ts"))}`,
-};
 
 t.test("V10, V14: disk_error holds on real processes, and each of its faults has an effect", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "ss-"));
   t.teardown(() => rm(directory, { recursive: true, force: true }));
-  // Deno has no variable that preloads a file.
-  const runtime = planting ? "node" : OWN_RUNTIME;
-  const { command, args, env } = commandLineOf(runtime, "scripts/chaos.ts", ["--scenario", "disk_error", "--json"]);
-  const variables = { ...GATE_ENVIRONMENT, ...env, ...planting, TMPDIR: directory };
+  const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", ["--scenario", "disk_error", "--json"]);
+  const variables = { ...GATE_ENVIRONMENT, ...env, TMPDIR: directory };
   const { exitCode, stdout, stderr } = await runProcess({ command, args, cwd: PROJECT_ROOT, env: variables, deadlineMs: 540_000 });
   const [{ violations, verdict }] = JSON.parse(stdout.trim().split("\n").at(-1)).scenarios;
   t.same(violations, [], `no violation, such as ${violations[0]?.detail.slice(0, 200).replaceAll("\n", " ") ?? "a second signature"}`);
