@@ -11,6 +11,7 @@ import { runChild } from "./child.ts";
 import { runTestnetOf, TESTNET_SCRIPT } from "./cluster.ts";
 import { type ComparedRow, type Comparison, compareRow, type Row, type Side } from "./comparison.ts";
 import { compareEncryption, ENCRYPTION_ROW } from "./encryption_row.ts";
+import { compareFirstBlocks, FIRST_BLOCK_ROW } from "./first_block.ts";
 import { untilInterrupted } from "./harness.ts";
 import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
 import { ordersRowsOf, rowOf } from "./orders/rows.ts";
@@ -28,7 +29,7 @@ export interface ComparisonPlan {
   readonly orders?: OrdersTiming | undefined;
   /** For the rows `warm-…`. The bound of the warm-up is that of all rows. */
   readonly warm: Pick<WarmRowsPlan, "seconds" | "warmUpMsMax" | "wanted">;
-  /** The rows `start`, `browser-encryption`, `perpetual-orders`, `orders-…`, `warm-…` and `signers-…` run only if they are named here. */
+  /** The rows that are no plain run of the testnet, such as `start` and `warm-…`, run only if they are named here. */
   readonly only?: readonly string[];
   readonly cache?: string | undefined;
   readonly say: (line: string) => void;
@@ -71,6 +72,7 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
         const sides = { theirs: signersSideOf(other, { seconds, signal }), ours: signersSideOf(own, { seconds, signal }) };
         rows.push(await compareRow(row, { sides, pairs, say }));
       }
+      if (only.includes(FIRST_BLOCK_ROW.name)) rows.push(await compareFirstBlocks({ ours: own, theirs: other }, { pairs, say, signal }));
       if (only.includes(START_ROW.name)) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
       const hasSteps = orders !== undefined || only.includes(WARM_ORDERS) || only.includes(WARM_PAYLOADS);
       return { against: other.name, seconds: plan.rows.length === 0 && hasSteps ? warm.seconds : seconds, rows };

@@ -20,6 +20,7 @@ import { measureCpuOrders } from "./cpu_orders/index.ts";
 import { CPU_ORDERS, CPU_ORDERS_OPTIONS, type CpuOrdersOptions, readCpuOrdersOptions, userPath } from "./cpu_orders/options.ts";
 import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
+import { FIRST_BLOCK_ROW } from "./first_block.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
 import { FLOOR_BENCH } from "./floor/index.ts";
@@ -70,7 +71,7 @@ const ROW_NAMES = [
   WARM_PAYLOADS,
   CPU_ORDERS,
   PAGES_BENCH.name,
-  ...[START_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
+  ...[START_ROW, FIRST_BLOCK_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
 ];
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
