@@ -6,6 +6,7 @@ import { exitIfUnsupported } from "../node/operator/platform.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
 await exitIfUnsupported();
+(await import("../node/command/compile_cache.ts")).useCompileCache();
 const place = prebuildDirectory();
 await providePrebuild(place);
 await runProgram("scripts/programs/testnet.ts", () => import("./programs/testnet.ts"), place);

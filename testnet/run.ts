@@ -15,7 +15,7 @@ import { keepMeasuredRun } from "./network/kept_files.ts";
 import type { NetworkFiles } from "./network/network_files.ts";
 import { accountRangesOf } from "./network/parameters.ts";
 import { topologyOf } from "./options/regions.ts";
-import { type Cluster, createCluster } from "./processes/cluster.ts";
+import { createCluster } from "./processes/cluster.ts";
 import { ProcessEnded } from "./processes/processes.ts";
 import { createConnections } from "./proxy/connections.ts";
 import { conclude, finishAudit, stopWorkload } from "./run/conclusion.ts";
@@ -31,7 +31,8 @@ import { CheckFailure, violationsOf } from "./verdict/failures.ts";
 import { createEvidence } from "./verdict/run_verdict.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
-const FIRST_POLL_INTERVAL_MS = 20;
+/** A status is slow while its code is cold, so more frequent polls delay the block that they wait for. */
+const FIRST_POLL_INTERVAL_MS = 50;
 const SEALED_AHEAD_INTERVAL_MS = 50;
 
 type RunningNetwork = Watched & { readonly files: NetworkFiles };
@@ -168,8 +169,9 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
   const { cluster, monitor, onStarted } = await prepare(context, parts);
   let watch: Watch | undefined;
   try {
-    const begin = beginWorkload(context, parts, cluster, monitor);
-    const [files] = await Promise.all([untilEnded(context, begin), waitForFirstFinal(context, parts, cluster, monitor)]);
+    const { promise: linked, resolve: onLinked } = Promise.withResolvers<void>();
+    const begin = beginWorkload(context, parts, { cluster, monitor, linked });
+    const [files] = await Promise.all([untilEnded(context, begin), waitForFirstFinal(context, parts, { cluster, monitor, onLinked })]);
     announceCluster(context, { cluster, files, firstFinalMs: parts.firstFinalMs ?? 0 });
     onStarted();
     watch = watchCluster({ ...context, cluster, monitor, counters: () => parts.load?.counters, fail: onFailure });
@@ -218,8 +220,13 @@ async function beginAudit(context: RunContext, parts: Parts, { cluster, files }:
 const rememberMsOf = ({ options }: RunContext): number | undefined => (options.killOne ? SETTLE_STALLED_MS : undefined);
 
 /** Starts all validators, and the load as soon as they are connected, so that the first final block holds a transfer. */
-async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<NetworkFiles> {
+async function beginWorkload(
+  context: RunContext,
+  parts: Parts,
+  network: Watched & { readonly linked: Promise<void> },
+): Promise<NetworkFiles> {
   const { options } = context;
+  const { cluster, monitor, linked } = network;
   const started = await cluster.start();
   const isKept = parts.directory?.kept !== undefined;
   const files = isKept
@@ -240,7 +247,7 @@ async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster
   });
   parts.source = source;
   parts.load = load;
-  await untilLinked(context, parts, monitor);
+  await linked;
   load.start();
   return files;
 }
@@ -299,27 +306,20 @@ function sealedContext(context: RunContext, { client }: Parts, { cluster, monito
   };
 }
 
-/** Waits until every validator has a link with every other one, or blocks become final all the same. */
-async function untilLinked(context: RunContext, parts: Parts, monitor: Monitor): Promise<void> {
-  const others = context.options.validators - 1;
-  while (parts.firstFinalMs === undefined) {
-    const { statuses } = await monitor.sample();
-    const linked = [...statuses.values()].filter(({ linkedValidators }) => linkedValidators >= others);
-    if (linked.length > others) return;
-    await pause(context, FIRST_POLL_INTERVAL_MS);
-  }
-}
-
-async function waitForFirstFinal(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<void> {
+/** Calls `onLinked` once every validator has a link with every other one, or a block is final all the same. */
+async function waitForFirstFinal(context: RunContext, parts: Parts, network: Watched & { readonly onLinked: () => void }): Promise<void> {
+  const { cluster, monitor, onLinked } = network;
   const untilMs = context.nowMs() + FIRST_FINAL_DEADLINE_MS;
   for (;;) {
     const sample = await monitor.sample();
+    const linked = [...sample.statuses.values()].filter(({ linkedValidators }) => linkedValidators >= cluster.size - 1);
+    if (linked.length >= cluster.size) onLinked();
     // In a resumed network, a validator that is behind catches up first.
     const isBegun = parts.directory?.kept === undefined || cluster.serving().length === cluster.size;
     if (isBegun && sample.finalHeight > cluster.heightBefore()) {
       parts.firstFinalMs = context.nowMs();
       context.output.event({ type: "firstFinal", atMs: Math.round(parts.firstFinalMs), height: sample.finalHeight });
-      return;
+      return onLinked();
     }
     if (context.nowMs() > untilMs) {
       const head = `no final block within ${FIRST_FINAL_DEADLINE_MS / 1_000} s`;

@@ -7,7 +7,7 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { moduleFile } from "./module_file.ts";
+import { IS_PACKAGE, moduleFile } from "./module_file.ts";
 import { CACHE, OWN_RUNTIME, PROJECT_ROOT } from "./paths.ts";
 
 export const PREBUILT_PROGRAMS = [
@@ -60,6 +60,8 @@ const NODE_FOLDERS = [
 ];
 
 export const PREBUILDS = join(CACHE, "prebuilds");
+/** The package's folder with its one prebuild, which has only the testnet and its nodes, and none of other people's packages. */
+export const PACKAGE_PREBUILD = "prebuild";
 
 /** npm writes it with each installation. */
 const INSTALLED = join("node_modules", ".package-lock.json");
@@ -67,8 +69,8 @@ const INSTALLED = join("node_modules", ".package-lock.json");
 const HASH_DIGITS = 16;
 const PINNED_VARIABLE = "SEALSTONE_PREBUILD";
 
-/** The directory for the prebuild of the current sources, whether or not it exists. Undefined if the sources must run: on Deno, in the
- *  package, without an npm installation, and with SEALSTONE_SOURCES set. */
+/** The directory for the prebuild of the current sources, whether or not it exists. Undefined if the sources must run: on Deno, in a
+ *  checkout without an npm installation, and with SEALSTONE_SOURCES set. */
 export function prebuildDirectory(): string | undefined {
   if (!isPrebuildWanted()) return undefined;
   const pinned = pinnedDirectory();
@@ -99,10 +101,11 @@ export function findNodePrebuild(root: string, prebuilds: string): string | unde
   }
 }
 
-const isPrebuildWanted = (): boolean =>
-  OWN_RUNTIME === "node" && moduleFile(".ts") === ".ts" && (process.env.SEALSTONE_SOURCES ?? "") === "";
+const isPrebuildWanted = (): boolean => OWN_RUNTIME === "node" && (process.env.SEALSTONE_SOURCES ?? "") === "";
 
+/** The package's sources never change, so its prebuild is always the same. */
 function pinnedDirectory(): string | undefined {
+  if (IS_PACKAGE) return join(PROJECT_ROOT, PACKAGE_PREBUILD);
   const pinned = process.env[PINNED_VARIABLE] ?? "";
   return dirname(pinned) === PREBUILDS && existsSync(pinned) ? pinned : undefined;
 }

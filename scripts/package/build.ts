@@ -7,6 +7,7 @@ import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { buildPage, buildSite } from "../../node/dashboard/files.ts";
 import { assert } from "../../types/assert.ts";
 import { adapted, missingImportsOf, scriptsIn } from "./adapt.ts";
+import { makePackagePrebuild } from "./prebuild.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
 const ASSETS = [".as", ".rs", ".sol", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json", "list.jsonl"];
@@ -37,6 +38,7 @@ export async function buildPackage(): Promise<void> {
   }
   const missing = missingImportsOf(scripts);
   assert(missing.length === 0, `every lazy import is in the package, but not ${missing.join(", ")}`);
+  await makePackagePrebuild(TARGET);
   await buildPage(join(TARGET, "client", "dashboard", "built"));
   await buildSite(join(TARGET, "client", "dashboard", "built_site"));
   const { name, version } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Record<"name" | "version", string>;

@@ -4,12 +4,12 @@
 import process from "node:process";
 import { quoted } from "../../chaos/modules/choice_options.ts";
 import { MODULES } from "../../modules/index.ts";
-import { useCompileCache } from "../../node/command/compile_cache.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { pinOwnPrebuild } from "../../node/command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { runnable } from "../../node/command/runnable.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { requirePlanted } from "../../simulator/mutant_variable.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/modules/module_testnet.ts";
 import { parseOptions, type TestnetOptions } from "../../testnet/options/options.ts";
@@ -20,6 +20,7 @@ import { runningMs } from "../../testnet/processes/running_time.ts";
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
+  requirePlanted();
   const modules = await loadTestnetModules(MODULES);
   if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args, modules);
   if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1), modules);
@@ -38,7 +39,6 @@ function print(text: string): number {
 async function run(options: TestnetOptions, modules: readonly TestnetModule[], args: readonly string[]): Promise<number> {
   const ending = new AbortController();
   endOnSignals(ending);
-  useCompileCache();
   pinOwnPrebuild();
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;

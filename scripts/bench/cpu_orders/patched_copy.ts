@@ -27,7 +27,7 @@ export const PATCHES: readonly (readonly [file: string, found: RegExp, replaceme
   ["node/driver/effects.ts", /broadcast\(\{ type: "proposal", proposal \}\);/, "probe.noteProposal(effect.header); $&"],
   ["node/machine/application.ts", /const result = ledger\.execute\(block\);/, "$& probe.noteExecution(block);"],
   // Bundling the commands would take longer than a short run.
-  ["scripts/package/prebuild.ts", /await bundle\(others,/, 'await bundle(["node/ingress/signature_worker.ts"],'],
+  ["scripts/package/prebuild.ts", /await bundle\((others|TESTNET_PROGRAMS),/g, 'await bundle(["node/ingress/signature_worker.ts"],'],
   // Every thread imports this file, and so the probe.
   ["node/machine/native_bytes.ts", /$/, "void probe.PROBE;"],
 ];
@@ -45,7 +45,7 @@ export async function makePatchedCopy(source: Checkout, root: string): Promise<C
   for (const [file, patches] of Map.groupBy(PATCHES, ([path]) => path)) {
     let text = existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "";
     for (const [, found, replacement] of patches) {
-      if (!found.test(text))
+      if (text.search(found) < 0)
         throw usageFailure(`cpu-orders cannot measure ${source.name}: ${file} has no ${found}; it needs 0.4.0 or later`);
       text = text.replace(found, replacement);
     }

@@ -8,6 +8,7 @@ import t from "tap";
 import {
   findNodePrebuild,
   findPrebuilt,
+  LAUNCHER_PROGRAM,
   NODE_PROGRAM,
   PREBUILDS,
   PREBUILT_FOLDERS,
@@ -109,18 +110,24 @@ t.test("makePrebuild: all programs are in it and answer as their sources do; the
     execFileSync(process.execPath, [file, "--help"], { encoding: "utf8", env: { ...process.env, SEALSTONE_SOURCES: "1" } });
   t.equal(help(findPrebuilt("scripts/programs/validator.ts", place) ?? ""), help(join(PROJECT_ROOT, "scripts/validator.ts")));
 
-  const linked = new Set([basename(findPrebuilt(NODE_PROGRAM, place) ?? "")]);
-  let code = "";
-  for (const file of linked) {
-    const text = readFileSync(join(place, file), "utf8");
-    code += text;
-    for (const [, name = ""] of text.matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) linked.add(name);
+  function linkedBy(program: string): readonly string[] {
+    const files = new Set([basename(findPrebuilt(program, place) ?? "")]);
+    const texts: string[] = [];
+    for (const file of files) {
+      texts.push(readFileSync(join(place, file), "utf8"));
+      for (const [, name = ""] of texts.at(-1).matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) files.add(name);
+    }
+    return texts;
   }
+  const code = linkedBy(NODE_PROGRAM).join("");
   const lazyStates = new Set(code.match(/import\(\s*"\.\/state-[^"]+"/g));
   const declared = new Set(MODULES.flatMap(({ api }) => (api.legacy === undefined ? api.name : [])));
   t.equal(lazyStates.size, declared.size, "NM10: each declared module's state stays lazy");
   t.notMatch(code, /import\(\s*"\.\/node-/, "node parts are linked with the node");
-  t.ok(linked.size <= 16, `a validator links ${linked.size} files`);
+  for (const program of [NODE_PROGRAM, LAUNCHER_PROGRAM, "scripts/programs/testnet.ts"]) {
+    const { length } = linkedBy(program);
+    t.ok(length <= 16, `${program} links ${length} files`);
+  }
 
   await makePrebuild(join(prebuilds, "overtaken"), () => false);
   t.equal(readdirSync(prebuilds).filter((name) => name.startsWith("overtaken")).length, 0, "a source was saved meanwhile");
