@@ -73,15 +73,16 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
   // SP9: a flag on the command line would override the operator's.
   const flags = /max.semi.space.size/.test(process.env[FLAG_VARIABLES[name]] ?? "") ? [] : [SEMI_SPACE_FLAG];
-  const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
+  // Deno runs a prebuild with the project's configuration, which the package lacks.
+  const isPrebuilt = checkout === undefined && (name === "node" || !IS_PACKAGE) && PREBUILT_PROGRAMS.some((program) => program === script);
   const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
   const first = checkout === undefined ? preload : undefined;
   const imports = first === undefined ? [] : [name === "node" ? "--import" : "--preload", first.file];
   const env = { ...first?.env, ...(name === "node" ? { NODE_COMPILE_CACHE: COMPILE_CACHE } : { DENO_NO_UPDATE_CHECK: "1" }) };
   if (name === "node") return { command: runtime.executable, args: [...flags, ...imports, file, ...args], env };
   const options = ["run", "-A", "--no-prompt", ...flags.map((flag) => `--v8-flags=${flag}`), ...imports];
-  // Deno looks for no configuration above a file in node_modules, where a checkout's prebuild lies.
-  if (checkout !== undefined || (file !== path && !IS_PACKAGE)) options.push("--config", join(checkout ?? PROJECT_ROOT, "deno.json"));
+  // Deno looks for no configuration above a file in node_modules, where the prebuild lies.
+  if (checkout !== undefined || file !== path) options.push("--config", join(checkout ?? PROJECT_ROOT, "deno.json"));
   return { command: runtime.executable, args: [...options, file, ...args], env };
 }
 

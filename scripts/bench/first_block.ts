@@ -67,6 +67,7 @@ async function prepareSide({ name, root }: Checkout, directory: string, { say, s
   const installed = join(project, "node_modules", "sealstone");
   linkPackages(root, project);
   mkdirSync(installed);
+  writeFileSync(join(project, "package.json"), JSON.stringify({ dependencies: { sealstone: "*" } }));
   renameSync(join(copy, "dist"), join(installed, "dist"));
   cpSync(join(copy, "package.json"), join(installed, "package.json"));
   const run = async (): Promise<Starts> => ({
