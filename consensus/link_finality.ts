@@ -1,9 +1,9 @@
 /** SP14: commit votes that a quorum sent over their own links make a block final before their signatures are checked. Such a block is
  *  *unproven* until a checked CC of it or of a descendant is held. This file only postpones the check, and tells the replica that it may
- *  execute the block. Root, records and certificates change with the checked CC alone, so nothing that we sign, store or send rests on an
- *  unchecked signature. */
+ *  decrypt and execute the block. Root, records and certificates change with the checked CC alone, so nothing that we sign or store rests
+ *  on an unchecked signature. */
 
-import { type BlockHeader, decryptionCountOf } from "../types/blocks/block.ts";
+import type { BlockHeader } from "../types/blocks/block.ts";
 import type { Height } from "../types/ids.ts";
 import type { VotePayload } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
@@ -65,8 +65,8 @@ function nextFinalHeader({ tree, certificates, unproven }: Machine, { view, heig
   return header.height === height && header.parentHash === (unproven.at(-1) ?? tree.root).blockHash ? header : undefined;
 }
 
-/** Nobody waits for an empty block. Shares (SL3) and the end of an epoch (E7) need a CC that can be shown. */
+/** Nobody waits for an empty block. The end of an epoch needs a CC that can be shown (E7), and so does a bundle's builder. */
 function isPlain(header: BlockHeader): boolean {
   const { transactionCount, end } = header;
-  return transactionCount > 0 && transactionCount <= TRANSACTIONS_MAX && decryptionCountOf(header) === 0 && end === undefined;
+  return transactionCount > 0 && transactionCount <= TRANSACTIONS_MAX && header.bundleCount === 0 && end === undefined;
 }

@@ -75,9 +75,8 @@ export const SEALING_CONFIG: SealingConfig = {
   // combines all shares itself, so an early fallback makes a busy machine busier. Below `offloadMin`, waking a worker costs about
   // as much as the work.
   opening: { fewSealed: 4, offloadMin: 8, openMs: 250 },
-  // The first new entry after a quiet period is sent at once regardless. Each further list costs the leader a check of a hundred
-  // entries.
-  listIntervalMs: 10,
+  // Gossip usually brings the leader a new transaction well within this time, and its proposal then makes a newer list needless.
+  listIntervalMs: 100,
 };
 
 /** A builder's limits: the minimum time between bids for one block, in ms; bid bytes per second to one leader, which is half the link's

@@ -99,6 +99,8 @@ function describeAct(event: Act): string {
       return `finalizes ${joined(event.blocks.map(({ blockHash, header }) => `height ${header.height} (block ${shortHash(blockHash)} of view ${header.view})`))}`;
     case "ordered":
       return `has fixed the order of ${joined(event.blocks.map(({ blockHash, height }) => `height ${height} (block ${shortHash(blockHash)})`))}`;
+    case "executed":
+      return `has executed height ${event.height} (block ${shortHash(event.blockHash)}) before the check of its commit votes`;
     case "keyLive":
       return `has the sealing key ${shortHash(event.key.keyId)}, live from height ${event.activationHeight} on${event.secretShare === undefined ? ", and no share of it" : ""}`;
     case "validated":

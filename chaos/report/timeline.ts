@@ -252,6 +252,7 @@ function entryOf(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered">>,
     case "bundleSubmitted":
       return entry("client", 0);
     case "ordered":
+    case "executed":
     case "certified":
     case "validated":
     case "saved":

@@ -61,7 +61,7 @@ export function sampleFaults(stream: Stream, drawing: Drawing): readonly Fault[]
   return faults;
 }
 
-/** Draws up to two faults that affect only sealed transactions: a link fault on their messages, or a crash around the write of shares. */
+/** Draws up to two faults that affect only sealed transactions: a link fault on their messages, or a crash around the write of seeds. */
 export function sampleSealedFaults(stream: Stream, { weights, faultsMs, swarm }: Omit<Drawing, "budget">): readonly Fault[] {
   if (swarm.faultsMax === 0 || weights.length === 1) return [];
   const all = weights.map((_, index) => index);

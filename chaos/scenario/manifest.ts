@@ -199,11 +199,11 @@ export const PLAN_DEFECTS = [
 export interface SealingPlan {
   /** How long each DKG phase waits for slow validators, in block time. */
   readonly keygenWindowMs: number;
-  /** Blocks with fewer sealed transactions send their shares to everybody at once. */
+  /** Blocks with fewer sealed transactions send their shares to everybody at once. Eight times as many among four (O7). */
   readonly fewSealed: number;
   /** After a block is final, validators wait this long for seeds before they broadcast their shares. */
   readonly openMs: number;
-  /** Newer inclusion lists of one view come at most this often. */
+  /** A newer inclusion list of one view waits this long for the proposal. */
   readonly listIntervalMs: number;
   /** Sealed transactions that a validator's pool holds at most. */
   readonly poolTransactionsMax: number;

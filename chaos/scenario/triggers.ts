@@ -48,7 +48,8 @@ function holds(durable: Durable, content: SaveContent): boolean {
     case "block":
       return durable.blocks.length > 0;
     case "shares":
-      return durable.shares.length > 0;
+      // SL4: shares are not stored. The first write after they have left is that of the block's decryption results.
+      return durable.operations.some(({ openings }) => openings.length > 0);
     case "boundary":
       return durable.boundaries !== undefined;
     default:

@@ -77,7 +77,7 @@ const DESCRIPTIONS = {
   failureProven: "a sealed transaction was proven to have no seed",
   badOpeningRefused: "a sender was blamed for a wrong share, seed or failure",
   badListRefused: "a sender was blamed for a wrong inclusion list",
-  restartedWithShares: "a validator started with shares of a block that it had not executed",
+  restartedWithShares: "a validator started below a block whose shares it had sent",
   blockBuilt: "a block that a builder built became final",
   blockSelfBuilt: "on a chain with an active builder, a block that its proposer built became final",
   bundleFinal: "a block with a bundle became final",

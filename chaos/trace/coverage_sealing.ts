@@ -8,19 +8,30 @@ import type { TraceEvent, TraceEventOf } from "./events.ts";
 
 /** Takes every trace event. */
 export function createSealingCoverage(count: Count): (event: TraceEvent) => void {
-  /** By validator: the highest height of a block whose shares it has stored. */
+  /** By validator: the highest height of a block that it has ordered and then sent shares of. */
   const shares = new Map<number, number>();
+  /** By validator: the blocks that it has ordered last. */
+  const ordered = new Map<number, TraceEventOf<"ordered">["blocks"]>();
 
-  function onSaved({ validator, durable }: TraceEventOf<"saved">): void {
-    for (const { height } of durable.shares) shares.set(validator, Math.max(height, shares.get(validator) ?? 0));
+  function onSaved({ durable }: TraceEventOf<"saved">): void {
     for (const { openings } of durable.operations) if (openings.some(({ type }) => type === "failed")) count("failureProven");
     for (const { block } of durable.blocks) if (block.transactions.some(isOfLaterRound)) count("keygenSecondRound");
+  }
+
+  function onSent({ from, message }: TraceEventOf<"sent">): void {
+    if (message.type !== "shares") return;
+    const height = ordered.get(from)?.find(({ blockHash }) => blockHash === message.blockHash)?.height ?? 0;
+    shares.set(from, Math.max(height, shares.get(from) ?? 0));
   }
 
   return (event) => {
     switch (event.type) {
       case "saved":
         return onSaved(event);
+      case "ordered":
+        return void ordered.set(event.validator, event.blocks);
+      case "sent":
+        return onSent(event);
       case "keyLive":
         return count("sealingKeyMade");
       case "delivered":

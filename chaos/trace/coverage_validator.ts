@@ -71,6 +71,7 @@ function observe(state: ValidatorState, event: Parameters<ValidatorCoverage["obs
     case "refusedStart":
       return state.count("startRefused");
     case "ordered":
+    case "executed":
     case "opened":
     case "validated":
     case "keyLive":

@@ -140,6 +140,8 @@ export type TraceEvent =
       readonly blocks: readonly OrderedBlock[];
       readonly isUnproven?: true;
     }
+  /** SP14: the validator has executed a block that has no checked CC yet. */
+  | { readonly type: "executed"; readonly atUs: number; readonly validator: number; readonly height: number; readonly blockHash: BlockHash }
   /** FF13: the validator's validation result for a block with a transaction or a bid. */
   | ({ readonly type: "validated"; readonly atUs: number; readonly validator: number } & ValidatedBlock)
   /** The validator has decrypted the block's whole sealed lane. */

@@ -166,8 +166,8 @@ class Audit {
         return this.#answers.noteDropped(event);
       case "saved":
         return this.#isHonest(event.validator) ? this.#onSaved(event) : undefined;
-      case "ordered":
-        return event.isUnproven === true && this.#isHonest(event.validator) ? this.#onUnproven(event) : undefined;
+      case "executed":
+        return this.#isHonest(event.validator) ? this.#onUnproven(event) : undefined;
       case "finalized":
         return this.#isHonest(event.validator) ? this.#onFinalized(event) : undefined;
       case "started":
@@ -223,12 +223,10 @@ class Audit {
     if (again !== undefined) this.#report("executedOnce", { kind: "safety", atUs, validators: [validator], detail: again });
   }
 
-  /** SP14: the validator has executed these blocks, and answers from the state after them. */
-  #onUnproven({ blocks, validator, atUs }: TraceEventOf<"ordered">): void {
-    for (const { height, blockHash } of blocks) {
-      this.#chain.noteUnproven(height, blockHash);
-      this.#executed.set(validator, height);
-    }
+  /** SP14: the validator has executed this block, and answers from the state after it. */
+  #onUnproven({ height, blockHash, validator, atUs }: TraceEventOf<"executed">): void {
+    this.#chain.noteUnproven(height, blockHash);
+    this.#executed.set(validator, height);
     this.#advance(validator, atUs);
   }
 

@@ -34,7 +34,7 @@ export const INTERESTS = [
   "bidMade",
   "keyLive",
   "saved",
-  "ordered",
+  "executed",
   "finalized",
   "started",
   "stopped",

@@ -122,7 +122,7 @@ export function moveTo(context: Writable<Context>, epochContext: EpochContext): 
 
 /** Recounts the contents of the blocks in flight. */
 export function recountWork(context: Context): void {
-  context.blocks.work.recount({ executedHeight: context.blocks.execution.final.height, finalHeight: finalHeadOf(context).height });
+  context.blocks.work.recount({ executedHeight: context.blocks.execution.final.height, finalHeight: context.blocks.orderedHeight });
 }
 
 /** The last block that a CC proves, executed or not. */

@@ -190,6 +190,8 @@ function createBlocks(
     transactionCache: createTransactionCache(),
     awaitingEarlier: new Set(),
     finalQueue: [],
+    unopened: [],
+    orderedHeight: finalHead.height,
     execution: createExecution({
       parts: {
         application,
@@ -239,9 +241,9 @@ function recoveredAt({ blocks, application }: Context, { consensus }: EpochConte
 }
 
 function sealingOf(options: ReplicaOptions): Sealing | undefined {
-  const { shares, recentLanes: executed, consensus } = options.recovered;
+  const { recentLanes: executed, consensus } = options.recovered;
   if (options.sealing === undefined) return undefined;
-  return createSealing({ ...options, ...options.sealing, shares, executed, head: consensus.finalHead.blockHash });
+  return createSealing({ ...options, ...options.sealing, executed, head: consensus.finalHead.blockHash });
 }
 
 /** Loads stored unfinalized blocks. Most that we voted for are not validated again, but validating their children needs them. */

@@ -3,6 +3,7 @@
 import { unreachable } from "../../types/assert.ts";
 import { acceptTransactions, republish } from "./admission.ts";
 import { acceptBatch } from "./batch_admission.ts";
+import { proveForHeader } from "./blocks/awaited_header.ts";
 import { fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onSyncTimer } from "./blocks/catch_up.ts";
 import { drainFinalQueue, resumeExecution } from "./blocks/final_flow.ts";
@@ -117,6 +118,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "republish") republish(context);
   else if (timer === "hedge") sendDueCopies(context);
   else if (timer === "keygen") drainFinalQueue(context);
+  else if (timer === "header") proveForHeader(context);
   else if (timer === "opening") onDecryptionTimer(context);
   // These only trigger a step; lists are sent, work is reported and a lease is released at the end of every step.
   else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease") return;

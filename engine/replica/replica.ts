@@ -6,9 +6,10 @@ import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.
 import { assert, unreachable } from "../../types/assert.ts";
 import { Height, type Moment, type TransactionHash, View } from "../../types/ids.ts";
 import { refusalOf } from "./admission.ts";
+import { isHeaderDue } from "./blocks/awaited_header.ts";
 import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
-import { blocksBehindOf, diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
+import { acceptCommitted, blocksBehindOf, diverge, drainFinalQueue, executeOpened, queueFinal } from "./blocks/final_flow.ts";
 import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { relayProposal } from "./blocks/proposal_relay.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
@@ -173,7 +174,7 @@ class Machine implements Replica {
     const context = this.#context;
     const { sealing } = context;
     if (sealing === undefined) return;
-    while (sealing.isNewDecryption) {
+    while (sealing.isNewDecryption || executeOpened(context)) {
       sealing.isNewDecryption = false;
       drainFinalQueue(context);
       this.#drain();
@@ -198,7 +199,9 @@ class Machine implements Replica {
     // E3: only more blocks end the pause of the sealed lane.
     const isPaused = isLanePaused(context.sealing, execution.final.height);
     const isAvailable =
-      isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context) || isFinalityOverdue(context)));
+      isYoung ||
+      work.isAvailable(waiting) ||
+      (work.mayCarry && (isPaused || isBundleWaiting(context) || isFinalityOverdue(context) || isHeaderDue(context)));
     if (isAvailable === this.#isWorkReported) return;
     this.#isWorkReported = isAvailable;
     context.feed({ type: "work", isAvailable });
@@ -268,7 +271,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
     }
     case "committed":
       context.blocks.fastCounts.note([effect], undefined);
-      return executeCommitted(context, effect);
+      return acceptCommitted(context, effect);
     case "finalize":
       context.blocks.fastCounts.note(effect.blocks, effect.certificate);
       return queueFinal(context, effect);

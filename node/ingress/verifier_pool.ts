@@ -237,7 +237,9 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
       return false;
     }
     for (const thread of threads) if (batchCountOf(thread) > 0) return false;
-    return performance.now() - crowdedAtMs >= QUIET_MS && !queues.ordinary.some(({ check }) => "sealed" in check);
+    return (
+      performance.now() - crowdedAtMs >= QUIET_MS && !URGENCIES.some((urgency) => queues[urgency].some(({ check }) => "sealed" in check))
+    );
   }
 
   /** ET4: a signature goes to its key's owner. Other checks, and those whose owner is full or dead, go to the first thread with room. */

@@ -302,6 +302,6 @@ async function recover(
   });
   requireUnopened(config.returnedLanes, (height) => store.operation(height));
   if (identity.isValidator) return recovered;
-  // E32: a full node signs nothing, so the records, the shares and the signing stop of a restored store are not its own.
-  return { ...recovered, shares: [], consensus: { ...recovered.consensus, records: [], stop: undefined } };
+  // E32: a full node signs nothing, so the records and the signing stop of a restored store are not its own.
+  return { ...recovered, consensus: { ...recovered.consensus, records: [], stop: undefined } };
 }

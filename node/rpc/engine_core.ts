@@ -28,7 +28,7 @@ import type { NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
 import { blockTimeAheadMsOf } from "./diagnostics/clock_message.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
 import { COMMIT_WAIT_LIMITS, createCommitCertificates } from "./readers/commit_certificates.ts";
-import { createLanePositions } from "./readers/lane_positions.ts";
+import { createLanePositions, positionIn } from "./readers/lane_positions.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
 import { createSealingResponse } from "./readers/sealing_response.ts";
 import { runtimeName, softwareVersion } from "./software.ts";
@@ -181,7 +181,7 @@ function unstoredStatus(parts: NodeParts, hash: TransactionHash): TransactionSta
   return { status: "pending", expiryHeight: replica.expiryOf(hash) };
 }
 
-/** SP14: the result of a transaction whose block is not stored as final yet. Such a block has an open lane only. */
+/** SP14: the result of a transaction whose block is not stored as final yet. */
 function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): TransactionStatus | undefined {
   const found = unproven.locate(hash);
   const receipt = found?.block.receipts.at(found.index);
@@ -189,7 +189,7 @@ function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): 
   const { index } = found;
   const { blockHash, header } = found.block;
   const bid = header.bidHash === NO_BID ? undefined : store.blockByHash(blockHash)?.bid;
-  const place = { lane: "open", position: index, builder: bid?.builder, paid: bid?.value ?? 0n } as const;
+  const place = positionIn({ ...header, builder: bid?.builder, paid: bid?.value ?? 0n }, index);
   return { status: "final", height: header.height, index, place, blockHash, code: receipt.code, operationCodes: receipt.operationCodes };
 }
 

@@ -285,8 +285,11 @@ export function createEffects(parts: EffectsParts): Effects {
         case "roleChanged":
         case "releaseLease":
           return;
-        case "executed":
+        case "executed": {
+          const { blockHash, header } = effect.block;
+          host.emit({ type: "executed", atUs: host.scheduler.nowUs, validator, height: header.height, blockHash });
           return admission?.noteExecuted([effect.block]);
+        }
         case "epochBegan":
           return onEpoch(effect);
         case "spreadBoundary":

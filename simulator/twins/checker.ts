@@ -10,6 +10,7 @@ import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import { createFastChecker, type FastEvent } from "./fast_checker.ts";
 import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
+import { createTwinsSecrecyChecker } from "./secrecy_checker.ts";
 
 /** `detail` is for people; instances are named as in scenario files. */
 export type TwinsViolation = Pick<Violation, "invariant" | "kind" | "detail">;
@@ -51,6 +52,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
   let closingHeight: number | undefined;
   let isEndedByTail = false;
   const fast = scenario.finality === "fast" ? createFastChecker(scenario, unsafe) : undefined;
+  const secrecy = scenario.sealed && createTwinsSecrecyChecker(scenario, (detail) => unsafe("secrecy", detail));
   const nameOf = (instance: number): string => instanceName(scenario, instance);
 
   function report(violation: TwinsViolation): void {
@@ -73,6 +75,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
       chain.push(blockHash);
       if (honest[instance] !== true) continue;
       validateEpoch(instance, header);
+      secrecy?.final(instance, { blockHash, header });
       const first = agreed[header.height];
       agreed[header.height] ??= { instance, blockHash };
       if (first === undefined || first.blockHash === blockHash) continue;
@@ -149,6 +152,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
       if (effect.type === "finalize") isEndedByTail ||= effect.tail !== undefined;
       if (effect.type === "forwardCertificate") return certificate(effect.certificate);
       if (honest[instance] !== true) return;
+      secrecy?.effect(instance, effect);
       if (effect.type === "castVote") signature(instance, effect.ballot);
       if (effect.type === "castProposal") proposal(instance, effect.header, effect.blockHash);
       if (effect.type === "persistEvidence") {

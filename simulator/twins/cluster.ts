@@ -262,7 +262,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         instance.heldBuild = undefined;
         answerBuild(instance, heldBuild);
       }
-      for (const instance of instances) for (const timer of ["propose", "resend"] as const) fire(instance, timer);
+      for (const instance of instances) for (const timer of ["proof", "propose", "resend"] as const) fire(instance, timer);
       settle();
       nowMs = TimestampMs.plus(nowMs, SLOT_MS);
       for (const instance of instances) if (instance.view <= gate) fire(instance, "view");

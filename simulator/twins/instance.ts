@@ -77,7 +77,9 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
     isKeyShared: scenario.twins.includes(validator),
     skipsDoubleSignCheck: true,
   };
-  const options = { ...fixture.options(validator, harness, closing), changesAt: () => changesOf(scenario.revision ?? LATEST_REVISION) };
+  const given = fixture.options(validator, harness, closing);
+  const config = scenario.sealed === true ? { ...given.config, proofDelayMs: given.config.resendMs / 2 } : given.config;
+  const options = { ...given, config, changesAt: () => changesOf(scenario.revision ?? LATEST_REVISION) };
   return createConsensus(scenario.finality === "fast" ? { ...options, fastFromHeight: () => Height.ZERO } : options);
 }
 
@@ -94,7 +96,8 @@ export function headerOf({ fixture, scenario }: Stage, by: Instance, build: Buil
   const executedHeight = Height.of(Math.min(height - 1, Math.max(parent?.executedHeight ?? 0, by.finalHeaders.length)));
   const isClosing = by.proof === undefined && scenario.boundary !== undefined && executedHeight >= scenario.boundary - 1;
   const end: EpochEnd = { nextSetHash: fixture.nextSetHash, closingHash: ZERO_HASH };
-  return fixture.header({ ...place, executedHeight, ...(isClosing ? { end } : { hasTransaction: scenario.finality === "fast" }) });
+  const hasTransaction = scenario.finality === "fast" || scenario.sealed === true;
+  return fixture.header({ ...place, executedHeight, ...(isClosing ? { end } : { hasTransaction }) });
 }
 
 type Groups = readonly (readonly number[])[];

@@ -49,6 +49,7 @@ const OPTIONS = {
   },
   finality: { type: "string", value: "standard|fast", about: "fast: blocks have a transaction, and get fast votes and keeps (standard)" },
   silent: { type: "boolean", about: "the twins stay cut off when the network heals" },
+  sealed: { type: "boolean", about: "blocks are final before their commit votes are checked, and the release of shares is checked" },
   picked: {
     type: "boolean",
     about: "rounds from a short list that is made for --boundary, with 4 validators and 1 twin, or else for --finality fast",
@@ -94,10 +95,10 @@ export function parseTwinsOptions(args: readonly string[]): ParsedTwinsOptions {
   return { type: "run", options };
 }
 
-function modeOf({ finality = "standard", silent }: Values): TwinsMode {
+function modeOf({ finality = "standard", silent, sealed }: Values): TwinsMode {
   if (finality !== "standard" && finality !== "fast")
     throw new CommandFailure("usage", `--finality must be standard or fast, not ${JSON.stringify(finality)}`);
-  return { ...(finality === "fast" && { finality }), ...(silent === true && { silent }) };
+  return { ...(finality === "fast" && { finality }), ...(silent === true && { silent }), ...(sealed === true && { sealed }) };
 }
 
 function shapeOf(values: Values): SpaceShape {
@@ -130,7 +131,7 @@ function shapeOf(values: Values): SpaceShape {
   return { validators, twins, rounds, phases, boundary, ...(values.picked === true ? { isPicked: true } : {}) };
 }
 
-const SHAPE_OPTIONS = ["validators", "twins", "rounds", "phases", "boundary", "picked", "finality", "silent"] as const;
+const SHAPE_OPTIONS = ["validators", "twins", "rounds", "phases", "boundary", "picked", "finality", "silent", "sealed"] as const;
 
 function planOf(values: Values): TwinsPlan {
   if (values.exhaustive === true) {

@@ -77,7 +77,7 @@ const fastText = (counts: Readonly<Record<FastEvent, number>>): string =>
 
 const KINDS = { safety: "a safety violation", liveness: "no progress", crash: "a crash" } as const;
 
-function shapeText({ validators, twins, rounds, phases, boundary, isPicked, finality, silent }: SpaceShape): string {
+function shapeText({ validators, twins, rounds, phases, boundary, isPicked, finality, silent, sealed }: SpaceShape): string {
   return [
     ...(isPicked === true && boundary !== undefined ? [] : [`--validators ${validators} --twins ${twins}`]),
     `--rounds ${rounds}`,
@@ -85,6 +85,7 @@ function shapeText({ validators, twins, rounds, phases, boundary, isPicked, fina
     ...(boundary === undefined ? [] : [`--boundary ${boundary}`]),
     ...(finality === undefined ? [] : [`--finality ${finality}`]),
     ...(silent === true ? ["--silent"] : []),
+    ...(sealed === true ? ["--sealed"] : []),
   ].join(" ");
 }
 

@@ -25,6 +25,8 @@ export interface TwinsMode {
   readonly revision?: number;
   /** The twins stay cut off when the network heals, so the honest validators must recover without their vote payloads. */
   readonly silent?: true;
+  /** SL3: blocks have a transaction, and their shares leave before their commit votes are checked (SP14). */
+  readonly sealed?: true;
 }
 
 export interface TwinsScenario extends TwinsMode {
@@ -64,7 +66,7 @@ export function parseTwinsScenario(value: unknown): ParsedScenario {
   const mistakes: string[] = [];
   const document = objectAt(
     value,
-    { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary", "finality", "revision", "silent"] },
+    { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary", "finality", "revision", "silent", "sealed"] },
     mistakes,
   );
   if (document === undefined) return { ok: false, mistakes };
@@ -88,8 +90,8 @@ export function parseTwinsScenario(value: unknown): ParsedScenario {
 
 /** JSON with one round a line, as scenario files are kept. */
 export function formatScenario(scenario: TwinsScenario): string {
-  const { type, validators, twins, boundary, finality, revision, silent, rounds } = scenario;
-  const end = Object.entries({ boundary, finality, revision, silent })
+  const { type, validators, twins, boundary, finality, revision, silent, sealed, rounds } = scenario;
+  const end = Object.entries({ boundary, finality, revision, silent, sealed })
     .map(([key, value]) => (value === undefined ? "" : `, "${key}": ${JSON.stringify(value)}`))
     .join("");
   const head = `"type": ${JSON.stringify(type)}, "validators": ${validators}, "twins": ${JSON.stringify(twins)}${end}`;
@@ -114,14 +116,17 @@ interface Bounds {
   readonly max: number;
 }
 
-function modeAt({ finality = "standard", revision, silent = false }: Readonly<Record<string, unknown>>, mistakes: string[]): TwinsMode {
+function modeAt(document: Readonly<Record<string, unknown>>, mistakes: string[]): TwinsMode {
+  const { finality = "standard", revision, silent = false, sealed = false } = document;
   if (finality !== "standard" && finality !== "fast") mistakes.push(`finality: must be "standard" or "fast", not ${shown(finality)}`);
   if (typeof silent !== "boolean") mistakes.push(`silent: must be true or false, not ${shown(silent)}`);
+  if (typeof sealed !== "boolean") mistakes.push(`sealed: must be true or false, not ${shown(sealed)}`);
   const chosen = revision === undefined ? undefined : integerAt(revision, { path: "revision", min: 0, max: LATEST_REVISION }, mistakes);
   return {
     ...(finality === "fast" && { finality }),
     ...(chosen !== undefined && { revision: chosen }),
     ...(silent === true && { silent }),
+    ...(sealed === true && { sealed }),
   };
 }
 

@@ -47,12 +47,17 @@ export const FAILURES_MAX = 10;
 
 /** The scenarios of a shape, in its mode. */
 export function spaceOf(shape: SpaceShape): NumberedScenarios {
-  const { rounds, boundary, isPicked, finality, silent } = shape;
+  const { rounds, boundary, isPicked, finality, silent, sealed } = shape;
   const picked = (): NumberedScenarios => (boundary === undefined ? createFastSpace(shape) : createPickedSpace({ rounds, boundary }));
   const space = isPicked === true ? picked() : createScenarioSpace(shape);
   return {
     total: space.total,
-    scenarioAt: (index) => ({ ...space.scenarioAt(index), ...(finality && { finality }), ...(silent && { silent }) }),
+    scenarioAt: (index) => ({
+      ...space.scenarioAt(index),
+      ...(finality && { finality }),
+      ...(silent && { silent }),
+      ...(sealed && { sealed }),
+    }),
   };
 }
 

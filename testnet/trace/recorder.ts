@@ -228,6 +228,8 @@ function eventOf(
     case "finalized":
     case "diverged":
       return { ...by, ...effect };
+    case "executed":
+      return { type: "executed", ...by, height: effect.block.header.height, blockHash: effect.block.blockHash };
     case "epochBegan": {
       const seats = effect.validators.set.validators.map(({ ed25519PublicKey }) => nodes.ofKey(ed25519PublicKey));
       return { type: "epochBegan", ...by, domain: effect.domain, seats };

@@ -8,7 +8,7 @@ seed: 4743
 validators: 4
 protocol: { deltaMsMax: 10000, heartbeatMs: 1000, resendMs: 500 }
 finality: fast
-sealing: { perSecond: 60, openMs: 250, mix: { valid: 1 } }
+sealing: { perSecond: 60, fewSealed: 0, openMs: 250, mix: { valid: 1 } }
 workload: { clients: 4, perSecond: 10, mix: { transfer: 1 } }
 byzantine:
   - validator: 3

@@ -2,12 +2,12 @@
 
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { RecentHashes } from "../../../types/collections/hash_list.ts";
-import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import type { BlockHash, Height, TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Pieces } from "../../../types/pieces.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Bodies, Body } from "./bodies.ts";
-import type { CatchUp } from "./catch_up_state.ts";
+import type { CatchUp, HashedHeader } from "./catch_up_state.ts";
 import type { CheckpointWalk } from "./checkpoint.ts";
 import type { ExecutableFinalBlock, Execution } from "./execution.ts";
 import type { FastCounts } from "./fast_counts.ts";
@@ -36,6 +36,12 @@ export interface Blocks {
   /** Complete bodies whose validation waits for an earlier block to arrive or be executed. */
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];
+  /** SP14: final blocks without a checked CC that wait for their decryption or their parent's execution, ascending. */
+  readonly unopened: HashedHeader[];
+  /** The highest final block, with or without a checked CC. */
+  orderedHeight: Height;
+  /** CL32: the last executed height for whose header we have had commit votes checked. */
+  checkedForHeader?: Height | undefined;
   readonly execution: Execution;
   /** KG10: the next block to be executed, while the DKG computes it. */
   preparing?: (ExecutableFinalBlock & { readonly pieces: Pieces<void> }) | undefined;

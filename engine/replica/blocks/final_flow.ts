@@ -42,8 +42,8 @@ interface Proven {
 }
 
 export function queueFinal(context: Context, { blocks, certificate, tail }: Proven): void {
-  const ordered = blocks.filter(({ header }) => header.height > context.blocks.execution.final.height);
-  if (ordered.length > 0) context.outbox.effects.push({ type: "ordered", blocks: ordered.map((block) => orderedOf(context, block)) });
+  const ordered = takeNewlyOrdered(context, blocks);
+  if (ordered.length > 0) context.outbox.effects.push({ type: "ordered", blocks: ordered });
   for (const { blockHash, header } of blocks) context.blocks.finalQueue.push({ blockHash, header, certificate, tail });
   drainFinalQueue(context);
   if (context.blocks.finalQueue.length > 0) recountWork(context);
@@ -54,20 +54,50 @@ export function queueFinal(context: Context, { blocks, certificate, tail }: Prov
   }
 }
 
-function orderedOf(context: Context, { blockHash, header: { height } }: HashedHeader): OrderedBlock {
-  return { blockHash, height, transactionHashes: context.blocks.bodies.get(blockHash)?.proposal.transactionHashes };
+/** Returns the final blocks that were not reported as ordered yet, and counts them as reported. */
+function takeNewlyOrdered({ blocks }: Context, final: readonly HashedHeader[]): readonly OrderedBlock[] {
+  const ordered = final.flatMap(({ blockHash, header: { height } }) =>
+    height > blocks.orderedHeight ? { blockHash, height, transactionHashes: blocks.bodies.get(blockHash)?.proposal.transactionHashes } : [],
+  );
+  blocks.orderedHeight = ordered.at(-1)?.height ?? blocks.orderedHeight;
+  return ordered;
+}
+
+/** SP14: takes a block that is final without a checked CC. Our shares of it leave now (SL3). */
+export function acceptCommitted(context: Context, block: HashedHeader): void {
+  const { blocks, outbox } = context;
+  const ordered = takeNewlyOrdered(context, [block]);
+  if (ordered.length > 0) outbox.effects.push({ type: "ordered", blocks: ordered, isUnproven: true });
+  const body = blocks.bodies.get(block.blockHash);
+  if (ordered.length === 0 || decryptionCountOf(block.header) === 0 || body?.state !== "valid") return executeCommitted(context, block);
+  blocks.unopened.push(block);
+  recountWork(context);
+  openAhead(context, body);
+}
+
+/** SP14: executes the next block that waits for shares without a checked CC, if it is decrypted. Returns false if there is none. */
+export function executeOpened(context: Context): boolean {
+  const { unopened, execution } = context.blocks;
+  // A block whose CC has been checked waits in the queue of final blocks.
+  while (unopened[0] !== undefined && unopened[0].header.height <= finalHeadOf(context).height) unopened.shift();
+  const [next] = unopened;
+  if (next?.header.parentHash !== execution.final.blockHash || context.sealing?.openings.openingsOf(next.blockHash) === undefined)
+    return false;
+  unopened.shift();
+  executeCommitted(context, next);
+  return true;
 }
 
 /** SP14: executes a block that is final without a checked CC. If it has to wait for anything but its own execution, it takes the usual way
  *  through the queue. */
-export function executeCommitted(context: Context, { blockHash, header }: HashedHeader): void {
+function executeCommitted(context: Context, { blockHash, header }: HashedHeader): void {
   const { blocks, sealing, outbox } = context;
   const { execution } = blocks;
   const isNext = blocks.finalQueue.length === 0 && header.parentHash === execution.final.blockHash && !blocks.hasDiverged;
   const executed = isNext ? executeFinal(context, { blockHash, header }) : undefined;
   if (execution.running?.blockHash === blockHash && !execution.running.job.isAwaitingProofs) return;
   if (executed === undefined) return context.feed({ type: "prove" });
-  outbox.effects.push({ type: "ordered", blocks: [orderedOf(context, executed)], isUnproven: true }, { type: "executed", block: executed });
+  outbox.effects.push({ type: "executed", block: executed });
   afterExecution(context, [executed]);
   // Inclusion lists follow the key at the executed height, and headers that at the proven one (SL2), so the two must not differ for long.
   const isOtherKey = keyIdAt(sealing, header.height) !== keyIdAt(sealing, execution.proven.height);

@@ -16,7 +16,7 @@ export interface PoolCounts {
 
 export interface FinalHeads {
   readonly executedHeight: Height;
-  /** The highest block that has a CC, executed or not. */
+  /** The highest final block, executed or not. */
   readonly finalHeight: Height;
 }
 
@@ -41,6 +41,8 @@ export interface PendingWork {
   hasUnfinalContent(view: View): boolean;
   /** MK31: there is work until the tip names the state of this height, or a later one. */
   requestHeader(height: Height): void;
+  /** The requested height, while the tip does not name it. `isAvailable` leaves this work out. */
+  readonly awaitedHeight: Height | undefined;
   /** What the blocks from the tip down to the head carry. */
   carriedByTip(finalHash: BlockHash): Carried;
   /** Hashes that the blocks from `tip` down to the head carry: a new block on `tip` must not repeat them. */
@@ -142,15 +144,18 @@ export function createPendingWork(sources: Sources): PendingWork {
     return underWay.contentView !== undefined && underWay.contentView <= view;
   }
 
-  function isHeaderAwaited(): boolean {
-    if (requestedHeight === undefined) return false;
+  function awaitedHeight(): Height | undefined {
+    if (requestedHeight === undefined) return undefined;
     const named = tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight;
-    return (named ?? heads.executedHeight - 1) < requestedHeight;
+    return (named ?? heads.executedHeight - 1) < requestedHeight ? requestedHeight : undefined;
   }
 
   return {
     requestHeader(height) {
       requestedHeight = height;
+    },
+    get awaitedHeight() {
+      return awaitedHeight();
     },
     setTip(blockHash) {
       tip = blockHash;
@@ -164,7 +169,6 @@ export function createPendingWork(sources: Sources): PendingWork {
     isAvailable({ open, sealed }) {
       const behind = lag();
       if (behind > EXECUTION_LAG_MAX) return false;
-      if (isHeaderAwaited()) return true;
       underWay ??= survey();
       const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && isMoreThanCarried(underWay, "sealed", sealed);
       return underWay.isEnding || isSealedWork || isMoreThanCarried(underWay, "open", open) || hasUnfinalContent(lostView);

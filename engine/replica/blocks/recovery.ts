@@ -26,7 +26,7 @@ import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import { restoreEpochMachine } from "../epochs/snapshot_part.ts";
-import type { FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../interface.ts";
+import type { FinalityEntry, OperationEntry, ReplicaSnapshot } from "../interface.ts";
 import type { LedgerReply, LedgerRequest } from "../ledger/messages.ts";
 import { resultOfReply } from "../ledger/result.ts";
 import { itemsOf, type OpenableBlock } from "../sealing/decryption_flow.ts";
@@ -45,7 +45,6 @@ export interface RecoverySource {
   readonly finalHead: FinalityEntry | undefined;
   readonly pendingBlocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[];
   readonly snapshot: ReplicaSnapshot | undefined;
-  readonly shares: readonly StoredShares[];
   readonly stop?: SigningStop | undefined;
   blockAt(height: Height): Block | undefined;
   operation(height: Height): OperationEntry | undefined;
@@ -55,8 +54,6 @@ export interface RecoveredReplica {
   readonly consensus: RecoveredConsensus;
   readonly roots: readonly ExecutedHeight[];
   readonly pendingBlocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[];
-  /** Our shares of blocks that are not executed. */
-  readonly shares: readonly StoredShares[];
   /** Final blocks that lanes depend on, ascending. */
   readonly recentLanes: readonly LaneBlock[];
   /** Decryption results of the last executed lanes, ascending, which peers may still request. */
@@ -345,7 +342,6 @@ function layOut(
     },
     roots,
     pendingBlocks,
-    shares: source.shares,
     recentLanes: options.sealing === undefined ? [] : recentLanesOf(options, finalHeight),
     recentOpenings: recentDecryptionsOf(source, finalHeight),
     recentlyExecuted,

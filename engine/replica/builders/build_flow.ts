@@ -30,7 +30,7 @@ import { responsesFor } from "../epochs/readiness_flow.ts";
 import { createGasBudget, fitsBlockGas, leavesWorkForPasses, workBeside } from "../offer_flow.ts";
 import { selectPriority } from "../priority_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
-import { askForMissing } from "../sealing/list_flow.ts";
+import { askForMissing, listForOwnBuild } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
 import { type BidChoice, chooseBid } from "./bid_flow.ts";
 import { createSolvency, type Solvency } from "./promises.ts";
@@ -171,6 +171,7 @@ function sealedLane(context: Context, effect: BuildEffect, executedHeight: Heigh
   const isHeld = (entry: ListEntry): boolean =>
     entry.expiryHeight < height || sealing.lanes.isOrdered(parentHash, entry.id) || isDescribed(context, sealing, entry);
   const isReported = isBranchKnown(context, parentHash);
+  if (isReported) listForOwnBuild(context, sealing, view);
   const lists = isReported ? sealing.inclusion.choose({ view, quorumCount: sealing.quorumCount, isHeld }) : undefined;
   if (lists === undefined) {
     sealing.waitingBuild = effect;

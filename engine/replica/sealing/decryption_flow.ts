@@ -1,7 +1,7 @@
-/** Threshold decryption in the replica. A block is held once its body is valid; our shares are stored (SL4), then released under a CC
- *  (SL3); it is executed when fully opened (SL5). This file only performs the effects of the decryption results. SL6: lanes that can never
- *  be opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
- *  are not released. */
+/** Threshold decryption in the replica. A block is held once its body is valid, our shares are released once it is final (SL3), and it is
+ *  executed when fully opened (SL5). This file only performs the effects of the decryption results. SL6: lanes that can never be opened,
+ *  because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares are not
+ *  released. */
 
 import { leastDeltaMsOf } from "../../../consensus/distance.ts";
 import { assert, unreachable } from "../../../types/assert.ts";
@@ -32,12 +32,7 @@ export function holdBlock(context: Context, body: Body): void {
   const { isHeld, effects } = sealing.openings.hold({ blockHash, height, view, key: live.key, items });
   if (isHeld) sealing.unheld.delete(blockHash);
   else sealing.unheld.add(blockHash);
-  carryOut(context, sealing, { blockHash, height }, effects);
-  const stored = sealing.storedShares.get(blockHash);
-  if (stored === undefined || !isHeld || sealing.self === undefined) return;
-  sealing.storedShares.delete(blockHash);
-  const { secretShare } = sealing.keygen;
-  carryOut(context, sealing, { blockHash, height }, sealing.openings.restoreShares({ blockHash, bytes: stored, secretShare }));
+  carryOut(context, sealing, effects);
 }
 
 /** RS10, RS11: our role has changed. Blocks are held again under the new one, so a validator sends its shares of those that are final. */
@@ -85,7 +80,7 @@ function itemsToOpen(block: OpenableBlock, { domain: { chainId }, keygen }: Seal
   });
 }
 
-/** SL3: a CC of the block or of a descendant is held, and its body. Returns what it holds once it is open, in order. */
+/** SL3: the block is final, and its body is held. Returns what it holds once it is open, in order. */
 export function openFinalBlock(
   context: Context,
   body: Body,
@@ -94,15 +89,14 @@ export function openFinalBlock(
   const { header } = body.proposal;
   if (sealing === undefined || decryptionCountOf(header) === 0) return NOTHING_SEALED;
   if (isReturned(context, header)) return returnedLaneOf(header);
-  const block = { blockHash: body.blockHash, height: header.height };
-  const { blockHash } = block;
+  const { blockHash } = body;
   holdBlock(context, body);
   // E24: our keys give the share even if another store signs for this validator.
   const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
-  carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
+  carryOut(context, sealing, sealing.openings.release({ blockHash, secretShare }));
   // O6: shares and seeds take two hops, like a proposal and its votes.
   const seedsWithinMs = Math.max(leastDeltaMsOf(context.config.consensus), 2 * context.consensus.usualDelayMs);
-  carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs, seedsWithinMs }));
+  carryOut(context, sealing, sealing.openings.finalize({ blockHash, nowMs, seedsWithinMs }));
   const opened = sealing.openings.resultsOf(blockHash);
   const openings = sealing.openings.openingsOf(blockHash);
   return opened === undefined || openings === undefined ? undefined : { opened, openings };
@@ -153,24 +147,22 @@ export function acceptDecryptionMessage(context: Context, from: Sender, message:
   // Shares and seeds are accepted only over direct links, which authenticate their author.
   if (sealing === undefined || from.type !== "validator" || from.validator === sealing.self) return;
   sealing.links.set(from.validator, from.peer);
-  const { blockHash } = message;
-  const height = context.blocks.bodies.get(blockHash)?.proposal.header.height;
-  carryOut(context, sealing, { blockHash, height }, sealing.openings.receive({ from: from.validator, message, nowMs }));
+  carryOut(context, sealing, sealing.openings.receive({ from: from.validator, message, nowMs }));
 }
 
 /** SP15: the driver has done what a `findSeeds` effect asked for. */
 export function onSeedsFound(context: Context, results: Parameters<Decryptions["takeSeeds"]>[0]): void {
   const { sealing } = context;
-  if (sealing !== undefined) carryOut(context, sealing, undefined, sealing.openings.takeSeeds(results));
+  if (sealing !== undefined) carryOut(context, sealing, sealing.openings.takeSeeds(results));
 }
 
 export function onDecryptionTimer(context: Context): void {
   const { sealing, nowMs } = context;
   if (sealing === undefined) return;
   sealing.decryptionDueMs = undefined;
-  carryOut(context, sealing, undefined, sealing.openings.proceed());
+  carryOut(context, sealing, sealing.openings.proceed());
   const { dueMs } = sealing.openings;
-  if (dueMs !== undefined && dueMs <= nowMs) carryOut(context, sealing, undefined, sealing.openings.timer(nowMs));
+  if (dueMs !== undefined && dueMs <= nowMs) carryOut(context, sealing, sealing.openings.timer(nowMs));
 }
 
 /** Runs at the end of each step: the decryption results' timer, and blocks that did not fit earlier. */
@@ -188,7 +180,6 @@ export function forgetOpened(context: Context, blockHashes: readonly BlockHash[]
   for (const blockHash of blockHashes) {
     sealing.openings.forget(blockHash);
     sealing.unheld.delete(blockHash);
-    sealing.storedShares.delete(blockHash);
   }
   for (const blockHash of [...sealing.unheld]) {
     const body = context.blocks.bodies.get(blockHash);
@@ -197,22 +188,10 @@ export function forgetOpened(context: Context, blockHashes: readonly BlockHash[]
   }
 }
 
-function carryOut(
-  context: Context,
-  sealing: Sealing,
-  block: { readonly blockHash: BlockHash; readonly height: BlockHeader["height"] | undefined } | undefined,
-  effects: readonly DecryptionEffect[],
-): void {
+function carryOut(context: Context, sealing: Sealing, effects: readonly DecryptionEffect[]): void {
   const { outbox } = context;
   for (const effect of effects) {
     switch (effect.type) {
-      case "storeShares": {
-        const height =
-          effect.blockHash === block?.blockHash ? block.height : context.blocks.bodies.get(effect.blockHash)?.proposal.header.height;
-        assert(height !== undefined, "shares are of a block that is held");
-        outbox.durable.shares.push({ blockHash: effect.blockHash, height, shares: effect.bytes });
-        break;
-      }
       case "send":
         outbox.effects.push({ type: "sendDirect", to: effect.to, message: effect.message });
         break;

@@ -1,6 +1,6 @@
 /** Inclusion lists in the replica. With each vote or timeout, a validator sends the next leader the list of sealed transactions that it
- *  holds. It sends a newer list, at most once per interval, if more arrive before the proposal, and again when the link to the leader
- *  comes up. The leader keeps each validator's newest list and requests missing entries from its author. */
+ *  holds. It sends another only if the proposal is late (N5), or when the link to the leader comes up. The leader makes its own list
+ *  when it builds. It keeps each validator's newest list and requests missing entries from its author. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { Height, type TransactionHash, type ValidatorIndex, View } from "../../../types/ids.ts";
@@ -40,8 +40,8 @@ export function sendListAgain(context: Context, to: ValidatorIndex): void {
   sendList(context, sent.view);
 }
 
-/** Sends a newer list for the awaited view, at most once per interval, when a transaction was pooled or a listed one can no longer be
- *  paid, since the leader may then be unable to hold it. */
+/** N5: sends a newer list for the awaited view an interval after a transaction was pooled, which the leader may lack, or after a listed one
+ *  could no longer be paid, which the leader may be unable to hold. */
 export function refreshList(context: Context): void {
   const { sealing, nowMs } = context;
   if (sealing === undefined) return;
@@ -53,12 +53,26 @@ export function refreshList(context: Context): void {
     return;
   }
   if (changesOf(sealing) === sent.changes || sealing.proposedView >= sent.view) return;
+  if (isListedAtBuild(sealing, sent.leader)) return;
   // RS8: a leader would otherwise ask its signer once for each transaction.
   if (context.lease?.pending.has(subjectOfLast(sealing)) === true) return;
-  const waitMs = sent.atMs + sealing.config.listIntervalMs - nowMs;
-  // Our own list costs nothing, and work that we can propose ourselves need not wait.
-  if (waitMs > 0 && waitMs <= sealing.config.listIntervalMs && sent.leader !== sealing.self) return armTimer(context, "lists", waitMs);
+  sent.outdatedAtMs ??= nowMs;
+  const waitMs = sent.outdatedAtMs + sealing.config.listIntervalMs - nowMs;
+  // Work that we can propose ourselves need not wait.
+  if (waitMs > 0 && sent.leader !== sealing.self) return armTimer(context, "lists", Math.ceil(waitMs));
   sendList(context, sent.view);
+}
+
+/** A remote signer cannot sign within the step that builds, so its node keeps the list up to date instead (RS8). */
+const isListedAtBuild = ({ self, sign }: Sealing, leader: ValidatorIndex): boolean => leader === self && sign !== undefined;
+
+/** N5: makes our own list of a view, just before we build with it. */
+export function listForOwnBuild(context: Context, sealing: Sealing, view: View): void {
+  const { self, sign, domain, inclusion } = sealing;
+  if (self === undefined || sign === undefined) return;
+  // The step that enters a view may also build in it.
+  inclusion.advance(view);
+  inclusion.add(signList({ domain, list: nextListOf(context, sealing, { view, validator: self }), sign }));
 }
 
 /** A counter of the changes that alter our list, apart from ordering, which every leader sees. */
@@ -136,23 +150,33 @@ export function keepDropped({ sealing, blocks: { execution } }: Context, transac
   if (transaction.sealed !== undefined) sealing?.listed.keepDropped(transaction, Height.next(execution.final.height));
 }
 
-function sendList(context: Context, view: View): void {
-  const { sealing, nowMs } = context;
-  if (sealing?.self === undefined || context.blocks.hasDiverged) return;
-  if (keyIdAt(sealing, context.blocks.execution.final.height) === NO_KEY) return;
-  const leader: ValidatorIndex = context.consensus.leaderOf(view);
-  const { domain, self, pool, sign } = sealing;
-  const carried = pool.count === 0 ? new Set() : context.blocks.work.carriedByTip(context.blocks.execution.final.blockHash);
+function nextListOf(
+  { blocks }: Context,
+  sealing: Sealing,
+  { view, validator }: Pick<InclusionList, "view" | "validator">,
+): Omit<InclusionList, "signature"> {
+  const { domain, pool, validatorCount } = sealing;
+  const carried = pool.count === 0 ? new Set() : blocks.work.carriedByTip(blocks.execution.final.blockHash);
   const entries = pool.listFor({
-    height: context.blocks.execution.final.height,
-    countMax: listEntriesMax(sealing.validatorCount),
-    bytesMax: listBytesMax(sealing.validatorCount),
+    height: blocks.execution.final.height,
+    countMax: listEntriesMax(validatorCount),
+    bytesMax: listBytesMax(validatorCount),
     isExcluded: (id) => carried.has(id),
   });
   sealing.listSequence++;
-  const list = { epoch: domain.epoch, view, sequence: sealing.listSequence, validator: self, entries };
-  const sent = { view, leader, changes: changesOf(sealing), atMs: nowMs };
+  return { epoch: domain.epoch, view, sequence: sealing.listSequence, validator, entries };
+}
+
+function sendList(context: Context, view: View): void {
+  const { sealing } = context;
+  if (sealing?.self === undefined || context.blocks.hasDiverged) return;
+  if (keyIdAt(sealing, context.blocks.execution.final.height) === NO_KEY) return;
+  const leader: ValidatorIndex = context.consensus.leaderOf(view);
+  const { domain, self, sign } = sealing;
+  const sent = { view, leader, changes: changesOf(sealing) };
   sealing.sentList = sent;
+  if (isListedAtBuild(sealing, leader)) return;
+  const list = nextListOf(context, sealing, { view, validator: self });
   if (leader !== self) pushEntries(context, sealing, list);
   if (sign !== undefined) return deliverList(context, sealing, { leader, list: signList({ domain, list, sign }) });
   requestSignature(context, {

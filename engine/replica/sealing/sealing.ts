@@ -4,7 +4,7 @@
  *  SL1 A header names the key that was live at its executed height; from rules 2 on, only a key that is whole (KG7).
  *  SL2 A block carries n − f inclusion lists for its view exactly when it names a key and is at most UNOPENED_BLOCKS_MAX above its
  *  executed height. Its sealed lane follows from them (`engine/sealing/lane.ts`). Otherwise it has neither.
- *  SL3 Shares are sent once a CC is held. SL4 They are stored first. SL5 A block is executed once it is opened. */
+ *  SL3 Shares are sent once the block is final. SL4 They are not stored. SL5 A block is executed once it is opened. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
@@ -30,13 +30,12 @@ import type { DecryptionConfig, Decryptions } from "../../sealing/decryption/int
 import { createInclusionKeeper, type InclusionKeeper, validateLists } from "../../sealing/inclusion_lists.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Body } from "../blocks/bodies.ts";
-import type { StoredShares } from "../interface.ts";
 import { createLanes, type LaneBlock, type Lanes } from "./lanes.ts";
 
 export interface SealingConfig {
   readonly pool: OpenPoolLimits;
   readonly opening: DecryptionConfig;
-  /** A validator that sees something new sends a newer list at most this often, in ms. */
+  /** N5: a validator whose list has changed sends a newer one if no proposal comes for this long, in ms. */
   readonly listIntervalMs: number;
 }
 
@@ -54,6 +53,15 @@ export interface AskedEntries {
   readonly atMs: number;
   /** Consecutive attempts: the list's author first, then any peer. */
   readonly rounds: number;
+}
+
+/** The list that we sent last. */
+export interface SentList {
+  readonly view: View;
+  readonly leader: ValidatorIndex;
+  readonly changes: number;
+  /** When we first saw that it is out of date. */
+  outdatedAtMs?: number;
 }
 
 export interface Sealing extends SealingOptions {
@@ -78,8 +86,7 @@ export interface Sealing extends SealingOptions {
   pooledKeyId: KeyId | undefined;
   /** Numbers our lists; only the order within one view matters. */
   listSequence: number;
-  /** The list that we sent last. */
-  sentList: { readonly view: View; readonly leader: ValidatorIndex; readonly changes: number; readonly atMs: number } | undefined;
+  sentList: SentList | undefined;
   /** LT7: what we have published with our lists for one view. */
   pushed: { readonly view: View; readonly ids: Set<string>; bytes: number } | undefined;
   /** The highest view of which a proposal was seen: lists for it come too late. */
@@ -90,8 +97,6 @@ export interface Sealing extends SealingOptions {
   triedAt: number;
   /** Valid blocks for which the decryption results had no capacity. */
   readonly unheld: Set<BlockHash>;
-  /** Our shares of blocks that are not executed, as the store gave them back, until their blocks are held. */
-  readonly storedShares: Map<BlockHash, Uint8Array>;
   /** When the timer of the decryption results fires, if it is armed. */
   decryptionDueMs: number | undefined;
   /** A block was opened in this step: final ones may be executable now. */
@@ -114,8 +119,6 @@ export function createSealing(
     readonly verifyEd25519: VerifyEd25519;
     /** See `createLanes`. */
     readonly executed: readonly LaneBlock[];
-    /** Our shares of blocks that are not executed. */
-    readonly shares: readonly StoredShares[];
     readonly head: BlockHash;
   },
 ): Sealing {
@@ -134,7 +137,6 @@ export function createSealing(
     listSequence: 0,
     triedAt: 0,
     unheld: new Set(),
-    storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
     decryptionDueMs: undefined,
     isNewDecryption: false,
     duties: { isAsked: false, isDueAgain: false },

@@ -1,6 +1,6 @@
 /** Decrypts the sealed lanes of ordered blocks: sends our shares, combines those of others, verifies and broadcasts seeds, and settles
  *  disputes. Pure: no clock, network, key or storage; the suite is injected. It never decides finality and never skips a position.
- *  O1 A share is sent only after `release`, and the effect that stores it precedes the one that sends it.
+ *  O1 A share is sent only after `release`.
  *  O2 The result depends only on the sealed transaction: seeds are self-verifying, and a failure needs a threshold of proven shares.
  *  O3 No honest validator is ever penalized.
  *  O4 No peer can make it hold or compute more than the limits in `interface.ts` allow.
@@ -9,7 +9,7 @@
 import { assert } from "../../../types/assert.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { BlockHash, ValidatorIndex } from "../../../types/ids.ts";
-import { type DecryptionMessage, type PositionedShare, storedSharesCodec } from "../../../types/sealing/decryption_message.ts";
+import type { DecryptionMessage, PositionedShare } from "../../../types/sealing/decryption_message.ts";
 import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import { flushDisputes, openRequests, runProve, runVerify, takeProofRequest, takeProofs } from "./dispute.ts";
 import { createEarlyMessages } from "./early.ts";
@@ -35,6 +35,7 @@ import {
   isComplete,
   type Job,
   missingOf,
+  noteCombining,
   ownSharesOf,
   type PositionState,
   type Shared,
@@ -62,7 +63,17 @@ class BoundedDecryptions implements Decryptions {
   readonly #early: ReturnType<typeof createEarlyMessages>;
 
   constructor({ suite, self, validatorCount, config }: DecryptionsOptions) {
-    this.#shared = { suite, self, validatorCount, config, distrusted: new Set(), late: new Map(), jobs: [], effects: [] };
+    this.#shared = {
+      suite,
+      self,
+      validatorCount,
+      config,
+      distrusted: new Set(),
+      combining: new Set(),
+      late: new Map(),
+      jobs: [],
+      effects: [],
+    };
     this.#early = createEarlyMessages(validatorCount);
   }
 
@@ -90,20 +101,9 @@ class BoundedDecryptions implements Decryptions {
     // A block that is already open needs no shares from us.
     if (secretShare === undefined || isComplete(state)) return [];
     const ownShares = state.positions.map(({ item }) => item.share ?? this.#shared.suite.shareOf(secretShare, item.sealed));
-    this.#shared.effects.push({ type: "storeShares", blockHash, bytes: storedSharesCodec.encode(ownShares) });
     return this.#handOut(state, ownShares);
   }
 
-  restoreShares({ blockHash, bytes, secretShare }: Parameters<Decryptions["restoreShares"]>[0]): readonly DecryptionEffect[] {
-    const state = this.#held.get(blockHash);
-    const stored = storedSharesCodec.decode(bytes);
-    if (state === undefined || state.isReleased || !stored.ok || stored.value.length !== state.positions.length) return [];
-    state.isReleased = true;
-    state.secretShare = secretShare;
-    return this.#handOut(state, stored.value);
-  }
-
-  /** O1: called with shares that are stored, or whose storing is an earlier effect of this step. */
   #handOut(state: BlockState, ownShares: readonly Uint8Array[]): readonly DecryptionEffect[] {
     const { self } = this.#shared;
     assert(self !== undefined, "only a validator has shares");
@@ -161,6 +161,7 @@ class BoundedDecryptions implements Decryptions {
     const shared = this.#shared;
     switch (message.type) {
       case "shares":
+        noteCombining(shared, state, from, message.shares.length);
         return takeShares(shared, state, from, message.shares);
       case "seeds":
         return takeClaims(shared, state, from, message.openings);

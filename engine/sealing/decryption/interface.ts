@@ -31,7 +31,7 @@ export interface HeldBlock {
 }
 
 export interface DecryptionConfig {
-  /** Blocks with fewer sealed transactions send their shares to everybody at once. 0: never. */
+  /** Blocks with fewer sealed transactions send their shares to everybody at once. 0: never. See also SMALL_SET_FACTOR. */
   readonly fewSealed: number;
   /** SP15: blocks with at least this many sealed transactions hand combinations and seed checks to the driver. */
   readonly offloadMin: number;
@@ -39,6 +39,9 @@ export interface DecryptionConfig {
   readonly openMs: number;
 }
 
+/** O7: up to so many validators, `fewSealed` is multiplied by the factor. Combining three shares costs less than a message of seeds. */
+export const SMALL_SET_MAX = 4;
+export const SMALL_SET_FACTOR = 8;
 /** Approximate number of group multiplications after which a step yields and requests another with `proceed`. */
 export const STEP_WORK_MAX = 1_024;
 /** Blocks held at once. At the limit the non-final block with the lowest view is evicted; if all are final, the new block is refused. */
@@ -65,8 +68,6 @@ export type DecryptionOffence =
   | "conflictingShare";
 
 export type DecryptionEffect =
-  /** Must be on disk before any later effect of the same list is carried out. */
-  | { readonly type: "storeShares"; readonly blockHash: BlockHash; readonly bytes: Uint8Array }
   | { readonly type: "send"; readonly to: ValidatorIndex; readonly message: DecryptionMessage }
   /** To every other validator. */
   | { readonly type: "broadcast"; readonly message: DecryptionMessage }
@@ -94,8 +95,8 @@ export interface Decryptions {
    *  It is true for a block that is already held. */
   hold(block: HeldBlock): { readonly isHeld: boolean; readonly effects: readonly DecryptionEffect[] };
   isHeld(blockHash: BlockHash): boolean;
-  /** Releases our shares; nothing else does. Call it once a commit certificate (CC) of the block or a descendant is held. `secretShare`
-   *  is undefined if we hold no share of the key. Does nothing if the block is not held or was already released. */
+  /** Releases our shares; nothing else does. Call it once the block is final (SL3). `secretShare` is undefined if we hold no share of
+   *  the key. Does nothing if the block is not held or was already released. */
   release(given: { readonly blockHash: BlockHash; readonly secretShare: Uint8Array | undefined }): readonly DecryptionEffect[];
   /** Marks the block as final, which starts the timeout for its decryption results. Does nothing if the block is not held.
    *  O6: an opener that needs longer than `seedsWithinMs` is late. */
@@ -118,13 +119,6 @@ export interface Decryptions {
     readonly ok: boolean;
     readonly effects: readonly DecryptionEffect[];
   };
-  /** Restores a held block's stored shares after a restart: they count as released and are resent. Bytes that are not shares of this
-   *  block are ignored. */
-  restoreShares(given: {
-    readonly blockHash: BlockHash;
-    readonly bytes: Uint8Array;
-    readonly secretShare: Uint8Array | undefined;
-  }): readonly DecryptionEffect[];
   /** Restores the decryption results of an executed block after a restart, so that they can be served again. */
   restoreDecryptions(given: { readonly blockHash: BlockHash; readonly openings: readonly DecryptionResult[] }): void;
   /** All decryption results in lane order, also of recently forgotten blocks; undefined while one is missing or the block is unknown. */

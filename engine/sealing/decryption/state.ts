@@ -4,7 +4,14 @@
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedDecryption, PositionedShare, ProofBatch, ProofRequest } from "../../../types/sealing/decryption_message.ts";
 import type { DecryptionResult, OpenResult, PositionedSeedTask, SealingBackend, SeedTask, Share } from "../../../types/sealing/sealing.ts";
-import type { DecryptionConfig, DecryptionEffect, HeldBlock, SealedItem } from "./interface.ts";
+import {
+  type DecryptionConfig,
+  type DecryptionEffect,
+  type HeldBlock,
+  type SealedItem,
+  SMALL_SET_FACTOR,
+  SMALL_SET_MAX,
+} from "./interface.ts";
 
 export interface HeldShare {
   readonly share: Uint8Array;
@@ -123,6 +130,8 @@ export interface Shared {
   /** Validators that were caught in some block or never cleared a suspicion. Their shares are used last, and only in the fallback, until
    *  one proves correct. */
   readonly distrusted: Set<ValidatorIndex>;
+  /** O7: the validators that were last seen to send all their shares of a block that is few only in a small set. */
+  readonly combining: Set<ValidatorIndex>;
   /** O6: the late openers, the oldest first, each with the number of blocks in which it is still bypassed. */
   readonly late: Map<ValidatorIndex, number>;
   readonly jobs: Job[];
@@ -153,7 +162,7 @@ export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
   return {
     block,
     positions,
-    isFew: positions.length < shared.config.fewSealed,
+    isFew: positions.length < shared.config.fewSealed * (shared.validatorCount <= SMALL_SET_MAX ? SMALL_SET_FACTOR : 1),
     openedCount: 0,
     isReleased: false,
     secretShare: undefined,
@@ -185,6 +194,18 @@ export const keyOfPositions = (positions: readonly number[]): string => position
 export const claimKeyOf = (from: ValidatorIndex, position: number): number => position * 256 + from;
 
 export const missingOf = (state: BlockState): readonly PositionState[] => state.positions.filter(({ opening }) => opening === undefined);
+
+/** O7: up to release 0.6.0, validators send each opener only its positions of such a block, and wait for the seeds. */
+export function noteCombining(shared: Shared, state: BlockState, from: ValidatorIndex, shareCount: number): void {
+  if (!state.isFew || state.positions.length < shared.config.fewSealed) return;
+  if (shareCount === state.positions.length) shared.combining.add(from);
+  else shared.combining.delete(from);
+}
+
+/** Whether some validator may wait for the openers' seeds, instead of combining. */
+export function areSeedsAwaited({ config, combining, validatorCount }: Shared, state: BlockState): boolean {
+  return !state.isFew || (state.positions.length >= config.fewSealed && combining.size < validatorCount - 1);
+}
 
 /** Do we combine this position's shares ourselves? */
 export const isGathering = (shared: Shared, state: BlockState, position: PositionState): boolean =>

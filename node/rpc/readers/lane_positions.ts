@@ -38,11 +38,14 @@ export function createLanePositions(store: Pick<Store, "blockAt">, recent?: Rece
   return {
     positionOf({ height, index }) {
       const shape = shapeAt(height);
-      if (shape === undefined) return undefined;
-      const { sealedCount, transactionCount, builder, paid } = shape;
-      if (index < sealedCount) return { lane: "sealed", position: index, builder, paid };
-      if (index < transactionCount) return { lane: "open", position: index - sealedCount, builder, paid };
-      return { lane: "bundle", position: index - transactionCount, builder, paid };
+      return shape && positionIn(shape, index);
     },
   };
+}
+
+/** `index` counts the block's own transactions, and then those of its bundle. */
+export function positionIn({ sealedCount, transactionCount, builder, paid }: Shape, index: number): LanePosition {
+  if (index < sealedCount) return { lane: "sealed", position: index, builder, paid };
+  if (index < transactionCount) return { lane: "open", position: index - sealedCount, builder, paid };
+  return { lane: "bundle", position: index - transactionCount, builder, paid };
 }

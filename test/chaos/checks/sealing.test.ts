@@ -58,16 +58,6 @@ const seeds = (from: number): Untimed =>
     blockHash: SEALED.blockHash,
     openings: [{ position: 0, opening: { type: "seed", seed: new Uint8Array(32) } }],
   });
-const storesShares = (validator: number, share = shareOf): Untimed =>
-  saved(validator, {
-    shares: [
-      {
-        blockHash: SEALED.blockHash,
-        height: SEALED.header.height,
-        shares: Uint8Array.from([1, ...share(validator, 0), ...share(validator, 1)]),
-      },
-    ],
-  });
 
 function secrecyOf(events: readonly Untimed[]): string | undefined {
   const blocks = createSealedBlocks();
@@ -108,14 +98,12 @@ t.test("secrecy: a seed sent for a block that may still be lost, fires", async (
   t.equal(secrecyOf([commits(0), commits(1), seeds(0)]), undefined);
 });
 
-t.test("share discipline: sent while the block can be lost, not stored, or others than stored, fires", async (t) => {
+t.test("share discipline: sent while the block can be lost, or others than before, fires", async (t) => {
   const isCertain = [commits(1), commits(2)];
-  t.equal(disciplineOf([...isCertain, storesShares(0), shares(0, [0, 1])]), undefined, "whoever commit-voted");
-  t.match(disciplineOf([storesShares(0), shares(0, [0])]), /can still be lost/);
-  t.match(disciplineOf([commits(0), storesShares(0), shares(0, [0])]), /can still be lost/, "the own commit vote is not enough");
-  t.match(disciplineOf([...isCertain, shares(0, [0])]), /not on its disk/);
-  t.match(disciplineOf([...isCertain, storesShares(0), shares(0, [1], () => new Uint8Array(32))]), /position 1 is not the one/);
-  t.match(disciplineOf([storesShares(0), storesShares(0, () => new Uint8Array(32).fill(5))]), /stored other shares/);
+  t.equal(disciplineOf([...isCertain, shares(0, [0, 1]), shares(0, [1]), shares(1, [1])]), undefined, "whoever commit-voted");
+  t.match(disciplineOf([shares(0, [0])]), /can still be lost/);
+  t.match(disciplineOf([commits(0), shares(0, [0])]), /can still be lost/, "the own commit vote is not enough");
+  t.match(disciplineOf([...isCertain, shares(0, [0, 1]), shares(0, [1], () => new Uint8Array(32))]), /position 1 is not the one/);
   t.equal(disciplineOf([shares(3, [0])]), undefined, "a Byzantine validator's");
 });
 

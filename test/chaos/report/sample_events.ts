@@ -237,6 +237,7 @@ export const SAMPLE_EVENTS: { readonly [Type in TraceEventType]: readonly TraceE
     },
   ],
   validated: [{ type: "validated", atUs: 50, validator: 2, blockHash: hashOf(91), header: headerOf(FIELDS), verdict: "valid" }],
+  executed: [{ type: "executed", atUs: 50, validator: 2, height: 7, blockHash: hashOf(91) }],
   opened: [{ type: "opened", atUs: 50, validator: 2, blockHash: hashOf(91) }],
   certificate: [{ type: "certificate", atUs: 50, validator: 2, certificate: certificateOf("commit", VOTE) }],
   finalized: [

@@ -16,7 +16,10 @@ export const atUs = 1_000;
 export const HEADER: HeaderFields = { height: 5, view: 9, proposer: 1, parent: 80, parentView: 8, timeMs: 5_000 };
 
 export const SHARE = { position: 0, share: new Uint8Array(32) };
-export const STORED = { blockHash: hashOf(9), height: Height.of(5), shares: new Uint8Array(33) };
+export const RELEASED = [
+  { type: "ordered", atUs, validator: 0, blocks: [{ blockHash: hashOf(9), height: Height.of(5) }] },
+  { type: "sent", atUs, from: 0, to: 3, kind: "shares", delaysUs: [1], message: { type: "shares", blockHash: hashOf(9), shares: [SHARE] } },
+] as readonly TraceEvent[];
 export const savedDurable = (part: Partial<Durable>): TraceEvent => ({
   type: "saved",
   atUs,

@@ -15,7 +15,7 @@ const LIMITS = { pauseMs: 250, waitMsMax: 60_000 };
 
 const blockAt = (height: number) => ({
   blockHash: hashNamed(`block ${height}`),
-  header: { height, bidHash: NO_BID },
+  header: { height, bidHash: NO_BID, sealedCount: 1, transactionCount: 2 },
   receipts: ["a", "b"].map((name, code) => ({ hash: hashNamed(`${name}${height}`), code, operationCodes: [code] })),
 });
 
@@ -55,9 +55,10 @@ t.test("SP14: a transaction of an unproven block has its result", async (t) => {
     tracker: { droppedBecause: () => undefined },
   });
   unproven.noteExecuted(blockAt(7));
-  const place = { lane: "open", position: 1, builder: undefined, paid: 0n };
+  const place = { lane: "open", position: 0, builder: undefined, paid: 0n };
   const final = { status: "final", height: 7, index: 1, place, blockHash: hashNamed("block 7"), code: 1, operationCodes: [1] };
   t.strictSame(core.transaction(hashNamed("b7")), final);
+  t.match(core.transaction(hashNamed("a7")).place, { lane: "sealed", position: 0 });
   t.equal(core.transaction(hashNamed("b8")).status, "unknown");
   const sentAgain = columnOf([hashNamed("b7"), hashNamed("b8")]);
   t.same([unproven.hasAt(sentAgain, 0), unproven.hasAt(sentAgain, 1)], [true, false]);

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import t, { type Test } from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
-import { createSeedFinder } from "../../../node/ingress/seed_finder.ts";
+import { createSeedFinder, URGENT_SEEDS_MAX } from "../../../node/ingress/seed_finder.ts";
 import {
   type CheckOutcome,
   hasCheckSizes,
@@ -167,6 +167,19 @@ t.test("SP15: seed tasks between other checks, a thread returns exactly the righ
   t.same(others, [true, true, false, true, false, true]);
   t.strictSame(await seedsFrom(start(t, { count: 0 }).workers), inputOf([]), "no thread");
   t.strictSame(await seedsFrom({ verify: () => false }), inputOf([]), "a full queue");
+});
+
+t.test("SP15: seeds overtake new checks, but only so many that priority transactions keep their queue", async (t) => {
+  const calls = [];
+  const findSeeds = createSeedFinder({ verify: (_, done, source) => calls.push({ done, source }) > 0 }, () => undefined);
+  const find = (length: number) => findSeeds({ type: "findSeeds", blockHash: ZERO_HASH, tasks: Array.from({ length }, () => ({})) });
+  for (const length of [URGENT_SEEDS_MAX + 1, URGENT_SEEDS_MAX, 1]) find(length);
+  calls[1].done([]);
+  find(1);
+  t.same(
+    calls.map(({ source }) => source),
+    [undefined, URGENT, undefined, URGENT],
+  );
 });
 
 t.test("V6: few signatures while the threads are idle, no thread is started; one more, and one is", async (t) => {

@@ -38,7 +38,11 @@ t.test("validatorOf and instanceName: the second copies come after the validator
 
 const round = { leader: 0, groups: [[0, 1, 2, 3, 4]] };
 const MISTAKES: readonly (readonly [string, unknown, RegExp])[] = [
-  ["no object", [], /\(file\): must be an object with type, validators, twins, rounds, boundary, finality, revision, silent, not \[\]/],
+  [
+    "no object",
+    [],
+    /\(file\): must be an object with type, validators, twins, rounds, boundary, finality, revision, silent, sealed, not \[\]/,
+  ],
   ["another type", { ...SCENARIO, type: "seeds" }, /type: must be "twins", not "seeds"/],
   ["an unknown field", { ...SCENARIO, seed: 1 }, /\(file\): has no field "seed"; allowed are type/],
   ["no validators", { ...SCENARIO, validators: 0 }, /validators: must be a whole number from 1 to 32, not 0/],

@@ -61,7 +61,7 @@ t.test("SL3: one validator down and one withholding shares among seven, everythi
   t.same(disagreements(cluster.nodes), []);
 });
 
-t.test("SL4: all crash with a final block unopened, stored shares open it after the restart", async (t) => {
+t.test("SL4: all crash with a final block unopened, shares that are computed again open it after the restart", async (t) => {
   const cluster = createSealedCluster({ count: 4, seed: 4 });
   cluster.generateKey();
   const opening = new Set(["shares", "seeds", "proofs", "openingRequest", "proofRequest"]);
@@ -69,10 +69,6 @@ t.test("SL4: all crash with a final block unopened, stored shares open it after 
   const hash = cluster.submitSealed(0, 0);
   t.notOk(runUntilFinal(cluster, [hash], undefined, 3_000), "nothing opens while shares are lost");
   t.ok(cluster.nodes.every(({ effects }) => effects.some(({ type }) => type === "ordered")));
-  t.ok(
-    cluster.nodes.some(({ disk }) => disk.store.sizes.shareBlocks > 0),
-    "shares are stored",
-  );
   for (const { index } of cluster.nodes) cluster.crash(index);
   cluster.filter = undefined;
   for (const { index } of cluster.nodes) cluster.restart(index);
@@ -112,7 +108,7 @@ t.test("a content that is rubbish is ordered, pays, and fails with a reason", as
   }
 });
 
-t.test("SL3: no share leaves before the sender holds a CC", async (t) => {
+t.test("SL3: no share leaves before its block is final", async (t) => {
   const cluster = createSealedCluster({ count: 4, seed: 7 });
   cluster.generateKey();
   const hashes = Array.from({ length: 12 }, (_, index) => cluster.submitSealed(index % 4, index % 8));

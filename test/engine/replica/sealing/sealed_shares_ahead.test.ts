@@ -57,7 +57,7 @@ function clusterWith(ahead: Ahead): Watched {
     receive,
     observer(event) {
       if (event.type !== "saved") return;
-      for (const { shares } of event.durable.shares) stored.set(event.validator, `${stored.get(event.validator) ?? ""} ${toHex(shares)}`);
+      stored.set(event.validator, (stored.get(event.validator) ?? "") + textOf(event.durable));
     },
   });
   cluster.generateKey();
@@ -76,6 +76,10 @@ function drive({ cluster }: { readonly cluster: SealedCluster }, { restarts }: {
   cluster.run({ forMs: 2_000 });
 }
 
+const textOf = (given: unknown): string =>
+  JSON.stringify(given, (_, value: unknown) =>
+    value instanceof Uint8Array ? toHex(value) : typeof value === "bigint" ? `${value}` : value,
+  );
 const finalHeights = ({ nodes }: SealedCluster) => nodes.map(({ replica }) => replica.status.executedHeight);
 const effectsOf = ({ nodes }: SealedCluster) => nodes.map(({ effects }) => effects);
 
@@ -115,7 +119,7 @@ t.test("SL3: shares that come ready, none is in any effect or on disk while no C
   const leaked = (): readonly string[] =>
     cluster.nodes.flatMap(({ index, peer, effects }) => {
       const own = [...(shares.get(peer) ?? [])];
-      const left = JSON.stringify(effects, (_, value: unknown) => (value instanceof Uint8Array ? toHex(value) : value)) + stored.get(index);
+      const left = textOf(effects) + stored.get(index);
       return own.filter((share) => left.includes(share));
     });
   // Proposals are held, voted and commit-voted for; without the commit votes of others there is no CC.

@@ -56,7 +56,6 @@ export function runCluster(options: ClusterOptions): ClusterResult {
   const nodes = everybody.map((self) => createDecryptions({ suite: tested.suite, self, validatorCount, config }));
   const faults: string[] = [];
   const blamed = new Set<number>();
-  const stored = everybody.map(() => new Set<string>());
   const released = everybody.map(() => new Set<string>());
   const timers = everybody.map(() => Number.POSITIVE_INFINITY);
   const events: Event[] = [];
@@ -94,12 +93,10 @@ export function runCluster(options: ClusterOptions): ClusterResult {
   function checkRelease(self: number, message: DecryptionMessage): void {
     if (message.type !== "shares" && message.type !== "proofs") return;
     if (!released[self]?.has(message.blockHash)) faults.push(`${self} sent ${message.type} before release`);
-    if (!stored[self]?.has(message.blockHash)) faults.push(`${self} sent ${message.type} before storing`);
   }
 
   function perform(self: number, effects: readonly DecryptionEffect[]): void {
     for (const effect of effects) {
-      if (effect.type === "storeShares") stored[self]?.add(effect.blockHash);
       if (effect.type === "send") send(self, [effect.to], effect.message);
       if (effect.type === "broadcast")
         send(

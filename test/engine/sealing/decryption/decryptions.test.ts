@@ -44,9 +44,9 @@ t.test("O1: before release, whatever peers send and whatever the time, no share 
   }
 });
 
-t.test("O1: release, shares are handed out for storing first and go to (view + k) mod n", async (t) => {
+t.test("O1: release, shares go to (view + k) mod n", async (t) => {
   const of = heldOfFour(lane(6));
-  t.same(brief(of.release()), ["storeShares", "0<shares 0,4", "2<shares 2", "3<shares 3"]);
+  t.same(brief(of.release()), ["0<shares 0,4", "2<shares 2", "3<shares 3"]);
   t.same(of.release(), [], "again: nothing");
   t.equal(of.counts.shareOf, 6);
   t.same(of.openings.release({ blockHash: blockHashOf(9), secretShare: of.keys.secretShares[SELF] }), [], "unknown block: nothing");
@@ -69,7 +69,7 @@ t.test("O1: shares that were computed ahead, none leaves before release whatever
     for (const message of [ask(of, [0, 1, 5]), askProofs(of, [1]), of.shares(0, [1, 5])]) effects.push(...of.receive(0, message));
     of.openings.finalize({ blockHash: of.block.blockHash, nowMs: 0 });
     effects.push(...of.openings.timer(100), ...of.openings.timer(10_000));
-    t.notOk(brief(effects).some((each) => /shares|proofs|storeShares/i.test(each)));
+    t.notOk(brief(effects).some((each) => /shares|proofs/i.test(each)));
     t.same(of.openings.release({ blockHash: of.block.blockHash, secretShare: undefined }), [], "nor without a share of the key");
   }
 });
@@ -101,12 +101,39 @@ t.test("release: when all is open already, no share is computed", async (t) => {
 
 t.test("few sealed: shares go to everybody at once, everybody combines, nobody tells seeds", async (t) => {
   const of = heldOfFour(lane(2), { ...CONFIG, fewSealed: 3 });
-  t.same(brief(of.release()), ["storeShares", "*<shares 0,1"]);
+  t.same(brief(of.release()), ["*<shares 0,1"]);
   t.same(of.receive(0, of.shares(0, [0, 1])), []);
   t.same(brief(of.receive(2, of.shares(2, [0, 1]))), ["opened"]);
   t.same(of.receive(3, of.shares(3, [0, 1])), [], "the fourth is not needed");
   t.equal(of.counts.combine, 2);
-  t.same(heldOfFour(lane(3), { ...CONFIG, fewSealed: 3 }).release().length, 3, "at the number itself: openers");
+  const ofFive = benchOf(fast, { validatorCount: 5, self: SELF, kinds: lane(3), prng: createPrng(7), config: { ...CONFIG, fewSealed: 3 } });
+  ofFive.openings.hold(ofFive.block);
+  t.same(brief(ofFive.release()), ["0<shares 0", "2<shares 2"], "at the number itself: openers");
+});
+
+t.test("O7: among four everybody combines, and seeds are sent only while a validator may wait for them", async (t) => {
+  const config = { ...CONFIG, fewSealed: 4 };
+  const all = [0, 1, 2, 3];
+  const of = heldOfFour(lane(4), config);
+  /** Opens the same lane in another block. Validator 3 sends these positions, if any, before the others send all. */
+  function open(number: number, ofLast: readonly number[]): readonly string[] {
+    const blockHash = blockHashOf(number);
+    of.openings.hold({ ...of.block, blockHash });
+    const effects = [...of.openings.release({ blockHash, secretShare: of.keys.secretShares[SELF] })];
+    if (ofLast.length > 0) effects.push(...of.receive(3, { ...of.shares(3, ofLast), blockHash }));
+    for (const from of [0, 2]) effects.push(...of.receive(from, { ...of.shares(from, all), blockHash }));
+    return brief(effects).toSorted();
+  }
+  const silent = ["*<shares 0,1,2,3", "opened"];
+  t.same(open(2, []), ["*<seeds 1", ...silent], "nothing is known of validator 3");
+  t.same(open(3, all), silent);
+  t.same(open(4, []), silent, "it is remembered");
+  t.same(open(5, [SELF]), ["*<seeds 1", ...silent], "it sends as release 0.6.0 does");
+  t.same(
+    [31, 32].map((count) => heldOfFour(lane(count), config).release().length),
+    [1, 3],
+    "large blocks keep their openers",
+  );
 });
 
 t.test("opener: combines once at the threshold, and tells all positions of the step in one message", async (t) => {
@@ -222,7 +249,7 @@ t.test("hold: a block that opens nothing, opened at once", async (t) => {
 t.test("positions: beyond what the block executes, no share is made and whoever names one is blamed", async (t) => {
   const of = benchOfFour(lane(6));
   of.openings.hold({ ...of.block, items: of.block.items.slice(0, 3) });
-  t.same(brief(of.release()), ["storeShares", "0<shares 0", "2<shares 2"]);
+  t.same(brief(of.release()), ["0<shares 0", "2<shares 2"]);
   t.equal(of.counts.shareOf, 3);
   for (const message of [of.shares(2, [1, 3]), seeds(of, [0, 3]), ask(of, [3]), askProofs(of, [3])]) {
     t.same(brief(of.receive(2, message)), ["wrongPosition:2"]);
@@ -261,7 +288,7 @@ t.test("release in the fall-back: shares go to everybody", async (t) => {
   const of = heldOfFour(lane(4));
   of.openings.finalize({ blockHash: of.block.blockHash, nowMs: 0 });
   t.same(brief(of.openings.timer(100)), ["*<ask 0,1,2,3"]);
-  t.same(brief(of.release()), ["storeShares", "*<shares 0,1,2,3"]);
+  t.same(brief(of.release()), ["*<shares 0,1,2,3"]);
 });
 
 t.test("createDecryptions: what the driver must not do, assertions", async (t) => {

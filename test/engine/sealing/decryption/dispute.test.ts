@@ -6,7 +6,7 @@ import type { DecryptionEffect } from "../../../../engine/sealing/decryption/int
 import type { DecryptionMessage, ProofBatch } from "../../../../types/sealing/decryption_message.ts";
 import type { DecryptionResult, ProvenShare } from "../../../../types/sealing/sealing.ts";
 import { fast } from "../../../crypto/sealing/support.ts";
-import { type Bench, blockHashOf, brief, CONFIG, heldOfFour, index, lane, SELF, type TestItem } from "./fixture.ts";
+import { type Bench, benchOfFour, blockHashOf, brief, CONFIG, heldOfFour, index, lane, SELF, type TestItem } from "./fixture.ts";
 
 /** Shares that are points, but of another secret. */
 function wrongShares(of: Bench, positions: readonly number[]): DecryptionMessage {
@@ -242,10 +242,10 @@ t.test("distrust: a right proof ends it", async (t) => {
   t.same(brief(of.receive(2, third(of.shares(2, [1])))), ["*<seeds 1"]);
 });
 
-t.test("dispute: a stored share of ours is damaged and cannot be proven, nobody is blamed", async (t) => {
-  const of = heldOfFour(lane(2));
-  const bytes = Uint8Array.from({ length: 65 }, (_, at) => (at === 0 ? 1 : at));
-  of.openings.restoreShares({ blockHash: of.block.blockHash, bytes, secretShare: undefined });
+t.test("dispute: a precomputed share of ours is damaged, nobody is blamed", async (t) => {
+  const of = benchOfFour(lane(2));
+  of.openings.hold({ ...of.block, items: of.block.items.map((item) => ({ ...item, share: new Uint8Array(32).fill(7) })) });
+  of.release();
   of.receive(0, of.shares(0, [1]));
   const effects = [...of.receive(2, of.shares(2, [1]))];
   for (const from of [0, 2, 3]) effects.push(...of.receive(from, of.proofs(from, [1])));

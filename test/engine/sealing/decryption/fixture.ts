@@ -207,7 +207,6 @@ export function brief(effects: readonly DecryptionEffect[]): string[] {
         return `${effect.offence}:${effect.validator}`;
       case "findSeeds":
         return `find ${effect.tasks.map(({ position, source }) => `${position} by ${source.type}`).join()}`;
-      case "storeShares":
       case "opened":
       case "proceed":
         return effect.type;

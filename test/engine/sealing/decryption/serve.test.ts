@@ -4,7 +4,7 @@ import t from "tap";
 import { validateDecryptions } from "../../../../engine/sealing/decryption/validate.ts";
 import type { DecryptionResult } from "../../../../types/sealing/sealing.ts";
 import { fast } from "../../../crypto/sealing/support.ts";
-import { ask, askProofs, benchOfFour, blockHashOf, brief, heldOfFour, lane, SELF, seeds } from "./fixture.ts";
+import { ask, askProofs, benchOfFour, blockHashOf, brief, heldOfFour, lane, seeds } from "./fixture.ts";
 
 t.test("openingRequest: answered with seeds, and with shares where none is known; after forget with seeds", async (t) => {
   const of = heldOfFour(lane(4));
@@ -41,27 +41,17 @@ t.test("early: shares and seeds that overtake their block count when it comes", 
   t.same(of.receive(3, seeds(of, [3])), []);
   t.same(of.receive(3, ask(of, [3])), []);
   t.same(of.openings.hold(of.block).effects, []);
-  t.same(brief(of.release()), ["storeShares", "0<shares 0,4", "2<shares 2", "*<seeds 1,5"]);
+  t.same(brief(of.release()), ["0<shares 0,4", "2<shares 2", "*<seeds 1,5"]);
   t.equal(of.openings.status()[0]?.openedCount, 3);
   t.same(of.openings.hold(of.block), { isHeld: true, effects: [] }, "held once");
 });
 
-t.test("restart: stored shares go out again and are not computed again; restored decryption results are answered for", async (t) => {
-  const before = heldOfFour(lane(6));
-  const [store] = before.release();
-  const bytes = store?.type === "storeShares" ? store.bytes : new Uint8Array(0);
+t.test("SL4: after a restart the same shares are computed once more; restored decryption results are answered for", async (t) => {
   const of = heldOfFour(lane(6));
-  const { blockHash } = of.block;
-  const secretShare = of.keys.secretShares[SELF];
-  for (const wrong of [new Uint8Array(0), bytes.subarray(0, 33), bytes.subarray(1), new Uint8Array([...bytes, 0])]) {
-    t.same(of.openings.restoreShares({ blockHash, bytes: wrong, secretShare }), []);
-  }
-  t.same(brief(of.openings.restoreShares({ blockHash, bytes, secretShare })), ["0<shares 0,4", "2<shares 2", "3<shares 3"]);
-  t.same(of.openings.restoreShares({ blockHash, bytes, secretShare }), [], "once");
-  t.same(of.release(), [], "released already");
+  t.same(of.release(), heldOfFour(lane(6)).release());
   t.same(brief(of.receive(2, ask(of, [0, 2]))), ["2<shares 0,2"]);
   t.same(brief(of.receive(2, askProofs(of, [0, 2]))), ["2<proofs 0+2"]);
-  t.equal(of.counts.shareOf, 0);
+  t.equal(of.counts.shareOf, 6);
   const openings: DecryptionResult[] = [0, 1, 2].map((position) => ({ type: "seed", seed: of.seedOf(position) }));
   of.openings.restoreDecryptions({ blockHash: blockHashOf(8), openings });
   t.same(of.openings.openingsOf(blockHashOf(8)), openings);
