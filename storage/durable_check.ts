@@ -1,16 +1,14 @@
 /** Checks the contract of `Store.save` before anything is written: final heights are consecutive and their blocks are stored; operations
- *  are consecutive and belong to final blocks; a safety record never loses a field (R9); the shares of a block never change. */
+ *  are consecutive and belong to final blocks; a safety record never loses a field (R9). */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { Block } from "../types/blocks/block.ts";
-import { bytesEqual } from "../types/bytes.ts";
 import { type BlockHash, Height, type StateRoot, ZERO_HASH } from "../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX } from "../types/limits.ts";
 import { isFinalityKind } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { StopChange } from "../types/votes/signing_stop.ts";
 import { invalidCall } from "./errors.ts";
-import { BLOCK_SHARES_BYTES_MAX, SHARE_BLOCKS_MAX } from "./limits.ts";
 import type { StoreParts } from "./recovery.ts";
 
 /** What the store knows before the save. */
@@ -23,8 +21,6 @@ export interface DurableContext {
   /** Called only for heights in [oldest, finalHeight]. */
   finalHashAt(height: Height): BlockHash | undefined;
   record(key: Pick<SafetyRecord, "epoch" | "view">): SafetyRecord | undefined;
-  /** Live shares of a block. */
-  shares(blockHash: BlockHash): StoredShares | undefined;
 }
 
 /** The context of a file store. Every read reflects the store's current state. */
@@ -42,7 +38,6 @@ export function contextOf(
     isPending: (blockHash) => live.pending.has(blockHash),
     finalHashAt,
     record: (key) => live.record(key),
-    shares: (blockHash) => live.shares.get(blockHash),
   };
 }
 
@@ -54,12 +49,11 @@ export interface CheckedDurable {
   readonly operations: readonly OperationEntry[];
   /** Operations at heights that are already logged. They must equal the logged ones. */
   readonly repeatedOperations: readonly OperationEntry[];
-  readonly shares: readonly StoredShares[];
   readonly stop: StopChange | undefined;
 }
 
 /** Throws StoreError "invalidCall" when the caller broke the contract. Blocks that are stored, or too old to become
- *  final, are left out, and so are shares. */
+ *  final, are left out. */
 export function checkDurable(durable: Durable, context: DurableContext): CheckedDurable {
   const blocks = new Map<BlockHash, Block>();
   for (const { blockHash, block } of durable.blocks) {
@@ -75,7 +69,6 @@ export function checkDurable(durable: Durable, context: DurableContext): Checked
     finality: durable.finality,
     operations,
     repeatedOperations: durable.operations.filter(({ height }) => height <= context.operationHeight),
-    shares: freshShares(durable, context),
     stop: durable.stop,
   };
 }
@@ -147,21 +140,4 @@ function checkRecords(records: readonly SafetyRecord[], context: DurableContext)
       (record.hasTimedOut || !known.hasTimedOut);
     if (!isExtended) throw invalidCall(`The safety record of epoch ${record.epoch}, view ${record.view} would forget what was signed.`);
   }
-}
-
-/** The shares that are not stored yet, and whose heights this save does not make final. */
-function freshShares(durable: Durable, context: DurableContext): readonly StoredShares[] {
-  const finalHeight = durable.finality.at(-1)?.height ?? context.finalHeight;
-  const fresh = new Map<BlockHash, StoredShares>();
-  for (const entry of durable.shares) {
-    const { blockHash, height, shares } = entry;
-    if (shares.length === 0 || shares.length > BLOCK_SHARES_BYTES_MAX)
-      throw invalidCall(`Shares of block ${blockHash} have ${shares.length} bytes.`);
-    const known = context.shares(blockHash) ?? fresh.get(blockHash);
-    if (known !== undefined && (known.height !== height || !bytesEqual(known.shares, shares)))
-      throw invalidCall(`Shares of block ${blockHash} differ from those that were stored before.`);
-    if (known === undefined && height > finalHeight) fresh.set(blockHash, entry);
-  }
-  if (fresh.size > SHARE_BLOCKS_MAX) throw invalidCall(`One save brings shares of ${fresh.size} blocks; ${SHARE_BLOCKS_MAX} are allowed.`);
-  return [...fresh.values()];
 }

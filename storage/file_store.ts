@@ -107,7 +107,7 @@ class FileStore implements Store {
   }
 
   releaseRecovered(): void {
-    this.#recovered = { ...this.#recovered, records: [], pendingBlocks: [], shares: [], snapshot: undefined };
+    this.#recovered = { ...this.#recovered, records: [], pendingBlocks: [], snapshot: undefined };
   }
 
   async save(durable: Durable): Promise<void> {
@@ -276,14 +276,13 @@ class FileStore implements Store {
     if (saved.isSynced) this.#synced = { ...this.#synced, blocks: blocks.end };
     const hasEvidence = evidence.save(durable);
     const { storedBlocks, storedFinality } = withLocations(checked, { locations: saved.locations, pending: journal.live.pending });
-    const { records, shares, stop } = checked;
-    const isJournaled =
-      hasEvidence || stop !== undefined || [records, storedBlocks, storedFinality, shares].some((items) => items.length > 0);
+    const { records, stop } = checked;
+    const isJournaled = hasEvidence || stop !== undefined || [records, storedBlocks, storedFinality].some((items) => items.length > 0);
     const openedFirst = this.#saveOpened(checked.operations);
     if (isJournaled) {
-      const change = { records, finality: storedFinality, blocks: storedBlocks, shares, stop };
-      // V4: finality rests on commit votes that a quorum has synced, so it may be lost in a power cut and recovered, like the shares
-      // that it has released. Everything else must be synced.
+      const change = { records, finality: storedFinality, blocks: storedBlocks, stop };
+      // V4: finality rests on commit votes that a quorum has synced, so it may be lost in a power cut and recovered. Everything
+      // else must be synced.
       const isLazy = !hasEvidence && isRecoverable(change);
       this.#saveInJournal(change, { isLazy, blockPayloads: saved.payloads });
     }

@@ -1,6 +1,6 @@
 /** The interface of a node's durable store. A file store and an in-memory store implement it. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
 import type { Block } from "../types/blocks/block.ts";
 import type { BoundaryProof } from "../types/blocks/boundary.ts";
@@ -26,8 +26,6 @@ export interface Recovered {
   readonly finalHead: FinalityEntry | undefined;
   /** Stored blocks that are not final, any order. */
   readonly pendingBlocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[];
-  /** Our shares of blocks above the final head, ascending by (height, block hash); at most SHARE_BLOCKS_MAX (limits.ts). */
-  readonly shares: readonly StoredShares[];
   readonly snapshot: ReplicaSnapshot | undefined;
   /** R17: set if this validator had stopped signing. */
   readonly stop: SigningStop | undefined;
@@ -100,8 +98,6 @@ export interface TransactionLocation {
 export interface LiveSizes {
   readonly records: number;
   readonly pendingBlocks: number;
-  /** Blocks whose shares are live. */
-  readonly shareBlocks: number;
 }
 
 /** Every call except the reads rejects with StoreError (errors.ts) if the store cannot or must not perform it. */
@@ -110,7 +106,7 @@ export interface Store {
   readonly sizes: LiveSizes;
   /** E24: the id drawn when the store was created. A copied directory has the same id; a new or restored store has a different one (E32). */
   id(): StoreId;
-  /** Drops recovered records, blocks, shares and snapshot from memory once the replica was built from them. */
+  /** Drops recovered records, blocks and snapshot from memory once the replica was built from them. */
   releaseRecovered(): void;
   /** Call before recovery. Makes it begin at the newest snapshot not above `height`, or at genesis if all blocks are stored. If neither
    *  is possible, `recovered` is unchanged. */
@@ -119,8 +115,8 @@ export interface Store {
    *  `save` refuses to change. */
   replaceOperations(operations: readonly OperationEntry[]): Promise<void>;
   /** Resolves when everything given is synced. Finality alone, and operations without decryption results, are only written, since both can
-   *  be recovered. Calls must not overlap. Blocks and shares that are already stored, or at or below the final height, are ignored.
-   *  Operations that are already logged, and the shares of a block, must be the same as before, which is checked. */
+   *  be recovered. Calls must not overlap. Blocks that are already stored, or at or below the final height, are ignored.
+   *  Operations that are already logged must be the same as before, which is checked. */
   save(durable: Durable): Promise<void>;
   /** Writes a snapshot and drops older ones, without delaying votes. The operation of its height must already be saved. E28: the work is
    *  spread over at most `withinMs`, and runs at full speed once the store is closing. */

@@ -4,10 +4,7 @@ import { COMMON_HEIGHTS_APART, STATE_SYNC_BLOCKS } from "../types/limits.ts";
 import { storedSharesCodec } from "../types/sealing/decryption_message.ts";
 import type { HistoryRangesOptions } from "./indexes/history_ranges.ts";
 
-/** The maximum number of blocks with live shares. Beyond it the oldest are forgotten. A validator can recompute its shares from the block
- *  and its secret, so a long outage costs it work after a restart, but never overflows the store. */
-export const SHARE_BLOCKS_MAX = 64;
-/** Our shares of one block, in bytes. All live shares together: SHARE_BLOCKS_MAX times as many, 4 MiB. */
+/** The decryption shares of one block in a journal of release 0.6.0 or earlier, in bytes. */
 export const BLOCK_SHARES_BYTES_MAX = storedSharesCodec.bytesMax;
 
 /** The other logs are synced after this many frames of a new journal. Until the journal names two ends of a log, opening reads that log's

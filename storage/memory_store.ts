@@ -3,7 +3,7 @@
  *
  *  A crash is `reopen()`: the old store is dead, the new one finds what was saved, and nothing else. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
 import { type Block, blockCodec } from "../types/blocks/block.ts";
 import type { BoundaryProof } from "../types/blocks/boundary.ts";
@@ -17,7 +17,7 @@ import { divergedError, invalidCall, StoreError } from "./errors.ts";
 import { checkIdentity } from "./files/identity_file.ts";
 import { receiptPositions } from "./indexes/receipt_positions.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
-import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
+import { PARTS_READ_BYTES, STORE_LIMITS } from "./limits.ts";
 import { EvidenceSet, expiredEpochs } from "./logs/evidence_log.ts";
 import { isPrunable, type Origin, stopAfter } from "./logs/live_state.ts";
 import { NoFcProofSet } from "./logs/no_fc_proof_set.ts";
@@ -54,8 +54,6 @@ interface Disk {
   readonly evidence: EvidenceSet;
   readonly beaten: NoFcProofSet;
   readonly boundaries: Map<Epoch, BoundaryProof>;
-  /** Our shares of blocks above the final head, in the order of saving. */
-  shares: readonly StoredShares[];
   snapshot: ReplicaSnapshot | undefined;
   /** The newest snapshots by height, for peers to load. */
   readonly snapshots: Map<Height, ReplicaSnapshot>;
@@ -98,7 +96,7 @@ class MemoryStoreTwin implements MemoryStore {
   }
 
   releaseRecovered(): void {
-    this.#recovered = { ...this.#recovered, records: [], pendingBlocks: [], shares: [], snapshot: undefined };
+    this.#recovered = { ...this.#recovered, records: [], pendingBlocks: [], snapshot: undefined };
   }
 
   async save(durable: Durable): Promise<void> {
@@ -117,7 +115,6 @@ class MemoryStoreTwin implements MemoryStore {
     }
     for (const entry of checked.finality) finalize(disk, entry);
     if (checked.finality.length > 0) forgetOld(disk);
-    disk.shares = [...disk.shares, ...checked.shares].filter(({ height }) => height > disk.finalHeight).slice(-SHARE_BLOCKS_MAX);
     disk.stop = stopAfter(disk.stop, checked.stop);
     for (const entry of checked.operations) logOperation(disk, entry);
     for (const evidence of durable.evidence) disk.evidence.add(evidence);
@@ -230,7 +227,6 @@ class MemoryStoreTwin implements MemoryStore {
     forgetOld(disk);
     for (const proof of boundaries) disk.boundaries.set(proof.closing.epoch, proof);
     for (const [hash, block] of disk.pending) disk.blocks.set(hash, block);
-    disk.shares = disk.shares.filter((entry) => entry.height > height);
     disk.origin = { height, root };
     disk.snapshot = adopted;
     disk.snapshots.set(height, adopted);
@@ -286,8 +282,8 @@ class MemoryStoreTwin implements MemoryStore {
   }
 
   get sizes(): LiveSizes {
-    const { records, pending, shares } = this.#disk;
-    return { records: records.size, pendingBlocks: pending.size, shareBlocks: shares.length };
+    const { records, pending } = this.#disk;
+    return { records: records.size, pendingBlocks: pending.size };
   }
 
   reopen(identity: StoreIdentity = this.#identity): MemoryStore {
@@ -332,7 +328,6 @@ function emptyDisk(): Disk {
     evidence: new EvidenceSet(STORE_LIMITS.evidencePerValidatorMax),
     beaten: new NoFcProofSet(STORE_LIMITS.beatenProofsMax),
     boundaries: new Map(),
-    shares: [],
     snapshot: undefined,
     snapshots: new Map(),
     parts: new Map(),
@@ -351,7 +346,6 @@ function contextOf(disk: Disk): DurableContext {
     isPending: (hash) => disk.pending.has(hash),
     finalHashAt: (height) => disk.finality.get(height)?.blockHash,
     record: (key) => disk.records.get(keyOf(key)),
-    shares: (blockHash) => disk.shares.find((entry) => entry.blockHash === blockHash),
   };
 }
 
@@ -389,7 +383,6 @@ function recover(disk: Disk): Recovered {
     records: [...disk.records.values()].sort((left, right) => left.epoch - right.epoch || left.view - right.view),
     finalHead: disk.finality.get(disk.finalHeight),
     pendingBlocks,
-    shares: [...disk.shares].sort((left, right) => left.height - right.height || (left.blockHash < right.blockHash ? -1 : 1)),
     snapshot: disk.snapshot,
     stop: disk.stop,
     repairs: [],

@@ -15,7 +15,6 @@ export function recoveredFrom(
     records: live.records,
     finalHead: live.finalHead?.entry,
     pendingBlocks: pending.map(({ blockHash, location }) => ({ blockHash, block: blocks.read(blockHash, location) })),
-    shares: [...live.shares.values()].sort(inOrderOfHeight),
     snapshot: loaded.snapshot,
     stop: live.stop,
     repairs: [...repairs, ...loaded.repairs],

@@ -270,7 +270,7 @@ function openFinality(
 
 /** Accepts operations beyond the journal's end as long as they are consecutive and belong to final blocks. Decryption results are synced
  *  before their height's finality is journaled, so a crash between the two leaves entries above the final head. Those are dropped: their
- *  blocks are pending again, our shares are live again, and a second opening may prove a failure with different shares. */
+ *  blocks are pending again, and a second opening may prove a failure with different shares. */
 function followOperations(start: { readonly journal: Journal; readonly finality: FinalityLog; readonly from: LogPositions }): {
   readonly accept: LogOpening["accept"];
   readonly lastHeight: () => Height;
@@ -300,7 +300,6 @@ const STOPPED: JournalChange = {
   records: [],
   finality: [],
   blocks: [],
-  shares: [],
   stop: { type: "stopped", stop: { kind: "store", view: View.ZERO } },
 };
 export const COUNTER_FILE = "counter";

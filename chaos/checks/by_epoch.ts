@@ -172,7 +172,6 @@ function partOf(durable: Durable, epoch: number, blockEpochs: RecentMap<string, 
     operations: durable.operations.filter(isOfEpoch),
     evidence: durable.evidence.filter((evidence) => epochOfEvidence(evidence) === epoch),
     beaten: (durable.beaten ?? []).filter(({ ballot }) => ballot.epoch === epoch),
-    shares: durable.shares.filter(isOfEpoch),
   };
 }
 

@@ -117,21 +117,12 @@ export interface Durable {
   /** Executed heights, ascending, each once, in the same or a later step than their finality. */
   readonly operations: readonly OperationEntry[];
   readonly evidence: readonly Evidence[];
-  /** Our shares of blocks that we are about to commit-vote for, or that have a CC: stored before they are sent. */
-  readonly shares: readonly StoredShares[];
   /** R17: we stop signing, or begin again. */
   readonly stop?: StopChange;
   /** E7: epochs that have ended with one of `finality`, in order. */
   readonly boundaries?: readonly BoundaryProof[];
   /** FF6: why we may keep another block than that of our fast vote. */
   readonly beaten?: readonly NoFcProof[];
-}
-
-/** Our shares of one block's sealed lane, in lane order, 32 bytes each. Forgotten when the block is executed. */
-export interface StoredShares {
-  readonly blockHash: BlockHash;
-  readonly height: Height;
-  readonly shares: Uint8Array;
 }
 
 export interface FinalityEntry {

@@ -17,7 +17,7 @@ export interface Outbox {
 
 export function createOutbox(): Outbox {
   return {
-    durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] },
+    durable: { records: [], blocks: [], finality: [], operations: [], evidence: [] },
     effects: [],
     mappedCount: 0,
     keygenPoints: 0,
@@ -28,7 +28,7 @@ export function toStep({ durable, effects }: Outbox): Step {
   return { durable: isEmpty(durable) ? undefined : durable, effects };
 }
 
-function isEmpty({ records, blocks, finality, operations, evidence, shares, stop, boundaries, beaten }: Durable): boolean {
-  const count = records.length + blocks.length + finality.length + operations.length + evidence.length + shares.length;
+function isEmpty({ records, blocks, finality, operations, evidence, stop, boundaries, beaten }: Durable): boolean {
+  const count = records.length + blocks.length + finality.length + operations.length + evidence.length;
   return count + (boundaries?.length ?? 0) + (beaten?.length ?? 0) === 0 && stop === undefined;
 }

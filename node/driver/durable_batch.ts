@@ -57,7 +57,6 @@ export function mergeDurable(parts: readonly Durable[]): Durable | undefined {
     finality: parts.flatMap((part) => part.finality),
     operations: parts.flatMap((part) => part.operations),
     evidence: parts.flatMap((part) => part.evidence),
-    shares: parts.flatMap((part) => part.shares),
     ...(stop === undefined ? {} : { stop }),
     ...(boundaries.length === 0 ? {} : { boundaries }),
     ...(beaten.length === 0 ? {} : { beaten }),

@@ -88,7 +88,7 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
   }
   if (derived.length > 0) {
     log.info({ from: derived[0]?.height, count: derived.length }, "operation log completed by executing again");
-    await written(store.save({ records: [], blocks: [], finality: [], operations: derived, evidence: [], shares: [] }));
+    await written(store.save({ records: [], blocks: [], finality: [], operations: derived, evidence: [] }));
   }
   if (application.height > 0) {
     const ms = Math.round(performance.now() - startedMs);

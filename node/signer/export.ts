@@ -125,7 +125,7 @@ async function moveToNode(
       retire(place, { ...given, exportMark });
     }
     const { stop, store: id } = record.state.position;
-    const nothingElse = { finality: [], operations: [], evidence: [], shares: [] };
+    const nothingElse = { finality: [], operations: [], evidence: [] };
     await store.save({ ...nothingElse, blocks, records, stop: stop === undefined ? { type: "resumed" } : { type: "stopped", stop } });
     writeFileNow(files, keyFile, keys);
     if (config.signer !== undefined) {

@@ -167,7 +167,7 @@ async function promisedAppend(directory: string): Promise<Spread> {
   return spreadOf(times);
 }
 
-export const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+export const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 
 /** 32 bytes that two numbers make unique. */
 export function hashOf<T extends string>(first: number, second: number): T {

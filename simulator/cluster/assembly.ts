@@ -97,7 +97,7 @@ export function assemble(parts: AssemblyParts): Assembly {
     disk.replaceOperations(result.replaced);
   }
   const rewritten: Durable | undefined =
-    derived.length === 0 ? undefined : { records: [], blocks: [], finality: [], operations: derived, evidence: [], shares: [] };
+    derived.length === 0 ? undefined : { records: [], blocks: [], finality: [], operations: derived, evidence: [] };
   if (rewritten !== undefined) {
     disk.begin(rewritten);
     disk.commit();

@@ -28,7 +28,7 @@ export interface SimulatedDisk {
   commit(): void;
   /** Simulates the death of the process. The write in progress is kept, lost or torn; a torn write is lost too, since the file store
    *  truncates what its journal does not cover. With `lost` and `torn`, unsynced data also disappears: the execution results of recent
-   *  saves, back to the last one with decryption results, and trailing saves that hold only finality and shares (V4). */
+   *  saves, back to the last one with decryption results, and trailing saves that hold only finality (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
   /** Replaces the last execution results, which were never certified. */
   replaceOperations(operations: readonly OperationEntry[]): void;
@@ -46,7 +46,7 @@ export interface SimulatedDisk {
   readonly rollbacks: number;
 }
 
-const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 /** The number of recent saves whose execution results a power cut may lose. */
 const UNSYNCED_OPERATIONS_SAVES = 8;
 
@@ -86,7 +86,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
 
   function loseUnsynced(): void {
     const synced = Math.max(openedSaves, 1 + log.findLastIndex(outlastsPowerCut));
-    const hasLostFrames = log.slice(synced).some(({ finality, shares }) => finality.length + shares.length > 0);
+    const hasLostFrames = log.slice(synced).some(({ finality }) => finality.length > 0);
     if (hasLostFrames) log = log.slice(0, synced);
     if (!loseOperations() && hasLostFrames) rebuild();
   }

@@ -110,7 +110,6 @@ export class IdealValidators {
         finality: [{ height, blockHash, view, certificate }],
         operations: [{ height, blockHash, ...executed, openings: [] }],
         evidence: [],
-        shares: [],
         boundaries: header.end === undefined ? [] : [{ closing: header, nextSet: this.#validators.set, certificate, tail: undefined }],
       };
       const blocks = [{ blockHash, header, certificate, ...executed }];

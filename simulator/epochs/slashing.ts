@@ -128,7 +128,7 @@ export function newDisk({ cluster }: Stage, node: number, { isRestored }: { read
   const disk = Object.assign(emptyDisk(cluster.fixture, node), { storeId });
   if (!isRestored) return disk;
   const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
-  disk.begin({ records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [], stop });
+  disk.begin({ records: [], blocks: [], finality: [], operations: [], evidence: [], stop });
   disk.commit();
   return disk;
 }

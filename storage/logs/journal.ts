@@ -1,4 +1,4 @@
-/** R9: the safety journal, the root of the store. One frame per save holds the save's records, finality, shares and the locations of
+/** R9: the safety journal, the root of the store. One frame per save holds the save's records, finality and the locations of
  *  its blocks, and the lengths that the other logs must have. A frame is synced before `save` resolves, unless a restart can
  *  recover what it holds (V4).
  *
@@ -187,7 +187,6 @@ function writeSegment(
     records: live.records,
     finality,
     blocks: [...live.pending.values()],
-    shares: [...live.shares.values()],
     stop,
     beginning: live.beginning,
     evidenceStart: live.evidenceStart,

@@ -8,7 +8,7 @@
  *
  *  Records are kept in their own versioned encoding: a record of an unknown version is refused, never guessed (failure 3). */
 
-import type { FinalityEntry, StoredShares } from "../../engine/replica/interface.ts";
+import type { FinalityEntry } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { type BlockHash, Height, type StateRoot, View, ZERO_HASH } from "../../types/ids.ts";
 import { type SafetyRecord, safetyRecordCodec } from "../../types/votes/safety_record.ts";
@@ -17,7 +17,7 @@ import { CERTIFICATE_BYTES, certificateCodec } from "../../types/votes/vote.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 import { BLOCK_SHARES_BYTES_MAX } from "../limits.ts";
 import { CHECKSUM_BYTES } from "./frame.ts";
-import type { Beginning, JournalChange, StoredBlock, StoredFinality } from "./live_state.ts";
+import type { Beginning, JournalChange, StoredBlock, StoredFinality, StoredShares } from "./live_state.ts";
 import type { FrameLocation, LogPosition, LogStart } from "./segmented_log.ts";
 
 /** The length that each log must have for this frame to be valid. `blocks`, `finality` and `operations` are synced this far, and may be
@@ -59,8 +59,9 @@ export function encodeJournalFrame(frame: JournalFrame): Uint8Array {
   for (const stored of change.finality) writeFinality(writer, stored);
   writer.u32(change.blocks.length);
   for (const block of change.blocks) writeLocation(writer.hash(block.blockHash).u64(block.height), block.location);
-  writer.u32(change.shares.length);
-  for (const { blockHash, height, shares } of change.shares) writer.hash(blockHash).u64(height).u32(shares.length).bytes(shares);
+  const { shares: entries = [] } = change;
+  writer.u32(entries.length);
+  for (const { blockHash, height, shares } of entries) writer.hash(blockHash).u64(height).u32(shares.length).bytes(shares);
   if (version !== JOURNAL_VERSION) writeStop(writer, change.stop);
   if (change.evidenceStart !== undefined) writeStart(writer, change.evidenceStart).u8(change.beginning === undefined ? 0 : 1);
   if (change.beginning !== undefined) writeBeginning(writer, change.beginning);

@@ -1,12 +1,11 @@
-/** What the journal remembers: live safety records (R9), the final head, the blocks that are not final yet, and our shares of them.
+/** What the journal remembers: live safety records (R9), the final head, and the blocks that are not final yet.
  *  Every journal frame changes it, a checkpoint frame holds all of it, and a restart rebuilds it frame by frame. */
 
-import type { FinalityEntry, StoredShares } from "../../engine/replica/interface.ts";
+import type { FinalityEntry } from "../../engine/replica/interface.ts";
 import { type BlockHash, Height, type StateRoot } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
 import type { LiveSizes } from "../interface.ts";
-import { SHARE_BLOCKS_MAX } from "../limits.ts";
 import type { FrameLocation, LogStart } from "./segmented_log.ts";
 
 /** A final height with its block's location. */
@@ -42,20 +41,25 @@ export interface JournalChange {
   readonly records: readonly SafetyRecord[];
   readonly finality: readonly StoredFinality[];
   readonly blocks: readonly StoredBlock[];
-  readonly shares: readonly StoredShares[];
+  /** SL4: only journals up to release 0.6.0 have any. They are read and dropped, since a validator computes them again. */
+  readonly shares?: readonly StoredShares[];
   readonly stop?: StopChange | undefined;
   readonly beginning?: Beginning | undefined;
   /** E33: the new start of the evidence log. */
   readonly evidenceStart?: LogStart | undefined;
 }
 
-export const NO_CHANGE: JournalChange = { records: [], finality: [], blocks: [], shares: [] };
+export interface StoredShares {
+  readonly blockHash: BlockHash;
+  readonly height: Height;
+  readonly shares: Uint8Array;
+}
+
+export const NO_CHANGE: JournalChange = { records: [], finality: [], blocks: [] };
 
 export class LiveState {
   readonly #records = new Map<string, SafetyRecord>();
   readonly #pending = new Map<BlockHash, StoredBlock>();
-  /** In the order of saving, so that the first is the one to forget. */
-  readonly #shares = new Map<BlockHash, StoredShares>();
   #stop: SigningStop | undefined;
   #finalHead: StoredFinality | undefined;
   #oldestHeight: Height = Height.ZERO;
@@ -94,13 +98,8 @@ export class LiveState {
     return this.#pending;
   }
 
-  /** By block, in the order of saving. */
-  get shares(): ReadonlyMap<BlockHash, StoredShares> {
-    return this.#shares;
-  }
-
   get sizes(): LiveSizes {
-    return { records: this.#records.size, pendingBlocks: this.#pending.size, shareBlocks: this.#shares.size };
+    return { records: this.#records.size, pendingBlocks: this.#pending.size };
   }
 
   /** Ascending by (epoch, view). */
@@ -116,7 +115,6 @@ export class LiveState {
   restore(change: JournalChange, oldestHeight: Height): void {
     this.#records.clear();
     this.#pending.clear();
-    this.#shares.clear();
     this.#finalHead = change.finality[0];
     this.#oldestHeight = oldestHeight;
     this.#beginning = change.beginning;
@@ -124,7 +122,6 @@ export class LiveState {
     this.#stop = stopAfter(undefined, change.stop);
     for (const record of change.records) this.#records.set(keyOf(record), record);
     for (const block of change.blocks) this.#pending.set(block.blockHash, block);
-    for (const entry of change.shares) this.#shares.set(entry.blockHash, entry);
   }
 
   /** Applies a durable change. R9: only records at or below the view of the durable final head are dropped. The CC may be for a later
@@ -132,17 +129,12 @@ export class LiveState {
   apply(change: JournalChange): void {
     for (const record of change.records) this.#records.set(keyOf(record), record);
     for (const block of change.blocks) this.#pending.set(block.blockHash, block);
-    for (const entry of change.shares) this.#shares.set(entry.blockHash, entry);
     this.#stop = stopAfter(this.#stop, change.stop);
     this.#evidenceStart = change.evidenceStart ?? this.#evidenceStart;
     this.#prune(change);
     if (change.beginning !== undefined) {
       this.#beginning = change.beginning;
       this.#oldestHeight = change.beginning.height;
-    }
-    for (const blockHash of this.#shares.keys()) {
-      if (this.#shares.size <= SHARE_BLOCKS_MAX) break;
-      this.#shares.delete(blockHash);
     }
   }
 
@@ -153,12 +145,11 @@ export class LiveState {
     if (this.#finalHead === undefined) this.#oldestHeight = first.entry.height;
     this.#finalHead = head;
     for (const block of this.#pending.values()) if (block.height <= head.entry.height) this.#pending.delete(block.blockHash);
-    for (const { blockHash, height } of this.#shares.values()) if (height <= head.entry.height) this.#shares.delete(blockHash);
     for (const [key, record] of this.#records) if (isPrunable(record, head.entry)) this.#records.delete(key);
   }
 }
 
-/** V4: whether a change holds only finality, which a quorum can give again, and our decryption shares, which follow from it. */
+/** V4: whether a change holds only finality, which a quorum can give again. */
 export function isRecoverable({ records, blocks, stop, beginning, evidenceStart }: JournalChange): boolean {
   return records.length === 0 && blocks.length === 0 && (stop ?? beginning ?? evidenceStart) === undefined;
 }

@@ -37,7 +37,7 @@ export function beginAnew(parts: StoreParts, history: AdoptedHistory, snapshots:
   const { locations } = blocks.save(voted.map(({ blockHash, location }) => ({ blockHash, block: blocks.read(blockHash, location) })));
   const moved = voted.map((block, index) => ({ ...block, location: locations[index] ?? block.location }));
   for (const log of [blocks, finality, operations]) log.sync();
-  journal.live.apply({ records: [], finality: [last], blocks: moved, shares: [], beginning });
+  journal.live.apply({ records: [], finality: [last], blocks: moved, beginning });
   const ends = { blocks: blocks.end, finality: finality.end, operations: operations.end, evidence: evidence.end };
   journal.rotate({ ...ends, operationHeight: Height.ZERO });
 }

@@ -30,12 +30,11 @@ const opened = (height: number, provers?: readonly number[]): OperationEntry => 
 });
 const plain = (height: number): OperationEntry => ({ ...fixtures.operationOf(height), openings: [] });
 
-/** Blocks 1 to 4 with our shares of them; 1 and 2 are final and executed. The save of block 5 syncs all that. */
+/** Blocks 1 to 4; 1 and 2 are final and executed. The save of block 5 syncs all that. */
 const BEFORE: readonly Durable[] = [
   {
     ...EMPTY,
     blocks: [1, 2, 3, 4].map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) })),
-    shares: [1, 2, 3, 4].map((height) => fixtures.sharesOf(height)),
   },
   { ...EMPTY, finality: [fixtures.finalityOf(1), fixtures.finalityOf(2)], operations: [plain(1), opened(2)] },
   { ...EMPTY, blocks: [{ blockHash: blockHashOf(5), block: blockOf(5) }] },
@@ -43,6 +42,8 @@ const BEFORE: readonly Durable[] = [
 const SAVE: Durable = { ...EMPTY, finality: [fixtures.finalityOf(3, 4), fixtures.finalityOf(4)], operations: [opened(3), opened(4)] };
 /** The same heights, opened a second time with other proofs of the failures. */
 const AGAIN: Durable = { ...SAVE, operations: [opened(3, [1, 2, 3]), opened(4, [6])] };
+/** A save that is not synced. */
+const finalAt = (height: number): Durable => ({ ...EMPTY, finality: [fixtures.finalityOf(height)] });
 
 async function changesOf(save: Durable): Promise<readonly string[]> {
   const calls: string[] = [];
@@ -57,7 +58,7 @@ t.test(
   "R9: save: operations with decryption results are synced before the journal frame, others are written after it, and no frame is synced",
   async (t) => {
     t.same(await changesOf(SAVE), ["append operations", "sync operations", "append journal", "append finality", "write counter"]);
-    t.same(await changesOf({ ...EMPTY, shares: [fixtures.sharesOf(5)] }), ["append journal", "write counter"]);
+    t.same(await changesOf(finalAt(3)), ["append journal", "append finality", "write counter"]);
     t.same(await changesOf({ ...SAVE, operations: [plain(3), plain(4)] }), [
       "append journal",
       "append finality",
@@ -77,14 +78,14 @@ t.test("save: decryption results that come after the finality of their height, a
   t.same(again.operation(Height.of(3)), plain(3), "the one below it is there as well");
 });
 
-t.test("V4: a power cut after a save with decryption results, its blocks and our shares are pending again", async (t) => {
+t.test("V4: a power cut after a save with decryption results, its blocks are pending again", async (t) => {
   const disk = new FaultyDisk();
   const store = await open(disk);
   for (const save of [...BEFORE, SAVE]) await store.save(save);
   t.same(await validate({ disk: disk.crash("powerLost"), label: "after the save" }), { hasCut: true });
 });
 
-t.test("V4: a power cut loses the frame of our shares and keeps the one after it, both are cut off, but no synced vote", async (t) => {
+t.test("V4: a power cut loses a frame of finality and keeps the one after it, both are cut off, but no synced vote", async (t) => {
   const disk = new FaultyDisk();
   const store = await open(disk);
   const name = "/data/journal-00000001.log";
@@ -94,10 +95,10 @@ t.test("V4: a power cut loses the frame of our shares and keeps the one after it
   };
   const from = await sizeAfter(...BEFORE);
   const counter = disk.image().get("/data/counter").slice();
-  const to = await sizeAfter({ ...EMPTY, shares: [fixtures.sharesOf(5)] });
+  const to = await sizeAfter(finalAt(3));
   const withHole = () =>
     new FaultyDisk(new Map(disk.image()).set("/data/counter", counter).set(name, disk.image().get(name).slice().fill(0, from, to)));
-  await store.save(SAVE);
+  await store.save({ ...finalAt(4), operations: SAVE.operations });
   t.same(await validate({ disk: withHole(), label: "with a hole" }), { hasCut: true });
   await store.save({ ...EMPTY, records: [fixtures.votedRecord(5)] });
   const flipped = disk
@@ -108,7 +109,7 @@ t.test("V4: a power cut loses the frame of our shares and keeps the one after it
   await t.rejects(open(damaged), { code: "corrupt" }, "a power cut flips no bit");
   const counted = new FaultyDisk(new Map(withHole().image()).set("/data/counter", disk.image().get("/data/counter")));
   await t.rejects(open(counted), { code: "corrupt" }, "the counter proves the vote's sync");
-  await store.save({ ...EMPTY, shares: [fixtures.sharesOf(6)] });
+  await store.save(finalAt(5));
   await t.rejects(open(withHole()), { code: "corrupt", message: /with valid records after it/ });
 });
 
@@ -120,7 +121,7 @@ t.test("V4: a power cut during the sync of a vote that follows unsynced frames, 
   };
   const store = await open(disk, { onDurableWrite });
   for (const save of BEFORE) await store.save(save);
-  await store.save({ ...EMPTY, shares: [{ ...fixtures.sharesOf(5), shares: fixtures.bytesOf("many", 641) }] });
+  for (const height of [3, 4]) await store.save(finalAt(height));
   const journalOf = (each: FaultyDisk) => each.image().get("/data/journal-00000001.log");
   const voteAt = journalOf(disk).length;
   isVoting = true;

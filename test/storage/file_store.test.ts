@@ -283,8 +283,8 @@ t.test("releaseRecovered: recovered blocks and snapshot are let go", async (t) =
   const store = await opened(t, { directory: temporary(t) });
   for (const save of scriptedSaves(3)) await store.save(save);
   store.releaseRecovered();
-  const { records, pendingBlocks, shares, snapshot } = store.recovered;
-  t.same([records, pendingBlocks, shares, snapshot], [[], [], [], undefined]);
+  const { records, pendingBlocks, snapshot } = store.recovered;
+  t.same([records, pendingBlocks, snapshot], [[], [], undefined]);
 });
 
 t.test("close: twice is harmless, and every later call says that the store is closed", async (t) => {

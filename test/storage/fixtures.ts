@@ -2,7 +2,7 @@
  *  that a validator would make on the way. Everything is a function of its numbers. */
 
 import { createHash } from "node:crypto";
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../../engine/replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { Recovered, Store, StoreIdentity } from "../../storage/interface.ts";
 import type { ChunkName, TransactionReceipt } from "../../types/application.ts";
 import { type Block, blockCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
@@ -27,7 +27,7 @@ import { type Certificate, timeoutPayload, type VoteKind } from "../../types/vot
 
 export const CHAIN_ID = hashOf<ChainId>("chain");
 export const IDENTITY: StoreIdentity = { chainId: CHAIN_ID, validatorKey: hashOf("validator") };
-export const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+export const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 
 export function hashOf<T extends string>(text: string): T {
   return createHash("sha256").update(text).digest("hex") as T;
@@ -138,8 +138,8 @@ export function openingsOf(height: number, provers: readonly number[] = [0, 2, 1
   ];
 }
 
-/** Our shares of the block of (height, fork). */
-export function sharesOf(height: number, fork = 0): StoredShares {
+/** Shares of the block of (height, fork), as release 0.6.0 stored them. */
+export function sharesOf(height: number, fork = 0) {
   return { blockHash: blockHashOf(height, fork), height: Height.of(height), shares: bytesOf(`shares ${height}/${fork}`, 97) };
 }
 
@@ -185,7 +185,7 @@ export function snapshotOf(height: number): ReplicaSnapshot {
   };
 }
 
-/** The saves of a validator up to final height `heights`: vote, commit vote with shares, then finality with execution; some views
+/** The saves of a validator up to final height `heights`: vote, commit vote, then finality with execution; some views
  *  time out, some heights become final two at a time, some blocks lose, some operations have decryption results. */
 export function scriptedSaves(heights: number): Durable[] {
   const saves: Durable[] = [];
@@ -194,8 +194,7 @@ export function scriptedSaves(heights: number): Durable[] {
     const block = blockOf(height, { count: height % 2 === 0 ? 2 : 9 });
     saves.push({ ...EMPTY, records: [votedRecord(height)], blocks: [{ blockHash: blockHashOf(height), block }] });
     if (height % 3 === 0) saves.push({ ...EMPTY, blocks: [{ blockHash: blockHashOf(height, 1), block: blockOf(height, { fork: 1 }) }] });
-    const shares = [sharesOf(height), ...(height % 3 === 0 ? [sharesOf(height, 1)] : [])];
-    saves.push({ ...EMPTY, records: [committedRecord(height), ...(height % 4 === 0 ? [timedOutRecord(height, 1)] : [])], shares });
+    saves.push({ ...EMPTY, records: [committedRecord(height), ...(height % 4 === 0 ? [timedOutRecord(height, 1)] : [])] });
     if (height % 5 === 0) saves.push({ ...EMPTY, evidence: [evidenceOf(height)] });
     if (height % 2 === 1 && height < heights) continue;
     const first = executed + 1;
@@ -233,9 +232,9 @@ export function describeStore(store: Store, heights: number): string {
 }
 
 /** What a restart found, without the repairs. */
-export function describeRecovered({ records, finalHead, pendingBlocks, shares, snapshot }: Recovered): string {
+export function describeRecovered({ records, finalHead, pendingBlocks, snapshot }: Recovered): string {
   const pending = pendingBlocks.map(({ blockHash, block }) => `${blockHash} ${describeBlock(block)}`);
-  return JSON.stringify({ records, finalHead, pending, shares, snapshot }, plain, 1);
+  return JSON.stringify({ records, finalHead, pending, snapshot }, plain, 1);
 }
 
 function describeBlock(block: Block | undefined): string {

@@ -142,7 +142,7 @@ function operationsOf(store: Store): number {
   return height;
 }
 
-/** V4: a power cut may take the last saves that held nothing but finality, shares and what execution gives again. */
+/** V4: a power cut may take the last saves that held nothing but finality and what execution gives again. */
 function leastSynced(acknowledged: number): number {
   const mayGo = ({ records, blocks, evidence }: Durable): boolean => [records, blocks, evidence].every(({ length }) => length === 0);
   return 1 + SAVES.slice(0, acknowledged).findLastIndex((save) => !mayGo(save));

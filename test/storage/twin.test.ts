@@ -28,7 +28,6 @@ type Move =
   | "vote"
   | "rival"
   | "commit"
-  | "share"
   | "timeout"
   | "finalize"
   | "execute"
@@ -42,7 +41,6 @@ const MOVES: readonly Move[] = [
   "vote",
   "rival",
   "commit",
-  "share",
   "timeout",
   "finalize",
   "execute",
@@ -86,13 +84,6 @@ function saveFor(move: Move, count: number, progress: Progress): Durable {
           .map(fixtures.committedRecord),
       };
     // Of the final head too, and some again: those are ignored.
-    case "share":
-      return {
-        ...EMPTY,
-        shares: range(Math.max(1, progress.final), progress.stored)
-          .slice(-count)
-          .flatMap((height) => [fixtures.sharesOf(height), fixtures.sharesOf(height, 1)]),
-      };
     case "timeout":
       return { ...EMPTY, records: [fixtures.timedOutRecord(next, 1)] };
     case "finalize": {
@@ -116,7 +107,7 @@ function saveFor(move: Move, count: number, progress: Progress): Durable {
       return { ...EMPTY, blocks: stored.map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) })), operations };
     }
     case "all": {
-      const parts = (["vote", "share", "finalize", "execute", "evidence"] as const).map((part) => saveFor(part, count, progress));
+      const parts = (["vote", "finalize", "execute", "evidence"] as const).map((part) => saveFor(part, count, progress));
       const join = <K extends keyof Durable>(key: K): Durable[K] =>
         parts.flatMap((part) => part[key] as readonly unknown[]) as unknown as Durable[K];
       return {
@@ -125,7 +116,6 @@ function saveFor(move: Move, count: number, progress: Progress): Durable {
         finality: join("finality"),
         operations: join("operations"),
         evidence: join("evidence"),
-        shares: join("shares"),
       };
     }
     default:

@@ -97,5 +97,5 @@ function durableOf(
   const finality = stored.map(({ blockHash, block: { header } }, index) => {
     return { height: header.height, blockHash, view: header.view, certificate: proofs[index] ?? proof };
   });
-  return { records: [...records, next], blocks: stored, finality: isFinal ? finality : [], operations: [], evidence: [], shares: [] };
+  return { records: [...records, next], blocks: stored, finality: isFinal ? finality : [], operations: [], evidence: [] };
 }

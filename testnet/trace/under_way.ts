@@ -52,7 +52,7 @@ function parse(line: string): TraceEvent | undefined {
 }
 
 function remainsOf(durable: Durable, store: Store): Durable {
-  const { records, stop, shares } = store.recovered;
+  const { records, stop } = store.recovered;
   const { stop: wanted, ...rest } = durable;
   const isStopped = stop !== undefined;
   return {
@@ -61,7 +61,6 @@ function remainsOf(durable: Durable, store: Store): Durable {
     blocks: durable.blocks.filter(({ blockHash }) => store.blockByHash(blockHash) !== undefined),
     finality: durable.finality.filter(({ height, blockHash }) => store.finality(height)?.blockHash === blockHash),
     operations: durable.operations.filter(({ height }) => store.operation(height) !== undefined),
-    shares: durable.shares.filter(({ blockHash }) => shares.some((stored) => stored.blockHash === blockHash)),
     evidence: [],
     ...(durable.beaten && { beaten: durable.beaten.filter(({ ballot }) => store.beatenProof(ballot.epoch, ballot.view) !== undefined) }),
     ...(wanted !== undefined && (wanted.type === "stopped") === isStopped ? { stop: wanted } : {}),

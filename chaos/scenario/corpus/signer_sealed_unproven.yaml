@@ -1,5 +1,5 @@
 # Shares leave on commit votes that are not checked yet, while nodes take over, a signer is down, and two nodes have one validator's links.
-# Late commit votes keep blocks from becoming final, so a node that takes the lease holds some whose shares must not leave.
+# Lost votes keep blocks from becoming final, so a node that takes the lease holds some whose shares must not leave.
 # Covers: SL3, SP14, RS10
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
@@ -17,6 +17,6 @@ signers:
     - { type: killSigner, validator: 1, at: 3s, for: 200ms }
     - { type: splitBrain, validator: 0, at: 3.5s }
 faults:
-  - { type: drop, from: all, to: all, chance: 100%, kinds: [commit, certificate], at: 1.1s, for: 1.3s }
+  - { type: drop, from: all, to: all, chance: 100%, kinds: [vote], at: 1.1s, for: 1.3s }
 phases: { faultsMs: 6s }
 expect: pass

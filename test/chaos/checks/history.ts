@@ -24,7 +24,7 @@ import {
   timeoutOf,
 } from "../../support/consensus_fixture.ts";
 
-export const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+export const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 
 export interface History {
   readonly fixture: Fixture;

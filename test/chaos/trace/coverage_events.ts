@@ -24,7 +24,7 @@ export const savedDurable = (part: Partial<Durable>): TraceEvent => ({
   type: "saved",
   atUs,
   validator: 0,
-  durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [], ...part },
+  durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], ...part },
 });
 export const operationWith = (opening: DecryptionResult): Durable["operations"][number] => ({
   height: Height.of(5),
@@ -87,7 +87,7 @@ export const saved = (...records: readonly ReturnType<typeof recordOf>[]): Trace
   type: "saved",
   atUs,
   validator: 0,
-  durable: { records, blocks: [], finality: [], operations: [], evidence: [], shares: [] },
+  durable: { records, blocks: [], finality: [], operations: [], evidence: [] },
 });
 export const started = (life: number, fields: Partial<TraceEventOf<"started">> = {}): TraceEvent => ({
   type: "started",

@@ -30,7 +30,6 @@ function stores({ height, executedHeight, value, builder = 7 }: Given): TraceEve
     finality: [],
     operations: [],
     evidence: [],
-    shares: [],
     blocks: [{ blockHash: hashOf(100 + height), block }],
   };
   return { type: "saved", atUs: 1, validator: 0, durable };

@@ -225,7 +225,6 @@ export class Sequencer {
         finality,
         operations: [structuredClone(entry)],
         evidence: [],
-        shares: [],
       };
       this.emit({ type: "saved", atUs, validator, durable });
       this.emit({ type: "finalized", atUs, validator, blocks: [{ ...structuredClone(entry), header, certificate: CERTIFICATE }] });

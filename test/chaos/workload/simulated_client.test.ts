@@ -70,7 +70,7 @@ function saved(options: { readonly validator: number; readonly height: number; r
     type: "saved",
     atUs: 9_000,
     validator,
-    durable: { records: [], blocks: [], finality: [], operations, evidence: [], shares: [] },
+    durable: { records: [], blocks: [], finality: [], operations, evidence: [] },
   };
 }
 

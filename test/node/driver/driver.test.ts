@@ -12,7 +12,7 @@ import { timeoutPayload } from "../../../types/votes/vote.ts";
 import { momentAt } from "../../support/consensus_fixture.ts";
 import { fc } from "../../support/seeded.ts";
 
-const NO_DURABLE: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+const NO_DURABLE: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 const recordOf = (view: number): Durable => ({ ...NO_DURABLE, records: [emptySafetyRecord(Epoch.ZERO, View.of(view))] });
 const signOf = (view: number): ReplicaEffect => ({ type: "signVote", ballot: timeoutPayload(Epoch.ZERO, View.of(view)), isResend: false });
 const penalty = (name: string): ReplicaEffect => ({ type: "certified", blockHash: name as never, view: View.of(1) });

@@ -239,7 +239,7 @@ t.test("createInputQueue: pushFirst, goes before what waits", async (t) => {
 });
 
 t.test("mergeDurable: several records of one view, keeps the last; order of everything else stays", async (t) => {
-  const empty: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+  const empty: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
   const record = emptySafetyRecord(Epoch.ZERO, View.of(3));
   const later = { ...record, hasTimedOut: true };
   const other = emptySafetyRecord(Epoch.ZERO, View.of(4));
@@ -257,7 +257,7 @@ t.test("mergeDurable: several records of one view, keeps the last; order of ever
 });
 
 t.test("E7: mergeDurable: two epochs that end in one turn, both proofs are kept", async (t) => {
-  const empty: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+  const empty: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
   const [first, second] = boundaries as readonly [BoundaryProof, BoundaryProof];
   t.same(mergeDurable([{ ...empty, boundaries: [first] }, empty, { ...empty, boundaries: [second] }])?.boundaries, [first, second]);
   t.notOk("boundaries" in (mergeDurable([empty, empty]) ?? {}));

@@ -32,7 +32,7 @@ t.test("X8: recoverFromStore: a configuration without the chain's markets is nam
   const fixture = new MarketFixture({ revision: 0, genesis, marketsSwitch: { fromHeight: 2, parameters: PARAMETERS } });
   for (let height = 1; height <= 3; height++) fixture.run({});
   const snapshot = { ...fixture.ledger.snapshot(), keygen: new Uint8Array() };
-  const store = { recovered: { repairs: [], records: [], pendingBlocks: [], shares: [], finalHead: undefined, snapshot } };
+  const store = { recovered: { repairs: [], records: [], pendingBlocks: [], finalHead: undefined, snapshot } };
   const recovery = recover(store as unknown as Store, new MarketFixture({ revision: 0, genesis }).ledger);
   await t.rejects(recovery, { code: "safety", message: /height 3 .*"markets" in the configuration.*only then restore/ });
 });

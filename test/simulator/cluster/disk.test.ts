@@ -7,7 +7,7 @@ import { type ChainId, Epoch, Height, View } from "../../../types/ids.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
 import { blockHashOf, blockOf, evidenceOf, finalityOf, operationOf, snapshotOf } from "../../storage/fixtures.ts";
 
-const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 const votedIn = (view: number): Durable => ({
   ...NOTHING,
   records: [{ ...emptySafetyRecord(Epoch.ZERO, View.of(view)), hasTimedOut: true }],

@@ -6,7 +6,7 @@ import { createWatches } from "../../../testnet/trace/watches.ts";
 import { Epoch, ValidatorIndex, View } from "../../../types/ids.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
 
-const NOTHING = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
+const NOTHING = { records: [], blocks: [], finality: [], operations: [], evidence: [] };
 const TIMEOUT = { ...emptySafetyRecord(Epoch.ZERO, View.of(1)), hasTimedOut: true };
 
 t.test("createWatches: the write waits until the testnet has acted, once, at the nth of its kind", async (t) => {

@@ -146,7 +146,7 @@ t.test("FF13, E31: a node that restarts soon after state sync still knows the ro
   for (const { blockHash, block } of blocks) await empty.snapshots.keepPart(blockHash, blockCodec.encode(block));
   empty.adoptNow({ snapshot, blocks: blocks.slice(0, 4).map(({ blockHash }) => blockHash), certificate: last.certificate, boundaries: [] });
   const joined = empty.reopen();
-  joined.saveNow({ records: [], blocks: blocks.slice(4), finality: [last], operations: [], evidence: [], shares: [] });
+  joined.saveNow({ records: [], blocks: blocks.slice(4), finality: [last], operations: [], evidence: [] });
   const { result } = replayStore({
     store: joined.reopen(),
     application: fixture.createApplication(),
