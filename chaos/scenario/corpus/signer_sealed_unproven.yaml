@@ -1,5 +1,5 @@
 # Shares leave on commit votes that are not checked yet, while nodes take over, a signer is down, and two nodes have one validator's links.
-# Lost votes keep blocks from becoming final, so a node that takes the lease holds some whose shares must not leave.
+# Votes are lost around the handover, so that blocks of failed views are held then.
 # Covers: SL3, SP14, RS10
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
