@@ -312,13 +312,12 @@ function describeResponse(response: SyncResponse): string {
   }
 }
 
-function describeDurable({ records, blocks, finality, operations, evidence, shares }: Durable): string {
+function describeDurable({ records, blocks, finality, operations, evidence }: Durable): string {
   const parts: string[] = [];
   if (records.length > 0) parts.push(`${counted(records.length, "record")} (${joined(records.map(({ view }) => `view ${view}`))})`);
   if (blocks.length > 0) parts.push(counted(blocks.length, "block"));
   if (finality.length > 0) parts.push(`finality up to height ${finality.at(-1)?.height}`);
   if (operations.length > 0) parts.push(`execution up to height ${operations.at(-1)?.height}`);
-  if (shares.length > 0) parts.push(`shares of ${counted(shares.length, "block")}`);
   if (evidence.length > 0) parts.push(`${evidence.length} of evidence`);
   return parts.length === 0 ? "nothing" : joined(parts);
 }

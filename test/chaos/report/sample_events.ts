@@ -144,7 +144,6 @@ const DURABLE = {
     },
   ],
   evidence: [{ type: "doubleVote", first: voteOf("vote", VOTE), second: voteOf("vote", { ...VOTE, block: 99 }) }],
-  shares: [{ blockHash: hashOf(91), height: Height.of(7), shares: bytesOf(3, 64) }],
 } as const;
 
 const refusal = { code: "expired", canRetry: false, advice: "Sign it again." };

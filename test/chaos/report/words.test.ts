@@ -23,8 +23,7 @@ const WORDS: { readonly [Type in TraceEventType]: string } = {
   delivered: "V1 receives the proposal of V2 at height 7 in view 12 from V3",
   signedVote: "V3 signs a vote in view 12 for block 0000005b5555 at height 7",
   signedProposal: "V2 proposes a block at height 7 in view 12 with 2 transactions, over the block 0000005a5555 of view 10",
-  saved:
-    "V2 has synced to disk 1 record (view 12), 1 block, finality up to height 7, execution up to height 7, shares of 1 block and 1 of evidence",
+  saved: "V2 has synced to disk 1 record (view 12), 1 block, finality up to height 7, execution up to height 7 and 1 of evidence",
   snapshot: "V2 has stored a snapshot of the state after height 64",
   pruned: "V2 has pruned its blocks below height 32",
   enteredView: "V2 enters view 13 by a QC; V1 leads it",
