@@ -16,6 +16,8 @@ export interface PriorityEntry {
   readonly transaction: ParsedTransaction;
   readonly part: PriorityPart;
   readonly sinceMs: MonotonicMs;
+  /** FE6: when we passed a peer's transaction on to the builders. */
+  readonly republishedMs?: MonotonicMs;
 }
 
 export interface PrioritySelection {
@@ -46,6 +48,7 @@ interface Entry extends PriorityEntry {
   /** Empty once it is demoted. It then waits as an ordinary transaction, and still counts against the bounds, or replacing one's own
    *  transactions would be a way past admission control. */
   claims: readonly PriorityClaim[];
+  republishedMs?: MonotonicMs;
 }
 
 interface GroupCounts {
@@ -135,6 +138,11 @@ export class PriorityPool {
   /** Forgets what has left the open pool. Call it after each execution. */
   forgetLeft(): void {
     for (const entry of this.#entries.values()) if (!this.#options.isPooled(entry.transaction)) this.#remove(entry);
+  }
+
+  noteRepublished(hash: TransactionHash, nowMs: MonotonicMs): void {
+    const entry = this.#entries.get(hash);
+    if (entry !== undefined) entry.republishedMs = nowMs;
   }
 
   /** Those that hold their keys. */

@@ -8,8 +8,10 @@ import type { PriorityEntry } from "../mempool/priority_pool.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import type { Context } from "./context.ts";
 
-/** FE6: builders have had this long to learn of a priority transaction of our clients, so their bids must hold it. */
+/** FE6: builders have had this long to learn of a priority transaction that we published, so their bids must hold it. */
 export const PRIORITY_BID_AGE_MS = 200;
+/** One priority batch for each block that we propose. The oldest go first, so none is passed over for good. */
+const LEFT_OUT_MAX = 64;
 
 export const claimsOf = ({ quotes }: Pick<Context, "quotes">, transaction: ParsedTransaction): readonly PriorityClaim[] | undefined =>
   quotes.find(transaction)?.claims;
@@ -59,10 +61,32 @@ export function selectPriority(context: Context, { height, countMax, bytesMax, i
   return urgent.select({ countMax, bytesMax, gasOf, isExcluded: ({ hash, expiryHeight }) => expiryHeight < height || isCarried(hash) });
 }
 
-/** FE6: what a bid may not leave out. Other parts do not count, since a peer could keep a transaction from the builders. */
-export function overduePriority(context: Context, block: Pick<PriorityBlock, "height" | "isCarried">): readonly TransactionHash[] {
-  const { config, nowMs } = context;
-  return selectPriority(context, { ...block, countMax: config.blockTransactionsMax, bytesMax: config.blockBytesMax })
-    .filter(({ part, sinceMs }) => part === "self" && nowMs - sinceMs >= PRIORITY_BID_AGE_MS)
+type BuiltBlock = Pick<PriorityBlock, "height" | "isCarried">;
+
+const selectForBid = (context: Context, block: BuiltBlock): readonly PriorityEntry[] =>
+  selectPriority(context, { ...block, countMax: context.config.blockTransactionsMax, bytesMax: context.config.blockBytesMax });
+
+const publishedMsOf = ({ part, sinceMs, republishedMs }: PriorityEntry): number | undefined => (part === "self" ? sinceMs : republishedMs);
+
+/** FE6: what a bid may not leave out. Only what we have published counts, since a peer could keep a transaction from the builders. */
+export function overduePriority(context: Context, block: BuiltBlock): readonly TransactionHash[] {
+  const { nowMs } = context;
+  return selectForBid(context, block)
+    .filter((entry) => nowMs - (publishedMsOf(entry) ?? nowMs) >= PRIORITY_BID_AGE_MS)
     .map(({ transaction }) => transaction.hash);
+}
+
+/** Publishes the peers' priority transactions that the chosen bid leaves out, so that later bids must hold them. Otherwise a builder could
+ *  censor the clients of full nodes, which never propose (FE6). */
+export function republishLeftOut(context: Context, block: BuiltBlock, tail: readonly ParsedTransaction[]): void {
+  const { urgent, outbox, nowMs } = context;
+  const old = selectForBid(context, block).filter(
+    (entry) => publishedMsOf(entry) === undefined && nowMs - entry.sinceMs >= PRIORITY_BID_AGE_MS,
+  );
+  if (old.length === 0) return;
+  const included = new Set(tail.map(({ hash }) => hash));
+  const leftOut = old.filter(({ transaction }) => !included.has(transaction.hash)).slice(0, LEFT_OUT_MAX);
+  if (leftOut.length === 0) return;
+  for (const { transaction } of leftOut) urgent.noteRepublished(transaction.hash, nowMs);
+  outbox.effects.push({ type: "gossipTransactions", transactions: leftOut.map(({ transaction }) => transaction.bytes), isPriority: true });
 }

@@ -21,7 +21,7 @@ import { type Context, penalizePeer } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { responsesFor } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock } from "../interface.ts";
-import { overduePriority } from "../priority_flow.ts";
+import { overduePriority, republishLeftOut } from "../priority_flow.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
 import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import type { Builders } from "./builders.ts";
@@ -146,7 +146,8 @@ export function chooseBid(
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = responsesFor(context, carried).map(({ hash }) => hash);
-  const overdue = overduePriority(context, { height: block.height, isCarried: (hash) => carried.has(hash) });
+  const position = { height: block.height, isCarried: (hash: TransactionHash): boolean => carried.has(hash) };
+  const overdue = overduePriority(context, position);
   const needed = [...answers, ...overdue, ...countingMessages(context).filter((hash) => !carried.has(hash))];
   const hasNeeded = ({ tailHashes }: OfferedBid): boolean => needed.every((hash) => columnOf(tailHashes).indexOf(hash) >= 0);
   let tail: readonly ParsedTransaction[] | undefined;
@@ -164,7 +165,9 @@ export function chooseBid(
     },
   };
   const best = builders.auction.best(request) ?? builders.replaced.best(request);
-  return best === undefined || tail === undefined ? { reason: reason ?? "noBid" } : { bid: best.bid, tail };
+  if (best === undefined || tail === undefined) return { reason: reason ?? "noBid" };
+  republishLeftOut(context, position, tail);
+  return { bid: best.bid, tail };
 }
 
 /** True if a bid has a bundle that we can order now, which is work that no pool shows; unencrypted parts are in the pool already. Only the

@@ -3,6 +3,7 @@
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
 import { PRIORITY_BID_AGE_MS } from "../../../engine/replica/priority_flow.ts";
+import { ZERO_HASH } from "../../../types/ids.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { BUILDER, createBuiltCluster } from "../../support/built_cluster.ts";
 import { TEST_CONFIG } from "../../support/cluster.ts";
@@ -26,17 +27,20 @@ function clusterOf(options) {
 
 const finalBlockOf = ({ finalized }, hash) => finalized.find(({ receipts }) => receipts.some((receipt) => receipt.hash === hash));
 
-t.test("FE6: a builder that always wins keeps a priority transaction out for 200 ms, and an ordinary one for good", async (t) => {
+/** Four validators and a full node. A builder wins every block, and includes only the senders in `included`. */
+function censoredCluster() {
   const cluster = clusterOf({ seed: 31, observers: 1, config: { consensus: { ...TEST_CONFIG.consensus, proposeDelayMs: 20 } } });
   cluster.registerBuilder();
-  let isCensoring = true;
+  const included = new Set([userOf(1)]);
+  const published = [];
   cluster.intercept = (node, effect) => {
+    if (effect.type === "gossipTransactions") published.push(...effect.transactions.map((bytes) => [node.index, hashTransaction(bytes)]));
     if (effect.type !== "buildable") return false;
     const { opportunity } = effect;
     cluster.after(0, () => {
       const material = node.replica.materialFor(userOf(BUILDER), opportunity);
       if (material === undefined) return;
-      const tail = material.transactions.filter(({ sender }) => sender === userOf(1) || (!isCensoring && sender === userOf(4)));
+      const tail = material.transactions.filter(({ sender }) => included.has(sender));
       cluster.push(cluster.nodes[opportunity.leader], cluster.bid({ opportunity, material, value: 1n, tail }));
     });
     return false;
@@ -48,6 +52,12 @@ t.test("FE6: a builder that always wins keeps a priority transaction out for 200
     }
   };
   keepBusy(100);
+  const publishersOf = (hash) => published.filter(([, each]) => each === hash).map(([index]) => index);
+  return { cluster, included, keepBusy, publishersOf };
+}
+
+t.test("FE6: a builder that always wins keeps a priority transaction out for 200 ms, and an ordinary one for good", async (t) => {
+  const { cluster, included, keepBusy } = censoredCluster();
   const [node] = cluster.nodes;
   const ordinary = cluster.submit(0, cluster.transfer(3));
   keepBusy(400);
@@ -56,12 +66,24 @@ t.test("FE6: a builder that always wins keeps a priority transaction out for 200
   keepBusy(PRIORITY_BID_AGE_MS);
   t.notOk(finalBlockOf(node, urgent), "a young one refuses no bid");
   keepBusy(300);
-  t.match(finalBlockOf(node, urgent), { header: { proposer: 0 } }, "only the validator of its client refuses");
+  t.match(finalBlockOf(node, urgent), { header: { proposer: 0 } }, "the validator of its client refuses first");
   t.equal(finalBlockOf(node, urgent)?.receipts.at(0).hash, urgent);
-  isCensoring = false;
-  const included = cluster.submit(0, cluster.urgent(4));
+  included.add(userOf(4));
+  const held = cluster.submit(0, cluster.urgent(4));
   keepBusy(200);
-  t.ok(finalBlockOf(node, included)?.built, "a bid that holds it is taken");
+  t.ok(finalBlockOf(node, held)?.built, "a bid that holds it is taken");
+});
+
+t.test("FE6: a builder cannot keep out a priority transaction that was sent to a full node", async (t) => {
+  const { cluster, included, keepBusy, publishersOf } = censoredCluster();
+  const [node] = cluster.nodes;
+  included.add(userOf(4));
+  const [censored, held] = [2, 4].map((user) => cluster.submit(4, cluster.urgent(user)));
+  keepBusy(900);
+  t.match(finalBlockOf(node, censored), { header: { bidHash: ZERO_HASH } }, "a proposer has refused the bid");
+  t.strictSame(publishersOf(censored).toSorted(), [0, 1, 2, 3, 4], "each validator has passed it on once");
+  t.ok(finalBlockOf(node, held)?.built);
+  t.strictSame(publishersOf(held), [4], "nobody passes on what a bid holds in time");
 });
 
 t.test("FE6: a priority transaction enters a full pool, outlasts its author's flood, and is sent apart", async (t) => {
