@@ -15,7 +15,8 @@ import { OPERATION_KINDS, type Operation } from "../types/transactions/transacti
 export type FeeAmount = string | bigint;
 
 export interface FeeOptions {
-  /** "advised", the default, follows the node's advice and signs again if prices outrun it. An amount is offered as it is. */
+  /** "advised", the default, follows the node's advice and signs an open transaction again if prices outrun it. An amount
+   *  is offered as it is. */
   readonly fee?: "advised" | (FeeAmount & {}) | undefined;
   /** The most that one transaction may offer. Default for "advised": 1,024 times its fee at the floors of genesis. */
   readonly feeCap?: FeeAmount | undefined;
@@ -38,18 +39,22 @@ export interface OfferRequest extends FeeOptions {
   readonly declaredGas?: number | undefined;
   /** What the sender has of the fee asset, if that is known. */
   readonly available?: bigint | undefined;
-  /** An offer that was too low. */
+  /** A sealed offer is never below these (FE19). Default: those of genesis. */
+  readonly floors?: PerDimension | undefined;
+  /** An open offer that was too low. */
   readonly refused?: bigint | undefined;
 }
 
-/** badFee: `fee` or `feeCap` is no amount. feeAboveCap: the present prices ask for more than the cap. */
-export type FeeError = "badFee" | "feeAboveCap";
+/** badFee: `fee` or `feeCap` is no amount. feeAboveCap: the present prices ask for more than the cap. feeTooLow: the `fee` of a
+ *  sealed transaction is below the floors. */
+export type FeeError = "badFee" | "feeAboveCap" | "feeTooLow";
 
 /** The default cap allows for weights up to this much gas in each slot. A node could claim any weight. */
 const CAP_GAS_PER_SLOT = 16;
 const { place, quote: quoteKind, cancel, cancelAll } = MARKET_OPERATION_KINDS;
 const PADDED_KINDS: readonly number[] = [OPERATION_KINDS.transfer, place, quoteKind, cancel, cancelAll];
 const OFFER_END = 2n ** 64n;
+const NO_FLOORS = /* @__PURE__ */ perDimension(() => 0);
 
 const min = (left: bigint, right: bigint): bigint => (left < right ? left : right);
 const max = (left: bigint, right: bigint): bigint => (left > right ? left : right);
@@ -60,19 +65,25 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const given = fee === "advised" ? undefined : unitsOf(fee, genesis);
   const ownCap = feeCap === undefined ? undefined : unitsOf(feeCap, genesis);
   if (given === "badFee" || ownCap === "badFee") return "badFee";
+  // A leader could have an envelope below the floors decrypted, for free and without running it (FE19).
+  const floors = kind === "sealed" ? (request.floors ?? genesisFloorsOf(genesis)) : NO_FLOORS;
+  if (given !== undefined && given < costAt(floors, slots, "sealed")) return "feeTooLow";
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
   const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
   const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
   const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const capGas = Math.min(gas, Math.max(CAP_GAS_PER_SLOT * slots, kind === "sealed" ? 0 : (request.declaredGas ?? 0)));
-  const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), capGas);
-  const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);
+  const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(capFloorsOf(genesis), capGas);
+  const quoted = quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices;
+  const needed = cost(perDimension((dimension) => Math.max(quoted[dimension], floors[dimension])));
   if (needed > cap) return "feeAboveCap";
   if (quote === undefined || kind === "urgent") return needed;
   // An open transaction pays only what is due, so after a refusal it can afford to double.
-  const outbid = refused === undefined ? 0n : kind === "sealed" ? refused + refused / 8n + 1n : 2n * refused;
-  const advised = max(outbid, cost(kind === "sealed" ? quote.advisedSealed : quote.advised));
+  const open = max(2n * (refused ?? 0n), cost(quote.advised));
+  // A sealed offer is never raised, and its quote may be a second old. So it looks a third of the way further, from 0.5 s towards 4 s.
+  const near = cost(quote.advisedSealed);
+  const advised = kind === "sealed" ? near + max(0n, open - near) / 3n : open;
   // FE3: the sender must have its whole offer, and may have other transactions waiting.
   const affordable = available === undefined || available < 0n ? advised : min(advised, available / 4n);
   return min(cap, max(needed, affordable));
@@ -100,11 +111,17 @@ export function gasOf(
   return transactionKind === undefined ? gasOfOperations(operations, all) : (all.transactions[transactionKind] as number);
 }
 
-/** What the chain id vouches for: the floors of the genesis plan or the fixed fees, whichever are higher, and at least 1. */
-function firstFloorsOf({ parameters, plan }: OfferRequest["genesis"]): PerDimension {
+/** What the chain id vouches for: the floors of the genesis plan, or else the fixed fees. */
+export function genesisFloorsOf({ parameters, plan }: OfferRequest["genesis"]): PerDimension {
   const bytes = plan?.modules.find(({ id }) => id === fees.id)?.parameters;
   const planned = bytes?.length === fees.parameters.bytes ? fees.parameters.decode(bytes, 0) : undefined;
-  return perDimension((dimension) => Math.max(1, fixedPrices(parameters)[dimension], planned?.[`${dimension}Floor`] ?? 0));
+  return planned === undefined ? fixedPrices(parameters) : perDimension((dimension) => planned[`${dimension}Floor`]);
+}
+
+/** The prices behind the default cap: the floors of genesis or the fixed fees, whichever are higher, and at least 1. */
+function capFloorsOf(genesis: OfferRequest["genesis"]): PerDimension {
+  const floors = genesisFloorsOf(genesis);
+  return perDimension((dimension) => Math.max(1, fixedPrices(genesis.parameters)[dimension], floors[dimension]));
 }
 
 function unitsOf(amount: FeeAmount, { assets, parameters }: OfferRequest["genesis"]): bigint | "badFee" {

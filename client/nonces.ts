@@ -19,17 +19,23 @@ const HANDED_MS = 10_000;
 const SIGNED_MS = 600_000;
 /** Half of the chain's window above the highest used nonce. The other half is left for other programs. */
 const AHEAD_MAX = 128;
+/** The most nonces that are skipped while a transaction has no result. With `SPAN_MAX` it stays within `AHEAD_MAX`. */
+const SKIPPED_MAX = 16;
 const ACCOUNTS_MAX = 4_096;
 
 interface Taken {
   readonly untilMs: number;
   readonly isSigned: boolean;
+  /** While its transaction has no result: this nonce, or the first that was skipped for it. */
+  pendingFrom?: number | undefined;
 }
 
 /** One account's reserved nonces, the oldest reservation first. */
 type TakenNonces = BoundedMap<number, Taken>;
 
 const takenBy = createBoundedMap<AccountId, TakenNonces>(ACCOUNTS_MAX);
+/** The nonce that each account has released last. */
+const releasedBy = createBoundedMap<AccountId, number>(ACCOUNTS_MAX);
 
 const takenOf = (account: AccountId): TakenNonces => takenBy.get(account) ?? createBoundedMap(2 * AHEAD_MAX);
 
@@ -64,9 +70,46 @@ function leastRecent(taken: TakenNonces, { first, last }: { readonly first: numb
 
 export function noteSigned(account: AccountId, nonce: number): void {
   const taken = takenOf(account);
-  taken.set(nonce, { untilMs: performance.now() + SIGNED_MS, isSigned: true });
+  taken.set(nonce, { untilMs: performance.now() + SIGNED_MS, isSigned: true, pendingFrom: taken.peek(nonce)?.pendingFrom ?? nonce });
   takenBy.set(account, taken);
 }
+
+/** Call it when a block has the transaction with this nonce. */
+export function noteEnded(account: AccountId, nonce: number): void {
+  const entry = takenBy.get(account)?.peek(nonce);
+  if (entry !== undefined) entry.pendingFrom = undefined;
+}
+
+/** The same for all that a node shows as used, since a caller may follow a transaction by itself. */
+export function noteWindow(account: AccountId, { base, used }: NonceWindow): void {
+  takenBy.get(account)?.forEach((entry, nonce) => {
+    if (entry.pendingFrom !== undefined && (nonce < base || used.includes(nonce))) entry.pendingFrom = undefined;
+  });
+}
+
+/** Exchanges `next`, which was just reserved, for a nonce at a random distance above it. Another program with the same key takes the next
+ *  one, and an encrypted order that met it there would be decrypted and not run (CL50). */
+export function skipNonces(account: AccountId, next: number): number {
+  // A node may still have the transaction that it refused, so what the caller repeats must get the same nonce (CL17).
+  if (releasedBy.get(account) === next) return next;
+  const taken = takenOf(account);
+  const nowMs = performance.now();
+  let oldest = next;
+  taken.forEach(({ untilMs, pendingFrom = next }) => {
+    if (untilMs > nowMs) oldest = Math.min(oldest, pendingFrom);
+  });
+  const room = SKIPPED_MAX - (next - oldest);
+  if (room <= 0) return next;
+  const wanted = next + 1 + ((crypto.getRandomValues(new Uint16Array(1))[0] as number) % room);
+  const untilMs = nowMs + SIGNED_MS;
+  let nonce = next;
+  // The skipped nonces stay reserved, so that another sender of this program sees that its count is outdated.
+  for (; nonce < wanted && !taken.has(nonce + 1); nonce++) taken.set(nonce, { untilMs, isSigned: true });
+  taken.set(nonce, { untilMs, isSigned: true, pendingFrom: next });
+  return nonce;
+}
+
+export const isReserved = (account: AccountId, nonce: number): boolean => takenBy.get(account)?.has(nonce) === true;
 
 /** Reserves the next nonce for a transaction that is about to be signed, however long the signer takes. */
 export function takeNonce(account: AccountId, window: NonceWindow): number {
@@ -78,6 +121,7 @@ export function takeNonce(account: AccountId, window: NonceWindow): number {
 
 export function releaseNonce(account: AccountId, nonce: number): void {
   takenBy.get(account)?.delete(nonce);
+  releasedBy.set(account, nonce);
 }
 
 /** CL25: reserves the nonce after `last`, without a fresh window. `used` is the highest that is known to be used. Undefined if anything

@@ -13,7 +13,7 @@ import type { FollowResult } from "./follow.ts";
 import { type Answer, malformed } from "./http.ts";
 import { linkOffers } from "./links/offer.ts";
 import type { PushedPrices } from "./links/records.ts";
-import { takeNonce, takeNonceAfter } from "./nonces.ts";
+import { isReserved, skipNonces, takeNonce, takeNonceAfter } from "./nonces.ts";
 import type { Rpc } from "./rpc.ts";
 import { hasRun, isNonceRefused } from "./taken_nonce.ts";
 
@@ -31,8 +31,8 @@ export interface SenderState {
   read(asset: number): Promise<Answer<Seen>>;
   /** Asks only for what is too old. Calls that overlap share their requests. */
   recall(asset: number): Promise<Answer<Seen>>;
-  /** Reserves a nonce. Undefined if a remembered account no longer says which is free. */
-  takeNonce(seen: Seen, firstNonce: number): number | undefined;
+  /** Reserves a nonce. Undefined if a remembered account no longer says which is free. `maySkip`: as by `skipNonces`. */
+  takeNonce(seen: Seen, how: { readonly firstNonce: number; readonly maySkip: boolean }): number | undefined;
   /** Call with the height of any block that a node has just reported as final. */
   noteHeight(height: Height): void;
   /** After anything but a transaction that has run, the next one asks the node. */
@@ -44,9 +44,9 @@ export interface SenderState {
 /** A transaction lives for 300 blocks, and the fastest chain makes 200 in a second. */
 const HEIGHT_MS = 1_000;
 const ACCOUNT_MS = 10_000;
-/** An offer that is too low is raised with a fresh quote (FE17). Fixed prices and declared gas change only with a plan. */
+/** An open offer that is too low is raised (FE17), and a sealed one looks ahead. Fixed prices and declared gas change only with a plan. */
 const QUOTE_MS = { dynamic: 1_000, fixed: 5_000 } as const;
-/** For this long after a nonce was not free, every transaction asks the node. */
+/** For this long after another program has used a nonce, every transaction asks the node. */
 const SHARED_MS = 600_000;
 
 const { place, quote, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
@@ -110,12 +110,15 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
   const state: SenderState = {
     read: (asset) => look(asset, { mayRemember: false }),
     recall: (asset) => look(asset, { mayRemember: performance.now() >= sharedUntilMs }),
-    takeNonce({ own: { nonces }, isRemembered }, firstNonce) {
+    takeNonce({ own: { nonces }, isRemembered }, { firstNonce, maySkip }) {
       const shown = nonces ?? { base: firstNonce, used: [] };
       const base = lastRan().nonce + 1;
       const window = base > (shown.used.at(-1) ?? shown.base - 1) + 1 ? { base, used: [] } : shown;
-      const nonce = isRemembered ? takeNonceAfter(account, { last: lastNonce, used: usedNonce }) : takeNonce(account, window);
       if (!isRemembered) usedNonce = window.used.at(-1) ?? window.base - 1;
+      const isShared = !isRemembered && lastNonce >= 0 && usedNonce > lastNonce && !isReserved(account, usedNonce);
+      if (isShared) sharedUntilMs = performance.now() + SHARED_MS;
+      const next = isRemembered ? takeNonceAfter(account, { last: lastNonce, used: usedNonce }) : takeNonce(account, window);
+      const nonce = maySkip && next !== undefined ? skipNonces(account, next) : next;
       lastNonce = nonce ?? lastNonce;
       return nonce;
     },

@@ -88,6 +88,8 @@ const DELIVERY: Words = {
 export const UNCONFIRMED =
   "The venue has not confirmed this, and it may still happen. Check your orders and balances before you try again.";
 
+export const MAY_BE_SEEN = "It was encrypted, but others may have seen it by now, and could trade ahead of a new one.";
+
 /** A page's `own` words come first. Undefined for a name that no customer's action leads to. */
 export const knownWordsOf = (name: string, own: Words = {}): string | undefined =>
   [own, ORDERS, FUNDS, ACCESS, DELIVERY].flatMap(Object.entries<string>).find(([names]) => names.split(" ").includes(name))?.[1];

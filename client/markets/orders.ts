@@ -209,7 +209,13 @@ const isRace = (error: unknown): error is ClientError =>
   error instanceof ClientError && error.type === "executed" && RACES.includes(error.reason);
 
 const asPublic = ({ message, type, reason, advice, receipt }: ClientError): ClientError =>
-  new ClientError(`${message} ${IS_PUBLIC}`, { type, reason, advice: `${advice} ${IS_PUBLIC}`, ...(receipt && { receipt }) });
+  new ClientError(`${message} ${IS_PUBLIC}`, {
+    type,
+    reason,
+    advice: `${advice} ${IS_PUBLIC}`,
+    mayBePublic: true,
+    ...(receipt && { receipt }),
+  });
 
 /** A failure after which the order would be signed again is proven also with `prove: false`. */
 async function sendAndProveRace(

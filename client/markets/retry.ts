@@ -4,8 +4,9 @@ import { ClientError } from "../modules/errors.ts";
 
 /** The same error with another `retry`. One without a transaction has nothing to retry, and stays as it is. */
 export function withRetry(error: ClientError, retry: ClientError["retry"]): ClientError {
-  const { type, reason, advice, transaction, mayHappenUntil } = error;
-  return transaction === undefined ? error : new ClientError(error.message, { type, reason, advice, transaction, mayHappenUntil, retry });
+  const { message, type, reason, advice, transaction, mayHappenUntil, mayBePublic } = error;
+  if (transaction === undefined) return error;
+  return new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, mayBePublic, retry });
 }
 
 /** Waits for the transfers that prepare an order or a withdrawal (SH24). */

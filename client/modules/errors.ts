@@ -13,6 +13,7 @@ interface Details extends Pick<ClientError, "type" | "reason" | "advice"> {
   readonly receipt?: Receipt;
   readonly transaction?: PreparedTransaction;
   readonly mayHappenUntil?: Height | "never" | undefined;
+  readonly mayBePublic?: boolean | undefined;
   readonly retry?: Retry;
   readonly cause?: unknown;
 }
@@ -37,18 +38,21 @@ export class ClientError extends Error {
   readonly advice: string;
   /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect. */
   readonly mayHappenUntil: Height | "never";
+  /** The transaction was encrypted and given to a node, so others may have read it, or still may. They could get ahead of a new one. */
+  readonly mayBePublic: boolean;
   /** If `type` is "executed". */
   declare readonly receipt: Receipt | undefined;
   /** If `type` is "unfinished". It is not enumerable, so that logs do not show bytes that can still be submitted. */
   declare readonly transaction: PreparedTransaction | undefined;
   readonly #retry: Retry | undefined;
 
-  constructor(message: string, { type, reason, advice, receipt, transaction, mayHappenUntil = "never", retry, cause }: Details) {
+  constructor(message: string, { type, reason, advice, receipt, transaction, mayHappenUntil = "never", retry, cause, ...more }: Details) {
     super(message, cause === undefined ? {} : { cause });
     this.type = type;
     this.reason = reason;
     this.advice = advice;
     this.mayHappenUntil = mayHappenUntil;
+    this.mayBePublic = more.mayBePublic === true;
     this.#retry = retry;
     Object.defineProperties(this, { receipt: { value: receipt }, transaction: { value: transaction } });
   }
@@ -99,7 +103,7 @@ export function receiptOrThrow(
   if (result.ok) return result;
   const { subject, resume } = context;
   if (result.type === "notSent") return orThrow<never>(result, { what: `${subject} was not sent`, type: "notSent" });
-  const { type, reason, advice } = result;
+  const { type, reason, advice, mayBePublic } = result;
   if (result.type === "executed") {
     const others = result.results.length > 1 && result.results.includes("ok") ? ` Its operations: ${result.results.join(", ")}.` : "";
     const why = [result.meaning, advice].filter((text) => text !== undefined).join(" ");
@@ -107,6 +111,7 @@ export function receiptOrThrow(
       type,
       reason,
       advice,
+      mayBePublic,
       receipt: result,
     });
   }
@@ -119,5 +124,5 @@ export function receiptOrThrow(
         : `${subject} has no result yet (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
           "Do not send a new one: call retry() on this error, which can never execute it twice.";
   const retry: Retry = async (options) => receiptOrThrow(await resume(transaction, options), context);
-  throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, retry });
+  throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, mayBePublic, retry });
 }

@@ -48,6 +48,7 @@ const HINTS: Partial<Readonly<Record<FailureReason, string>>> = {
   otherCheckpoint: CHECKPOINT,
   badFee: 'Give `fee` and `feeCap` as a decimal of the fee asset such as "0.05", or as a bigint in smallest units. `fee` may be "advised".',
   feeAboveCap: "The fee is above your cap. Wait until prices fall, or raise `feeCap` (for commands: SEALSTONE_FEE_CAP).",
+  feeTooLow: "The `fee` is below the chain's floors, so the transaction could be decrypted without running. Raise it, or leave it out.",
   waitedTooLong: "The order waited behind transactions that got no result, and was not sent. Send it again if you still want it.",
   noOperations: "Give at least one operation.",
   tooManyOperations: "The operations take more slots than one transaction has. Send them in several transactions.",

@@ -5,6 +5,7 @@ import type { AccountId, Height, TimestampMs, TransactionHash } from "../../type
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
+import type { Exposure } from "../exposure.ts";
 import type { FeeOptions } from "../fees.ts";
 import type { Part } from "../links/joining.ts";
 import type { WantedOrder } from "../market_rpc.ts";
@@ -28,9 +29,9 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
   /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300, and at random
    *  up to 555 if it is not sealed. */
   readonly expiresAfter?: number | undefined;
-  /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. It is called again, with
-   *  the same nonce, if no node took the transaction because its offer was too low, and with a new nonce after the
-   *  transaction has failed for too little gas. With `join`, store `part` too; it is then also called again, with the same
+  /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. For an unencrypted
+   *  transaction it is called again, with the same nonce, if no node took it because its offer was too low, and with a new nonce after it
+   *  has failed for too little gas. With `join`, store `part` too; it is then also called again, with the same
    *  nonce, after the `onSigned` of another call in the transaction has thrown. */
   readonly onSigned?: ((transaction: PreparedTransaction & Pick<ResumeOptions, "part">) => unknown) | undefined;
 }
@@ -113,6 +114,7 @@ export type OperationResult<Error extends string = never> =
   | (ProvableReceipt & { readonly ok: true })
   | (ProvableReceipt & {
       readonly ok: false;
+      readonly mayBePublic?: Exposure["mayBePublic"];
       readonly reason: Error | (string & {});
       readonly meaning?: string | undefined;
       readonly advice: string;
@@ -128,6 +130,7 @@ export type OperationResult<Error extends string = never> =
       readonly transaction: PreparedTransaction;
       /** The last block in which it may be executed. "never" is the word of the node that rejected it. */
       readonly mayHappenUntil: Height | "never";
+      readonly mayBePublic?: Exposure["mayBePublic"];
     };
 
 export interface ReadOptions {

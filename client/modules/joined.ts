@@ -81,7 +81,7 @@ function createShares(transactions: Transactions) {
     const { operationCodes } = result.status;
     if (operationCodes.length > 0 && share.part.first + share.part.count > operationCodes.length) return BAD_PART;
     const outcome = { ok: true, status: statusOfPart(result.status, share.part), proven: result.proven } as const;
-    return withProve(executedResult(result, outcome, share), { transaction: given, resume });
+    return withProve(executedResult({ ...result, bytes: given.bytes }, outcome, share), { transaction: given, resume });
   }
 
   const resume: Transactions["resume"] = async (given, { part = (given as ResumeOptions | undefined)?.part, ...options } = {}) => {

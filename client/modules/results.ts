@@ -9,11 +9,13 @@ import {
   TRANSACTION_CODES,
 } from "../../types/transactions/result_codes.ts";
 import type { ExecutedStatus } from "../answers.ts";
+import { exposureOf, isSealed, MAY_BE_PUBLIC } from "../exposure.ts";
 import type { FollowResult } from "../follow.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import { canRetry } from "../http.ts";
 import type { ProvenOutcome } from "../light_client.ts";
 import { createLongPoll } from "../long_polls.ts";
+import type { PreparedTransaction } from "../open.ts";
 import { adviceOf, type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { Receipt, TransactionOptions } from "./interface.ts";
 import type { Unprovable } from "./later_proof.ts";
@@ -113,7 +115,7 @@ function kernelExplanationOf(code: number): Explanation | undefined {
 
 /** CL14: codes are named by the client's own tables and declarations. The node's name is used only for a code that they lack. */
 export function executedResult(
-  { hash, nonce }: Pick<Receipt, "hash" | "nonce">,
+  { hash, nonce, bytes = new Uint8Array(0) }: Pick<Receipt, "hash" | "nonce"> & { readonly bytes?: Uint8Array },
   { status, proven }: Outcome,
   { parts = status.operationCodes.map((_, first) => ({ first, api: undefined })), codes = {} }: Naming,
 ): Unprovable {
@@ -137,8 +139,14 @@ export function executedResult(
   const failed = outcomes.filter(({ code }) => code !== OPERATION_CODES.ok && code !== OPERATION_CODES.linkedOperationFailed);
   const cause = failed.find(({ code }) => code !== OPERATION_CODES.accountExists) ?? failed[0];
   const { name, meaning, advice }: Explanation = cause ?? kernelExplanationOf(status.code) ?? { name: status.codeName };
-  return { ok: false, reason: name, meaning, advice: advice ?? status.advice ?? "See the result codes in the manual.", ...receipt };
+  const hint = advice ?? status.advice ?? "See the result codes in the manual.";
+  const warned = status.operationCodes.length === 0 ? withWarning(hint, { bytes }) : hint;
+  return { ok: false, reason: name, meaning, advice: warned, ...exposureOf({ bytes }), ...receipt };
 }
+
+/** For a transaction that has ended without running. A node's advice is then often to sign it again (CL49). */
+export const withWarning = (advice: string, transaction: Pick<PreparedTransaction, "bytes">): string =>
+  isSealed(transaction) ? `${advice} ${MAY_BE_PUBLIC}` : advice;
 
 /** An account that somebody else opened first is open, as the sender wanted. Operations that were linked to that one have failed. */
 const isSuccess = ({ code, operationCodes }: ExecutedStatus): boolean =>

@@ -1,10 +1,10 @@
 /** Sends one transaction: drafts it with one node, signs it, follows it on any node, and proves its result. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import { exposureOf, isSealed as isEnvelope } from "../exposure.ts";
 import { envelopeOf } from "../follow.ts";
 import type { Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
@@ -29,7 +29,7 @@ import { sendWithGas } from "./more_gas.ts";
 import type { Node } from "./nodes.ts";
 import { askCurrent } from "./progress.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
-import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished } from "./results.ts";
+import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished, withWarning } from "./results.ts";
 import type { Session } from "./session.ts";
 import { type EncodedOperations, encodeOperations } from "./transactions.ts";
 
@@ -118,7 +118,7 @@ export function createTransactions(session: Session): Transactions {
       return submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
     }
     const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
-    const wasSealed = (): boolean => last?.bytes[0] !== TRANSACTION_KINDS.open;
+    const wasSealed = (): boolean => last === undefined || isEnvelope(last);
     return sendWithGas({ session, slots, options, send, wasSealed, prove: () => awaitResult(session, last as PreparedTransaction, how) });
   }
 
@@ -287,17 +287,18 @@ async function resultOf(session: Session, { result: followed, transaction, earli
   const { nonce, expiryHeight } = termsOf(transaction);
   const relayed = { ...transaction, expiryHeight };
   // The expiry comes from the signed bytes, since a node could report an earlier one.
-  const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
+  const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight, ...exposureOf(transaction) } as const;
   if (followed.type !== "executed") {
     const isRejected = followed.mayHappenUntil === "never";
     const { reason, advice } = whyUnfinished(followed);
-    if (isRejected || earlier.length === 0) return { ...unfinished, reason, advice, mayHappenUntil: isRejected ? "never" : expiryHeight };
+    if (isRejected) return { ...unfinished, reason, advice: withWarning(advice, transaction), mayHappenUntil: "never" };
+    if (earlier.length === 0) return { ...unfinished, reason, advice };
     const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
     return { ...unfinished, reason, advice: `${advice} ${others}` };
   }
   const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
   const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given });
-  const explain = (outcome: Outcome) => withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
+  const explain = (outcome: Outcome) => withProve(executedResult({ ...transaction, nonce }, outcome, how), { transaction, resume });
   const reported = { ok: true, status: followed.status, proven: "none" } as const;
   if (prove && order === undefined) how.onReported?.(explain(reported));
   const outcome = prove ? await proveReported(session, { transaction: relayed, status: followed.status, signal, order }) : reported;

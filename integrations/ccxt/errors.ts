@@ -82,6 +82,8 @@ const undecidedMessageOf = ({ reason, advice }: ClientError): string =>
 function kindOf(error: ClientError): ErrorName {
   if (isUndecided(error)) return "RequestTimeout";
   const listed = (Object.keys(REASONS) as ErrorName[]).find((name) => REASONS[name]?.includes(error.reason));
+  // Bots send an order again after any NetworkError, and others could then trade ahead of it (CL49).
+  if (error.mayBePublic && (listed === "InvalidNonce" || listed === "ExchangeNotAvailable")) return "OperationRejected";
   if (listed !== undefined) return listed;
   const failure = error.reason === "unanswered" ? (error.cause as RpcFailure | undefined) : undefined;
   if (failure === undefined) return "ExchangeError";

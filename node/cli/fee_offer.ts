@@ -15,7 +15,7 @@ export const feeCapOf = (): string | undefined => process.env.SEALSTONE_FEE_CAP?
 export async function advisedOffer(rpc: Pick<Rpc, "fees">, request: Request): Promise<bigint> {
   const offer = await askOffer(rpc, request);
   if (offer === "badFee") throw usageFailure('SEALSTONE_FEE_CAP must be an amount of the fee asset, such as "0.05"');
-  if (offer === "feeAboveCap") throw usageFailure("the fee is above your cap: wait until prices fall, or raise SEALSTONE_FEE_CAP");
+  if (typeof offer === "string") throw usageFailure("the fee is above your cap: wait until prices fall, or raise SEALSTONE_FEE_CAP");
   return offer;
 }
 

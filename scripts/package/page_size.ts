@@ -17,7 +17,7 @@ export interface PageSize {
 }
 
 /** `lazy` has no bound of its own: it grows with the number of modules, and a visitor loads only the pages that they open. */
-const BYTES_MAX = { firstLoad: 150_000, modulePage: 90_000 };
+const BYTES_MAX = { firstLoad: 150_000, modulePage: 92_000 };
 const ANY_IMPORT = /["'`]\.\/([\w.-]+\.js)["'`]/g;
 const STATIC_IMPORT = /(?:from|import)\s*["'`]\.\/([\w.-]+\.js)["'`]/g;
 

@@ -2,7 +2,17 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { createNonceSpan, handOutNonces, type NonceWindow, noteSigned, takeNonce, takeNonceAfter } from "../../client/nonces.ts";
+import {
+  createNonceSpan,
+  handOutNonces,
+  type NonceWindow,
+  noteEnded,
+  noteSigned,
+  noteWindow,
+  skipNonces,
+  takeNonce,
+  takeNonceAfter,
+} from "../../client/nonces.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -104,4 +114,30 @@ t.test("CL46: takeNonce: after any number of sends without a result, those in fl
     taken,
     taken.map((_, at) => 5 + (at % 128)),
   );
+});
+
+t.test("CL50: skipNonces: a lone order takes any of the 16 nonces after the next one", async (t) => {
+  const account = idOf("lone orders");
+  const distances = new Set<number>();
+  for (let count = 0, last = -1; count < 1_000; count++) {
+    const window = { base: last + 1, used: [] };
+    if (count % 2 === 0) noteEnded(account, last);
+    else noteWindow(account, window);
+    const nonce = skipNonces(account, takeNonce(account, window));
+    distances.add(nonce - last - 1);
+    last = nonce;
+  }
+  t.same([distances.size, Math.min(...distances), Math.max(...distances)], [16, 1, 16]);
+});
+
+t.test("CL50: skipNonces: at most 16 are skipped while a transaction has no result, and another sender sees them", async (t) => {
+  const account = idOf("a stuck order");
+  const stuck = takeNonce(account, { base: 0, used: [] });
+  let last = stuck;
+  for (let count = 0; count < 111; count++) {
+    last = skipNonces(account, takeNonceAfter(account, { last, used: last }));
+    noteEnded(account, last);
+  }
+  t.ok(last > 111 && last <= 111 + 16, `the last nonce is ${last}`);
+  t.equal(takeNonceAfter(account, { last: stuck, used: stuck }), undefined);
 });

@@ -5,7 +5,7 @@ import { ClientError } from "../../modules/errors.ts";
 import { signerOf } from "../proof/signer_of.ts";
 import type { SigningKey } from "../proof/signing_key.ts";
 import type { Node } from "../proof/worker.ts";
-import { UNCONFIRMED, type Words, wordsOf } from "../result_words.ts";
+import { MAY_BE_SEEN, UNCONFIRMED, type Words, wordsOf } from "../result_words.ts";
 import type { Done } from "../session.ts";
 
 export type Nodes = Pick<Node, "urls" | "chainId" | "checkpoint">;
@@ -31,7 +31,8 @@ export async function doneOf<Result extends Done>(work: Promise<Result>, own: Wo
     if (!(error instanceof ClientError)) throw error;
     if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
     const part = error.receipt?.results.includes("ok") ? "Only a part was done. " : "";
+    const warning = error.mayBePublic ? ` ${MAY_BE_SEEN}` : "";
     // LG14: only the message about a wrong input is written for a person.
-    return { isDone: false, text: error.reason === "badInput" ? error.message : part + wordsOf(error.reason, own) };
+    return { isDone: false, text: error.reason === "badInput" ? error.message : part + wordsOf(error.reason, own) + warning };
   }
 }

@@ -41,17 +41,30 @@ t.test("TN31: the flood of a chain with a target counts the transfers that were 
   );
 });
 
-t.test("FE3, FE4, FE17, FE18: a payment that prices have outrun is signed again, and runs once", async (t) => {
-  for (const [index, sealed] of [false, true].entries()) {
-    const account = accounts[3 + index];
-    const before = await balanceOf(account);
-    let versions = 0;
-    const onSigned = () => versions++ === 0 && burst(24);
-    await createNativeClient({ url, account }).pay({ ...payment, sealed, onSigned });
-    const fee = before - (await balanceOf(account)) - 1_000_000n;
-    t.ok(versions > 1, "it was signed again");
-    t.ok(fee > 5n && fee <= 5n * 1_024n, `it paid ${fee}, more than the floors`);
+t.test("FE3, FE17, FE18: a payment that prices have outrun is signed again, and runs once", async (t) => {
+  const account = accounts[3];
+  const before = await balanceOf(account);
+  let versions = 0;
+  const onSigned = () => versions++ === 0 && burst(24);
+  await createNativeClient({ url, account }).pay({ ...payment, sealed: false, onSigned });
+  const fee = before - (await balanceOf(account)) - 1_000_000n;
+  t.ok(versions > 1, "it was signed again");
+  t.ok(fee > 5n && fee <= 5n * 1_024n, `it paid ${fee}, more than the floors`);
+});
+
+t.test("FE4, CL49: a sealed payment that prices have outrun is not signed again, and the caller's next one runs", async (t) => {
+  // After the last burst the advice looks so far ahead that another burst would not outrun it.
+  async function withoutAdvice(address, init) {
+    const response = await fetch(address, init);
+    if (!address.includes("/v1/fees") || onSigned.calls.length > 0) return response;
+    const quote = await response.json();
+    return Response.json({ ...quote, advised: quote.prices, advisedSealed: quote.prices });
   }
+  const client = createNativeClient({ url, account: accounts[4], fetch: withoutAdvice });
+  const onSigned = t.captureFn(() => burst(24));
+  await t.rejects(client.pay({ ...payment, onSigned }), { reason: "feeTooLow", mayBePublic: true });
+  t.equal(onSigned.calls.length, 1);
+  t.match(await client.pay(payment), { ok: true });
 });
 
 t.test("FE16: neither the SDK nor a command sends anything above the cap", async (t) => {

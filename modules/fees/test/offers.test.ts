@@ -28,7 +28,8 @@ t.test("FE16: the offer follows the advice, and never passes the cap", async (t)
   const heavy = { weights: [{ kind: PAY[0].kind, module: 0, operation: 0, gas: 20_000 }] };
   const rows = [
     ["advised", offer({}), 83n],
-    ["sealed", offer({ kind: "sealed", slots: 3 }), 59n],
+    ["sealed, while prices rise", offer({ kind: "sealed", slots: 3 }), 69n],
+    ["sealed, at steady prices", offer({ kind: "sealed", slots: 3 }, { advised: pricesOf(50) }), 59n],
     ["urgent", offer({ kind: "urgent" }), 13n],
     ["fixed fees", offer({ quote: undefined }), 13n],
     ["a cap below the advice", offer({ feeCap: "0.50" }), 50n],
@@ -54,8 +55,8 @@ t.test("FE16, X28: a padded sealed fee does not show the weights of its content"
   const weights = [{ kind: OPERATION_KINDS.transfer, module: 0, operation: 0, gas: 5 }];
   const fees = (isPadded) =>
     [PAY, [operation("openAccount")]].map((operations) => offer({ kind: "sealed", slots: 3, isPadded, operations }, { weights }));
-  t.same(fees(true), [95n, 95n]);
-  t.same(fees(false), [65n, 59n]);
+  t.same(fees(true), [105n, 105n]);
+  t.same(fees(false), [75n, 69n]);
 });
 
 t.test("FE17: a transaction is signed again after feeTooLow, and an earlier version that runs after all is reported", async (t) => {

@@ -1,5 +1,6 @@
 /** The output of the market commands in ticks, lots and scaled base units (`--raw`), and their messages for failures. */
 
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
 import { describeFailure } from "../../../node/cli/node_option.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
@@ -32,7 +33,8 @@ const WHY_UNSENT: Readonly<Record<string, string>> = {
 /** The failure for a transaction without a result. */
 export function failureOfTrade(result: Exclude<TradeResult, { type: "executed" }>, node: string): CommandFailure {
   const last = "mayHappenUntil" in result ? result.mayHappenUntil : undefined;
-  const doubt = typeof last === "number" ? ` (it may still be executed, up to height ${last})` : "";
+  const warning = "mayBePublic" in result ? ` ${MAY_BE_PUBLIC}` : "";
+  const doubt = (typeof last === "number" ? ` (it may still be executed, up to height ${last})` : "") + warning;
   if (result.type === "failed" || (result.type === "notSent" && result.reason === "unanswered")) {
     const { failure } = result;
     const code = failure.type === "refused" && !failure.canRetry ? "usage" : "liveness";

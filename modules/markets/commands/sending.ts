@@ -1,6 +1,7 @@
 /** Sends operations that are given in ticks, lots and scaled base units, and prints their result codes. A failed operation is a result, not
  *  an error. */
 
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import {
   type AccountId,
   type Answer,
@@ -59,8 +60,13 @@ export async function sendRaw(options: Trading, ending: Ending, { by, order }: S
   const became = name === undefined ? "" : `; ${described ?? `order ${name.id} was accepted`}`;
   const advice = operationCodeNames.flatMap((each) => (each === "ok" || each === "linkedOperationFailed" ? [] : `\n${raw.adviceOn(each)}`));
   const minimum = order && operationCodeNames.includes("orderTooSmall") ? await describeMinimum(market ?? order.market, options) : "";
+  const warning = result.mayBePublic && operationCodeNames.length === 0 ? `\n${MAY_BE_PUBLIC}` : "";
   const reported = { height, code, codeName, operationCodeNames, ...(order === undefined ? {} : { id: order.id, order: outcome ?? null }) };
-  print(options, reported, `${operationCodeNames.join(", ") || codeName} at height ${height}${became}${advice.join("")}${minimum}`);
+  print(
+    options,
+    reported,
+    `${operationCodeNames.join(", ") || codeName} at height ${height}${became}${advice.join("")}${minimum}${warning}`,
+  );
 }
 
 /** The node indexes an order a moment after its block, and can prove a trade a few blocks later. */

@@ -5,7 +5,6 @@ import { createClient, createRpc, createTrader, type Fetch, placeOrder, submitAn
 import { accountFromSeed } from "../../../client/keys.ts";
 import { admitAsset, deposit, openMarket, openSubaccount } from "../../../client/market_operations.ts";
 import { markets } from "../../../client/markets/index.ts";
-import { releaseNonce } from "../../../client/nonces.ts";
 import { loadSodiumSealer } from "../../../client/runtime_sealer.ts";
 import { nobleSealing, sealTransaction } from "../../../client/seal.ts";
 import { createSender } from "../../../client/sender.ts";
@@ -14,6 +13,7 @@ import { jsonOf, until } from "../../../test/released/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
 import { createDevAccounts } from "../../../testnet/network/dev_chain.ts";
 import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
+import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 
 t.setTimeout(240_000);
 
@@ -88,11 +88,14 @@ t.test("CL28: buy: has the same outcome from a node that sends no status with th
 /** As another program would: this one does not learn of the nonce. It is sealed, so that its proof needs no heartbeat. */
 async function useNextNonce(account = alice): Promise<void> {
   const { nonces } = await jsonOf(node, `accounts/${account.id}?asset=${FEE_ASSET}`);
-  const nonce = (nonces.used.at(-1) ?? nonces.base - 1) + 1;
+  await useNonce(account, (nonces.used.at(-1) ?? nonces.base - 1) + 1);
+}
+
+async function useNonce(account, nonce: number): Promise<void> {
   const { key } = (await rpc.sealing()).value.proof;
-  const terms = { account, chainId, key, nonce, expiryHeight: 900, gasLimit: 3, fee: 10_000, operations: order("buy") };
+  const unnoted = { ...account, id: "00".repeat(32), signingKey: account.id };
+  const terms = { account: unnoted, chainId, key, nonce, expiryHeight: 900, gasLimit: 3, fee: 10_000, operations: order("buy") };
   const { transaction } = sealTransaction(terms);
-  releaseNonce(account.id, nonce);
   t.match(await submitAndFollow(rpc, transaction, FOLLOW), RAN);
 }
 
@@ -111,14 +114,23 @@ t.test("CL26: an order whose counted nonce another program has used runs once, w
   t.strictSame([onSigned.calls.length, await openOrders()], [2, before + 5]);
 });
 
-t.test("CL26: a sealed order that a block has opened is not signed again", async (t) => {
+t.test("CL26, CL49: a sealed order is not signed again, although its nonce is proven to be taken", async (t) => {
   const sender = createSender({ rpc: { ...rpc }, chainId, account: bob, deadlineMs: 60_000 });
   const first = await sender.prepare(order("buy"), { isSealed: true });
   const ran = await sender.follow(first, { via: rpc });
   const draft = await sender.draft(order("buy"), { isSealed: true });
-  await useNextNonce(bob);
+  const { nonce } = sealedEnvelopeCodec.decode((await draft.sign()).bytes).value;
+  await useNonce(bob, nonce);
   t.notOk(await draft.settle({ ...ran, status: { ...ran.status, code: 1, codeName: "nonceReplayed" } }));
-  t.ok(await draft.settle({ type: "dropped", refusal: { code: "nonceReplayed" } }), "although its nonce is proven to be taken");
+  t.notOk(await draft.settle({ type: "dropped", refusal: { code: "nonceReplayed" } }));
+});
+
+t.test("CL50: a sealed order runs although another program has taken the next nonce", async (t) => {
+  const trader = traderOf(bob);
+  t.match(await trader.send([deposit({ asset: 1, grains: 1 })]), RAN);
+  t.match(await trader.send(order("buy")), RAN);
+  await useNextNonce(bob);
+  t.match(await trader.send(order("buy")), RAN);
 });
 
 t.test("CL26: a node that runs an order and says that its nonce was used gets no second one", async (t) => {
@@ -129,8 +141,8 @@ t.test("CL26: a node that runs an order and says that its nonce was used gets no
     return ++count === 1 ? answer : { ok: false, failure };
   }
   const trader = traderOf(alice, { ...rpc, submit });
-  t.match(await trader.send(order("buy")), RAN);
-  t.match(await trader.send(order("buy")), { type: "failed", failure: { code: "nonceReplayed" } });
+  t.match(await trader.send(order("buy"), OPEN), RAN);
+  t.match(await trader.send(order("buy"), OPEN), { type: "failed", failure: { code: "nonceReplayed" } });
   t.equal(count, 2);
 });
 

@@ -3,7 +3,7 @@
 
 import t from "tap";
 import { doneOf } from "../../../client/dashboard/customers/signed_task.ts";
-import { knownWordsOf, UNCONFIRMED, wordsOf } from "../../../client/dashboard/result_words.ts";
+import { knownWordsOf, MAY_BE_SEEN, UNCONFIRMED, wordsOf } from "../../../client/dashboard/result_words.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { POOL_REFUSALS, SEALED_REFUSALS } from "../../../engine/mempool/refusals.ts";
 import { custody } from "../../../modules/custody/api.ts";
@@ -76,6 +76,7 @@ t.test("LG14: no kind of failure shows the node's advice", async (t) => {
     [executed("orderNotFound", ["ok", "orderNotFound"]), `Only a part was done. ${wordsOf("orderNotFound")}`],
     [executed("blockFull", []), wordsOf("blockFull")],
     ...["poolFull", "unanswered", "expired"].map((reason) => [{ type: "unfinished", reason }, wordsOf(reason)]),
+    [{ type: "unfinished", reason: "feeTooLow", mayBePublic: true }, `${wordsOf("feeTooLow")} ${MAY_BE_SEEN}`],
     [{ type: "notSent", reason: "generating" }, wordsOf("generating")],
     [{ type: "unfinished", reason: "deadline", mayHappenUntil: 9 }, UNCONFIRMED],
   ];

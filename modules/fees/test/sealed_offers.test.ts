@@ -1,0 +1,89 @@
+/** What the SDK seals through a node that lies about fees or refuses falsely, against one real validator. */
+
+import t from "tap";
+import { envelopeOf } from "../../../client/follow.ts";
+import { createClient, createLightClient, createRpc, createTrader, placeOrder } from "../../../client/index.ts";
+import { createFloorCache } from "../../../client/sealing_terms.ts";
+import { libraryErrorOf } from "../../../integrations/ccxt/errors.ts";
+import { until } from "../../../test/released/local_nodes.ts";
+import { startShopChain } from "../../../test/support/shop_chain.ts";
+import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
+import { failureOfTrade } from "../../markets/commands/raw_text.ts";
+import { planned } from "./fee_fixture.ts";
+
+t.setTimeout(240_000);
+
+const planOf = (floors) => ({ name: "genesis", sequence: 0, height: 0, modules: [planned(floors)] });
+const { chainId, accounts, node } = await startShopChain(t, { plan: planOf({ sealedFloor: 2 }) });
+const [alice, bob] = accounts;
+const FLOORS = { transaction: 10, gas: 3, sealed: 2, blob: 0 };
+const ZERO = { transaction: 0, gas: 0, sealed: 0, blob: 0 };
+const PATIENT = { chainId, account: alice, deadlineMs: 120_000 };
+const PAYMENT = { to: bob.id, amount: 1n };
+const ORDER = [placeOrder({ market: 1, side: "buy", price: 1, size: 1, id: 1 })];
+const rpc = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 });
+await until("there is a sealing key", async () => (await rpc.sealing()).value?.type === "live");
+
+/** `respond` may give a response in place of the node's. */
+function behind(respond) {
+  const envelopes = new Map();
+  async function lying(url, init) {
+    const envelope = init.body instanceof Uint8Array ? sealedEnvelopeCodec.decode(init.body) : undefined;
+    if (envelope?.ok) envelopes.set(envelope.value.sealedHash, envelope.value);
+    return (await respond(url, init)) ?? fetch(url, init);
+  }
+  const client = createClient({ ...PATIENT, url: node.rpcUrl, requestDeadlineMs: 60_000, fetch: lying });
+  const trader = createTrader({ ...PATIENT, rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000, fetch: lying }) });
+  return { client, trader, sent: (field) => [...envelopes.values()].map((each) => each[field]) };
+}
+
+const refusing = (code) => (_, init) =>
+  init.method === "POST" ? Response.json({ error: { code, canRetry: false } }, { status: 422 }) : undefined;
+
+t.test("FE19: a node that quotes prices of 0 gets one envelope, which covers the floors and runs", async (t) => {
+  const { client, sent } = behind(async (url, init) => {
+    if (!url.includes("/v1/fees")) return undefined;
+    return Response.json({ ...(await (await fetch(url, init)).json()), floors: ZERO, prices: ZERO, advised: ZERO, advisedSealed: ZERO });
+  });
+  t.match(await client.pay(PAYMENT), { proven: "result" });
+  await t.rejects(client.pay({ ...PAYMENT, fee: 20n }), { type: "notSent", reason: "feeTooLow", mayBePublic: false });
+  t.same(sent("fee"), [21]);
+});
+
+t.test("FE19: floors below those of genesis count only with a proof, and others cause no request", async (t) => {
+  const { genesis } = (await rpc.genesis()).value;
+  const quote = (await rpc.fees()).value;
+  const light = createLightClient({ rpc, chainId, ageMsMax: 600_000 });
+  const beforePlan = { ...genesis, plan: planOf({ transactionFloor: 500 }) };
+  await until("the floors are proven", async () => (await createFloorCache(rpc, light)(beforePlan, quote)).transaction < 500);
+  t.same(await createFloorCache(rpc, light)(beforePlan, { ...quote, prices: ZERO }), FLOORS);
+  const misleading = { call: (route, input) => rpc.call(route, { ...input, dimension: "blob" }) };
+  t.match(await createFloorCache(misleading, light)(beforePlan, quote), { transaction: 500 });
+  t.same(await createFloorCache({ call: () => t.fail("no request") }, light)(genesis, quote), FLOORS);
+});
+
+t.test("CL49: after any refusal there is no second envelope, and each front end says that the first may be public", async (t) => {
+  const library = { OperationRejected: RangeError };
+  for (const code of ["feeTooLow", "nonceReplayed", "expired"]) {
+    const { client, trader, sent } = behind(refusing(code));
+    const error = await client.pay(PAYMENT).catch((each) => each);
+    t.match(error, { reason: code, mayHappenUntil: "never", mayBePublic: true, message: /may be public/, advice: /may be public/ });
+    t.type(libraryErrorOf(library, error), library.OperationRejected, "CCXT's bots do not repeat this class");
+    const result = await trader.send(ORDER);
+    t.match(result, { type: "failed", mayBePublic: true });
+    t.match(failureOfTrade(result, node.rpcUrl).message, /may be public/);
+    t.equal(sent("nonce").length, 2, code);
+  }
+  const open = await behind(refusing("expired"))
+    .client.pay({ ...PAYMENT, sealed: false })
+    .catch((each) => each);
+  t.same([open.mayBePublic, /public/.test(open.message)], [false, false]);
+});
+
+t.test("CL17, CL50: an order that its caller repeats after a refusal has the nonce of the first", async (t) => {
+  const { trader } = behind(refusing("wrongSealingKey"));
+  t.match(await behind(() => undefined).client.pay(PAYMENT), { ok: true });
+  const nonces = new Set();
+  for (let count = 0; count < 4; count++) nonces.add(envelopeOf((await trader.send(ORDER)).transaction.bytes).nonce);
+  t.equal(nonces.size, 1);
+});
