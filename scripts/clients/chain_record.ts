@@ -35,8 +35,9 @@ export interface OrderRecord {
 export interface PublicOrder extends Terms {
   readonly height: number;
   readonly isSealed: boolean;
-  /** Its sender and nonce, which a transaction keeps when it is signed again with a higher fee. */
+  /** The hash and the result code of its transaction. */
   readonly transaction: string;
+  readonly code: number | undefined;
 }
 
 export class AccountRecord {
@@ -129,9 +130,9 @@ export class ChainRecord {
         const order = decodeMarketOperation(slots.at(at) as Operation);
         if (order?.type !== "place") continue;
         const terms = { price: order.price * tickOf(order.market), lots: order.size };
-        const { bytes, sender, nonce } = transaction;
+        const { bytes, hash } = transaction;
         const isSealed = bytes[0] !== TRANSACTION_KINDS.open;
-        account.publicOrders.push({ ...terms, height: this.height, isSealed, transaction: `${sender} ${nonce}` });
+        account.publicOrders.push({ ...terms, height: this.height, isSealed, transaction: hash, code: receipts.at(index)?.code });
         if (receipts.at(index)?.operationCodes[at] === 0) this.#notePlaced(account, order.id, { ...terms, transaction: bytes.slice() });
       }
     }

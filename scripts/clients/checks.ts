@@ -18,6 +18,8 @@ export const CHECKS = {
   signedInTime: { kind: "safety", unit: "signatures in floods" },
   staysSecret: { kind: "safety", unit: "orders of twins" },
   publicNotResent: { kind: "safety", unit: "decrypted orders" },
+  refusalsAvoided: { kind: "safety", unit: "orders through a hostile node" },
+  exposureReported: { kind: "safety", unit: "refused envelopes" },
   callsEnd: { kind: "liveness", unit: "calls" },
   tradesAgain: { kind: "liveness", unit: "front ends" },
   noCrash: { kind: "crash", unit: "programs" },
@@ -66,7 +68,7 @@ export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number 
 /** CT9: an order that was decrypted is in no more transactions than calls have asked for its price. A market order names none. */
 export function* checkResending({ publicOrders }: AccountRecord, asked: readonly Terms[]): Generator<Finding & Pick<Terms, "price">> {
   for (const { price, lots, height, transaction } of publicOrders.filter(({ isSealed }) => isSealed)) {
-    const later = publicOrders.filter((each) => each.price === price && each.lots === lots && each.height > height);
+    const later = publicOrders.filter((each) => each.price === price && each.lots === lots && each.height >= height);
     const others = new Set(later.map((each) => each.transaction).filter((each) => each !== transaction));
     const isResent = others.size >= Math.max(1, asked.filter((each) => each.price === price).length);
     const error = isResent && `block ${height} decrypted ${lots} lots at ${price}, and block ${later.at(-1)?.height} had them again`;

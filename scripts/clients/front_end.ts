@@ -52,6 +52,8 @@ export interface Told {
   readonly type: "done" | "refused" | "ended" | "undecided" | "unknown";
   /** The front end's own words. */
   readonly text?: string | undefined;
+  /** It says that others may have read the encrypted order. */
+  readonly mayBePublic?: boolean | undefined;
   /** With "ended": all that the order has traded. */
   readonly filledLots?: number | undefined;
 }

@@ -1,5 +1,5 @@
 /** CT8: what a node learns from a request, as a line of text. It leaves out only what differs between any two accounts: keys, hashes,
- *  signatures, ids that come from a clock, and the bytes of a ciphertext. */
+ *  signatures, ids that come from a clock, random nonces (CL50), and the bytes of a ciphertext. */
 
 import { toHex } from "../../types/bytes.ts";
 import { RECORD_TYPES, recordsIn } from "../../types/rpc/order_link.ts";
@@ -52,7 +52,7 @@ function recordsOf(frame: Uint8Array): readonly Uint8Array[] {
     : [frame];
 }
 
-function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
+export function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
   const batch = transactionBatchCodec.decode(body);
   return batch.ok ? batch.value : [body];
 }
@@ -61,6 +61,6 @@ function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
 function describeBytes(bytes: Uint8Array): string {
   const envelope = sealedEnvelopeCodec.decode(bytes);
   if (!envelope.ok) return `[readable: ${toHex(bytes)}]`;
-  const { sender, nonce, gasLimit, fee, expiryHeight } = envelope.value;
-  return `[encrypted: ${bytes.length} bytes from ${sender}, nonce ${nonce}, gas limit ${gasLimit}, fee ${fee}, expiry ${expiryHeight}]`;
+  const { sender, gasLimit, fee, expiryHeight } = envelope.value;
+  return `[encrypted: ${bytes.length} bytes from ${sender}, gas limit ${gasLimit}, fee ${fee}, expiry ${expiryHeight}]`;
 }

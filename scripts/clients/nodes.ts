@@ -115,6 +115,15 @@ export class SimulatedNode implements PeerHost {
     });
   }
 
+  /** As a faulty leader, it takes this transaction whatever its fee and nonce. Execution still checks them (CT10). */
+  admitUnchecked(hash: string): void {
+    const application = this.#machine?.ledger.local?.application.application;
+    assert(application !== undefined, "the node runs");
+    const check = application.check.bind(application);
+    const lenient: typeof check = (transaction, ...rest) => (transaction.hash === hash ? { ok: true } : check(transaction, ...rest));
+    Object.assign(application, { check: lenient });
+  }
+
   /** As SIGKILL: the next start gets the files as they are now. */
   crash(): Promise<void> {
     const copy = join(this.#cluster.folder, this.program.name);

@@ -16,6 +16,7 @@ import { type AccountRecord, filledBy } from "./chain_record.ts";
 import { bracketOf, CHECKS, differenceOf, type Finding, findingsOf } from "./checks.ts";
 import { FAULTS_MS, runFaults } from "./faults.ts";
 import { loadFrontEnd, type Opener, type Openers } from "./front_ends/index.ts";
+import { playHostile, victimsOf } from "./hostile.ts";
 import { Market } from "./market.ts";
 import { type FrontEndName, type Plan, twinPlanOf } from "./plan.ts";
 import { kill, newProgram, programs, simulate, sleep } from "./runtime/clock.ts";
@@ -50,22 +51,24 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   const main = await runWorld(plan, play);
   const twinPlan = twinPlanOf(plan);
   const twins = twinPlan && (await runWorld(twinPlan, playTwins, twinsOf(twinPlan)));
+  const hostile = twinPlan && (await runWorld(twinPlan, playHostile, victimsOf(twinPlan)));
+  const further = [twins, hostile].flatMap((each) => each ?? []);
   const { bots = [], faults = [], findings: found = [] } = main.played ?? {};
-  const failures = [...main.world.failures, ...(twins?.world.failures ?? [])];
+  const failures = [...main.world.failures, ...further.flatMap(({ world }) => world.failures)];
   const crashes = [...main.world.nodes, ...bots].map((_, at): Finding => ({ check: "noCrash", error: failures[at] }));
-  const findings: readonly BotFinding[] = [...crashes, ...found, ...(twins?.played ?? [])];
+  const findings: readonly BotFinding[] = [...crashes, ...found, ...further.flatMap(({ played = [] }) => played)];
   const used = [...new Map([...main.openers, ...(twins?.openers ?? [])])].flatMap(([name, opener]) => {
     const count = bots.find(({ options }) => options.record.name === name)?.calls.length ?? 0;
     const incomplete = typeof opener === "string" ? opener : undefined;
     return plan.frontEnds.includes(name) || incomplete !== undefined ? checkOf({ name, count, unit: "calls", incomplete }) : [];
   });
-  const trace = [...main.trace, ...(twins?.trace ?? [])];
+  const trace = [...main.trace, ...further.flatMap((each) => each.trace)];
   return {
     verdict: verdictOf({ checks: [...checksOf(findings), ...used], faults }),
     explanation: explain(trace, findings),
     trace,
     traceHash: hash("sha256", trace.join("\n")).slice(0, 16),
-    simulatedMs: main.simulatedMs + (twins?.simulatedMs ?? 0),
+    simulatedMs: further.reduce((sum, each) => sum + each.simulatedMs, main.simulatedMs),
     finalHeight: main.world.chain.height,
   };
 }

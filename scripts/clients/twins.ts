@@ -17,7 +17,7 @@ import type { FrontEndName, Plan } from "./plan.ts";
 import { kill, newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import type { World } from "./world.ts";
 
-interface Twin {
+export interface Twin {
   readonly record: AccountRecord;
   readonly isSecond: boolean;
   readonly program: Program;
@@ -42,7 +42,7 @@ interface Round {
 }
 
 /** Longer than a client trusts what it has read about a symbol. */
-const PAUSE_MS = 1_100;
+export const PAUSE_MS = 1_100;
 /** More than a twin deposits. */
 const UNFUNDED_LOTS = 20_000;
 const MAKER_LOTS = 500;
@@ -113,7 +113,7 @@ export async function playTwins(world: World, openers: Openers): Promise<readonl
   return findings;
 }
 
-async function openPair(world: World, name: FrontEndName, open: Opener): Promise<Pair> {
+export async function openPair(world: World, name: FrontEndName, open: Opener): Promise<Pair> {
   const opening = world.records
     .filter((record) => record.name.startsWith(name))
     .map(async (record, at): Promise<Twin> => {
@@ -151,7 +151,7 @@ async function playRound(world: World, { name, twins }: Pair, round: Round): Pro
 const shorten = (text: string): string => (text.length > LINE_LENGTH_MAX ? `${text.slice(0, LINE_LENGTH_MAX)}…` : text);
 
 /** The first twin buys BTC, and the second sells more ETH. `steps` counts from the index towards the other side of the book. */
-function newOrder(
+export function newOrder(
   { isSecond, orders, asked }: Pick<Twin, "isSecond" | "orders" | "asked">,
   kind: OrderKind,
   steps: number,
@@ -192,7 +192,7 @@ async function withdrawAll(world: World, { name, owner }: AccountRecord): Promis
 }
 
 /** Resolves when all have deposited, and a maker quotes both markets around an index that never moves. */
-async function openMarkets(world: World): Promise<void> {
+export async function openMarkets(world: World): Promise<void> {
   const { plan, chain, subaccount } = world;
   const maker = world.clientOf("maker");
   if (!plan.isSpot) void report(world);

@@ -29,7 +29,7 @@ export const agentsOf = (bot: string): readonly [string, string] => [
   bot.replace("hyperliquid", "perp-agent"),
 ];
 
-const keysOf = (bot: string): readonly string[] => (bot.startsWith("hyperliquid") ? agentsOf(bot) : []);
+export const keysOf = (bot: string): readonly string[] => (bot.startsWith("hyperliquid") ? agentsOf(bot) : []);
 
 const MARGIN_VERSIONS = [...(margin.earlier ?? []), margin];
 const FULL_NODE = "full";
@@ -58,11 +58,13 @@ export class World implements Cluster {
   readonly wireFaults = new Set<Routing["faultOf"]>();
   readonly gateways: { restart(): void; stop(): void }[] = [];
   onSent: Routing["onSent"] = () => undefined;
+  respond: Routing["respond"] = () => undefined;
   chainId = "" as ChainId;
+  feeAsset = 0;
   readonly #hasTwins: boolean;
   readonly #accounts = new Map<string, Account>();
 
-  /** `twins` names the accounts of CT8, whose chain has a second market. */
+  /** `twins` names the accounts of CT8 or CT10, whose chain has a second market. */
   constructor(plan: Plan, folder: string, twins?: readonly string[]) {
     this.#hasTwins = twins !== undefined;
     this.plan = plan;
@@ -87,6 +89,7 @@ export class World implements Cluster {
   async start(): Promise<void> {
     const genesis = await this.#genesis();
     this.chainId = chainIdOf(genesis);
+    this.feeAsset = genesis.parameters.feeAsset;
     await writeGenesis(join(this.folder, "genesis.json"), genesis);
     const [random, edge] = [this.randomOf("wire"), newProgram("edge", { isExposed: true })];
     installWire({
@@ -95,6 +98,7 @@ export class World implements Cluster {
         return isLate ? random.between(300, 7_000) : random.between(2, 12);
       },
       onSent: (from, sent) => this.onSent(from, sent),
+      respond: (from, exchange) => this.respond(from, exchange),
       serverOf: (host) => (host === "edge" ? edge : this.#serverOf(host, random)),
       faultOf: (server, message) =>
         [...this.wireFaults].reduce<ReturnType<Routing["faultOf"]>>((found, next) => found ?? next(server, message), undefined),

@@ -1,7 +1,7 @@
 /** The trading screen as a front end of `simulate --clients`. It calls what the ticket and the dialogs call, without a browser. */
 
 import { findMarket } from "../../client/catalog.ts";
-import { UNCONFIRMED, wordsOf } from "../../client/dashboard/result_words.ts";
+import { MAY_BE_SEEN, UNCONFIRMED, wordsOf } from "../../client/dashboard/result_words.ts";
 import { createClient } from "../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
@@ -39,8 +39,8 @@ export function openTicket(access: Access): FrontEnd {
     if (typeof steps === "string" || steps.length === 0) return { type: "refused", text: `not sent: ${steps}` };
     const key = { type: "seed", seed: toHex(access.seed) } as const;
     const { isDone, text } = await perform({ type: "signed", key, subaccount, act: { type: "trade", groups: [steps] } }, node);
-    if (text === wordsOf("orderNotFound", {})) return { type: "ended", text };
-    return { type: isDone ? "done" : text === UNCONFIRMED ? "undecided" : "refused", text };
+    if (text.startsWith(wordsOf("orderNotFound", {}))) return { type: "ended", text };
+    return { type: isDone ? "done" : text === UNCONFIRMED ? "undecided" : "refused", text, mayBePublic: text.includes(MAY_BE_SEEN) };
   }
 
   return {

@@ -1,5 +1,6 @@
 /** The exchange class for CCXT. It places no brackets itself, so the SDK places those that it then edits. */
 
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { margin } from "../../../modules/margin/client/index.ts";
 import { bracketIdsOf } from "../../../modules/margin/client/terms.ts";
@@ -20,6 +21,8 @@ import {
 import { sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 import { toldOf } from "./outcomes.ts";
+
+const FINAL_ERRORS = ["ExchangeError", "OperationRejected", "InsufficientFunds", "AuthenticationError"];
 
 interface Shown extends Readonly<Partial<Record<"price" | "triggerPrice" | "filled" | "remaining", number>>> {
   readonly id: string;
@@ -186,5 +189,7 @@ function toldOfError(error: unknown): Told {
   if (!(error instanceof Error) || !error.message.startsWith("sealstone")) throw error;
   const text = `${error.name}: ${Object(error.cause).reason ?? error.message}`;
   if (error.name === "OrderNotFound") return { type: "ended", text };
-  return { type: error.message.includes("may still take effect") ? "undecided" : "refused", text };
+  // A bot repeats its order after any other class of error.
+  const mayBePublic = error.message.includes(MAY_BE_PUBLIC) && FINAL_ERRORS.includes(error.name);
+  return { type: error.message.includes("may still take effect") ? "undecided" : "refused", text, mayBePublic };
 }

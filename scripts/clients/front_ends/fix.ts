@@ -24,6 +24,7 @@ import {
 import { later, type Program, programs, sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 import { superviseGateway } from "./gateway_process.ts";
+import { withExposure } from "./outcomes.ts";
 
 const codec = await loadCodec();
 const SESSION = { host: "127.0.0.1", port: 0, compId: "VENUE", clientCompId: "BOT", password: undefined, cancelOnDisconnect: false };
@@ -111,7 +112,7 @@ class Initiator implements FrontEnd {
     if (type !== "8" || this.#execIds.has(ExecID)) return;
     this.#execIds.add(ExecID);
     this.#reports.set(Number.parseInt(ClOrdID, 10), fields);
-    respond?.({ type: fields.ExecType === "8" ? "refused" : fields.ExecType === "3" ? "ended" : "done", text });
+    respond?.(withExposure({ type: fields.ExecType === "8" ? "refused" : fields.ExecType === "3" ? "ended" : "done", text }));
   }
 
   #connect(gateway: Program): void {

@@ -24,6 +24,7 @@ import { UNPROVEN } from "../market.ts";
 import { type Program, programs, sleep } from "../runtime/clock.ts";
 import { agentsOf, type World } from "../world.ts";
 import { superviseGateway } from "./gateway_process.ts";
+import { withExposure } from "./outcomes.ts";
 
 type Status = string | { readonly error?: string; readonly filled?: { readonly totalSz: string } };
 type ShownOrder = Readonly<Record<"limitPx" | "triggerPx" | "sz" | "origSz", string>>;
@@ -144,7 +145,7 @@ class HyperliquidFrontEnd implements FrontEnd {
     if (filled !== undefined) return { type: "done", filledLots: lotsOf(filled.totalSz) };
     // HG8: an order without a result is reported as resting.
     if (text === undefined) return { type: Date.now() - startMs < WAIT_MS ? "done" : "undecided", text: "resting" };
-    return { type: text.includes(ERRORS.notFound) ? "ended" : text.startsWith("pending") ? "undecided" : "refused", text };
+    return withExposure({ type: text.includes(ERRORS.notFound) ? "ended" : text.startsWith("pending") ? "undecided" : "refused", text });
   }
 
   #info<Body>(type: string, more: object = {}): Promise<Body | string> {

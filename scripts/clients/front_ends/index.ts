@@ -1,6 +1,7 @@
 /** Loads a front end before its run begins. */
 
 // The SDK imports these lazily, which would take more turns in the first run of a process than in later ones.
+import "../../../client/floor_proof.ts";
 import "../../../client/links/events.ts";
 import "../../../client/links/order_link.ts";
 

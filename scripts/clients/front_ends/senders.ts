@@ -47,9 +47,11 @@ export function openTrader(access: Access): FrontEnd {
 
 function toldOfTrade(result: TradeResult): Told {
   if (result.type === "notSent") return refusalOf(result.reason);
-  if (result.type !== "executed") return { type: result.mayHappenUntil === "never" ? "refused" : "undecided", text: result.type };
+  const { mayBePublic } = result;
+  if (result.type !== "executed")
+    return { type: result.mayHappenUntil === "never" ? "refused" : "undecided", text: result.type, mayBePublic };
   const { code, codeName, operationCodeNames } = result.status;
-  return code === 0 ? { type: "done" } : refusalOf(operationCodeNames[0] ?? codeName);
+  return code === 0 ? { type: "done" } : { ...refusalOf(operationCodeNames[0] ?? codeName), mayBePublic };
 }
 
 function frontEndOf(access: Access, send: (operation: Operation, join?: Order["join"]) => Promise<Told>): FrontEnd {

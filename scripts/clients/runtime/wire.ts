@@ -21,10 +21,18 @@ export interface Sent {
   readonly body?: Uint8Array | undefined;
 }
 
+/** A request that has reached its server. */
+export interface Exchange extends Pick<Sent, "url" | "body"> {
+  /** The server's own response. */
+  serve(): Promise<Response>;
+}
+
 export interface Routing {
   delayMs(how: { readonly isLate: boolean }): number;
   /** All that an exposed program sends, at the moment when it does. */
   onSent(from: Program, sent: Sent): void;
+  /** Responds to an exposed program in place of its server. Undefined: the server does. */
+  respond(from: Program, exchange: Exchange): Promise<Response> | undefined;
   serverOf(host: string): Program;
   /** Asked for each request and frame of an exposed program. */
   faultOf(server: Program, message: Message): WireFault | undefined;
@@ -74,6 +82,11 @@ class Path {
     if (this.from?.isExposed === true) this.#routing.onSent(this.from, { ...sent, url: this.url });
   }
 
+  respond(body: Uint8Array | undefined, serve: () => Response | Promise<Response>): Response | Promise<Response> {
+    const exchange = { url: this.url, body, serve: async () => await serve() };
+    return (this.from?.isExposed === true ? this.#routing.respond(this.from, exchange) : undefined) ?? serve();
+  }
+
   fault({ isWrite }: Pick<Message, "isWrite">): WireFault | undefined {
     return this.from?.isExposed === true ? this.#routing.faultOf(this.to, { isWrite, url: this.url }) : undefined;
   }
@@ -89,7 +102,8 @@ function request(path: Path, { signal, method = "GET", headers, body = null }: R
   if (signal?.aborted === true) return Promise.reject(signal.reason);
   const abort = (): void => reject(signal?.reason);
   signal?.addEventListener("abort", abort, { once: true });
-  path.noteSent({ method, headers, body: (body as Uint8Array | null) ?? undefined });
+  const bytes = (body as Uint8Array | null) ?? undefined;
+  path.noteSent({ method, headers, body: bytes });
   const fault = path.fault({ isWrite: method !== "GET" });
   const back = (act: () => void): void => later(path.from, path.delayMs({ isLate: fault === "lateReply" }), act);
   const reset = (): void => back(() => reject(new TypeError("fetch failed")));
@@ -101,7 +115,7 @@ function request(path: Path, { signal, method = "GET", headers, body = null }: R
     const sent = new Request(path.url, { method, headers: headers ?? {}, body });
     if (body !== null) sent.headers.set("content-length", String((body as Uint8Array).length));
     to.connections.add(reset);
-    const response = await programs.run(to, () => server.fetch(sent, path.environment));
+    const response = await programs.run(to, () => path.respond(bytes, () => server.fetch(sent, path.environment)));
     to.connections.delete(reset);
     path.log(`${method} ${response.status}`);
     if (path.server === undefined || fault === "reset") reset();
