@@ -22,8 +22,8 @@ import {
   marginKind,
   mode,
   profitTerms,
+  riskView,
   side,
-  signed,
   status,
   terms,
   trigger,
@@ -43,18 +43,6 @@ const market = t.indexed(t.u32);
 
 /** Counts of liquidation fills, takeovers and bankruptcies, the deficits of the bankrupt accounts, and deleveraged positions. */
 const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid: t.u64, deleveraged: t.u64 };
-
-const riskView = t.object({
-  ...id,
-  asset: t.u32,
-  equity: signed,
-  maintenance: t.u64,
-  /** Of all its positions at the marks. */
-  value: t.u64,
-  /** About how far all its marks must move against it until it is liquidated. Negative once it is. */
-  distancePpm: signed,
-  isOpenToTakeover: t.bool,
-});
 
 /** The module of perpetuals in its own units. The SDK wraps it in symbols and decimals. */
 export const margin = defineModule({

@@ -178,3 +178,16 @@ export const feeTiersOutput = {
   tiers: t.list(t.object({ fromUnits: t.u32, takerPpm: t.u32, makerPpm: signed }), FEE_TIERS_MAX),
   volume: t.u64,
 };
+
+export const riskView = t.object({
+  owner: t.account,
+  subaccount: t.u16,
+  asset: t.u32,
+  equity: signed,
+  maintenance: t.u64,
+  /** Of all its positions at the marks. */
+  value: t.u64,
+  /** About how far all its marks must move against it until it is liquidated. Negative once it is. */
+  distancePpm: signed,
+  isOpenToTakeover: t.bool,
+});
