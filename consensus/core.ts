@@ -63,6 +63,10 @@ class Core implements Consensus {
     return this.#machine.pacemaker.turn.usualMs;
   }
 
+  get hasPostponedCheck(): boolean {
+    return this.#machine.proofDueMs !== undefined;
+  }
+
   get hasEnded(): boolean {
     return this.#machine.hasEnded;
   }

@@ -287,6 +287,8 @@ export interface Consensus {
   readonly usualDelayMs: number;
   /** LT8: the views of this leader take longer than the usual by more than a round trip between close validators. */
   readonly isDistant: (leader: ValidatorIndex) => boolean;
+  /** SP14: commit votes wait for their check. If not, a block that is still unproven had a wrong signature. */
+  readonly hasPostponedCheck: boolean;
   /** E6: the closing block is final, and the core takes no more input. */
   readonly hasEnded: boolean;
   /** The CC or FC of the last proven block; undefined at the start of an epoch. */

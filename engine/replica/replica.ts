@@ -9,7 +9,15 @@ import { refusalOf } from "./admission.ts";
 import { isHeaderDue } from "./blocks/awaited_header.ts";
 import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
-import { acceptCommitted, blocksBehindOf, diverge, drainFinalQueue, executeOpened, queueFinal } from "./blocks/final_flow.ts";
+import {
+  acceptCommitted,
+  blocksBehindOf,
+  diverge,
+  drainFinalQueue,
+  executeOpened,
+  isDescendantNeeded,
+  queueFinal,
+} from "./blocks/final_flow.ts";
 import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { relayProposal } from "./blocks/proposal_relay.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
@@ -201,7 +209,8 @@ class Machine implements Replica {
     const isAvailable =
       isYoung ||
       work.isAvailable(waiting) ||
-      (work.mayCarry && (isPaused || isBundleWaiting(context) || isFinalityOverdue(context) || isHeaderDue(context)));
+      (work.mayCarry &&
+        (isPaused || isBundleWaiting(context) || isFinalityOverdue(context) || isDescendantNeeded(context) || isHeaderDue(context)));
     if (isAvailable === this.#isWorkReported) return;
     this.#isWorkReported = isAvailable;
     context.feed({ type: "work", isAvailable });

@@ -88,6 +88,13 @@ export function executeOpened(context: Context): boolean {
   return true;
 }
 
+/** True if a block waits for shares after its commit votes have failed their check. We cannot show the others that it is final, so they
+ *  release their shares only on a descendant's CC, while the faulty voter may have enough already (SL3). */
+export function isDescendantNeeded(context: Context): boolean {
+  const last = context.blocks.unopened.at(-1);
+  return last !== undefined && last.header.height > finalHeadOf(context).height && !context.consensus.hasPostponedCheck;
+}
+
 /** SP14: executes a block that is final without a checked CC. If it has to wait for anything but its own execution, it takes the usual way
  *  through the queue. */
 function executeCommitted(context: Context, { blockHash, header }: HashedHeader): void {

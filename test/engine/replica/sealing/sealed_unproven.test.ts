@@ -83,6 +83,28 @@ t.test("N5: a newer list follows only when no proposal has come for the interval
   t.match(lists(), [{ entries: [{ id }] }]);
 });
 
+t.test("SL3: two validators release on a wrongly signed commit vote, and the order runs without waiting for the heartbeat", async (t) => {
+  let isFaulty = (_vote): boolean => false;
+  const receive = (_node, input) =>
+    input.type === "vote" && isFaulty(input.vote) ? { ...input, vote: { ...input.vote, signature: otherSignature } } : input;
+  const { cluster, effectsOf, height } = startCluster({ receive });
+  const { leader } = cluster.nodes[0].replica.status;
+  // The leaders of this view and the next get a quorum. The third never commits, as after a timeout.
+  const [next, late, faulty] = [1, 2, 3].map((offset) => (leader + offset) % 4);
+  const isCommit = (ballot): boolean => ballot.kind === "commit" && ballot.height === height + 1;
+  const otherSignature = cluster.signVote(cluster.nodes[faulty], cluster.nodes[0].finalized[0].certificate.ballot).signature;
+  isFaulty = ({ validator, ballot }) => validator === faulty && isCommit(ballot);
+  cluster.intercept = ({ index }, effect) => index === late && effect.type === "signVote" && isCommit(effect.ballot);
+  cluster.filter = ({ from, to, kind }) => from !== faulty || (to !== late && ["vote", "commit", "list"].includes(kind));
+  const hash = cluster.submitSealed(leader, 0);
+  cluster.run({ forMs: 10 * DELAY_MS });
+  const hasReleased = (node: number): boolean => effectsOf(node).map(nameOf).includes("shares");
+  t.same([leader, next, late].map(hasReleased), [true, true, false]);
+  t.equal(cluster.nodes[0].replica.status.leader, next);
+  cluster.run({ forMs: consensus.heartbeatMs / 2 });
+  for (const node of [leader, next, late]) t.match(cluster.nodes[node].disk.store.operation(height + 1), { receipts: [{ hash, code: 0 }] });
+});
+
 t.test(
   "SL4: all crash after their shares have left and before any CC is checked, and the block is decrypted after the restart",
   async (t) => {
