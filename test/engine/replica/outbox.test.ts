@@ -11,7 +11,6 @@ const PARTS: Record<keyof Durable, unknown> = {
   finality: [{}],
   operations: [{}],
   evidence: [{}],
-  shares: [{}],
   boundaries: [{}],
   stop: {},
 };
