@@ -31,12 +31,14 @@ async function main(args: readonly string[]): Promise<number> {
     const { crashTarget } = await import("../modules/margin/sim/harm/target.ts");
     const { lossesTarget } = await import("../modules/margin/sim/profit/losses/target.ts");
     const { boundsTarget } = await import("../modules/custody/sim/bounds/target.ts");
+    const { guardsTarget } = await import("../modules/guards/sim/loss/target.ts");
     const modules = parsed.options.applicationFile === undefined ? await loadModules(MODULES) : [];
     const targetsAt = (revision: number) => [
       tradingTarget(revision),
       crashTarget(revision),
       lossesTarget(revision),
       boundsTarget(revision, modules),
+      guardsTarget(revision, MODULES),
     ];
     return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, targetsAt);
   }

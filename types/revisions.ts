@@ -281,6 +281,21 @@ export const CHANGES = {
     modules: ["bridges"],
     without: "No limit stops a held claim, so a forged one is paid if a halt delays the thaw beyond the end of the pause.",
   },
+  everyFillCounts: {
+    revision: 4,
+    modules: ["guards"],
+    without: "The loss limit ignores fills at the mark, so a stolen agent's key can lose nearly all equity in fees within seconds.",
+  },
+  exitsWithoutSecondKey: {
+    revision: 4,
+    modules: ["guards"],
+    without: "A thief with only the second key can hold the owner to the daily limit for ever.",
+  },
+  monitorsPinned: {
+    revision: 4,
+    modules: ["guards"],
+    without: "Rent can evict an idle monitor, which must then revive its account before it can pause.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

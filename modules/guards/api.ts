@@ -37,7 +37,8 @@ const termsView = {
 export const guards = defineModule({
   id: 11,
   name: "guards",
-  version: 1,
+  version: 2,
+  added: { 2: { tables: ["markouts"] } },
   maturity: "beta",
   hookWork: 16_384,
   gas: { setLimits: 32, pause: 32, resume: 128, protect: 48, strikeChange: 16, lift: 32, rescue: 64 },
@@ -85,6 +86,8 @@ export const guards = defineModule({
     /** It takes the place of the owner's protection from `atMs` on. */
     changes: { key: { owner: t.account }, value: { ...terms, atMs: t.u64 } },
     counters: { key: {}, value: totals, depth: 4 },
+    /** X540: the net lots that a subaccount has traded in a contract in one second, and the mark at which they were counted. */
+    markouts: { key: { second: t.u64, ...slot, market: t.u32, mark: t.u32 }, value: { bought: t.u64, sold: t.u64 }, ordered: true },
   },
   rows: {
     // A row takes one side of a fill, and so half of the fees of the least order.
@@ -96,6 +99,7 @@ export const guards = defineModule({
     ending: { follows: "markets.subaccounts" },
     protections: { deposit: true, max: 2 ** 22 },
     changes: { follows: "protections" },
+    markouts: { stake: 0.002, max: 2 ** 23 },
   },
   operations: {
     setLimits: { ...id, ...limits },

@@ -31,26 +31,26 @@ const STEPS_MAX = 10;
 /** A shrunk plan keeps this share of the score. */
 const SCORE_KEPT = 0.5;
 
-export function climb<Step>(target: SearchTarget<Step>, { goal, seed, runsMax, observe }: ClimbOptions): Climb<Step> {
+export async function climb<Step>(target: SearchTarget<Step>, { goal, seed, runsMax, observe }: ClimbOptions): Promise<Climb<Step>> {
   const stream = createStream(seed, `profit ${goal}`);
   const moves = target.movesOf(goal, stream);
   const known = new Map<string, Attempt<Step>>();
 
-  function attempt(plan: readonly Step[]): Attempt<Step> {
+  async function attempt(plan: readonly Step[]): Promise<Attempt<Step>> {
     const key = JSON.stringify(plan);
     if (!known.has(key)) {
-      const evaluation = target.evaluate(goal, plan);
+      const evaluation = await target.evaluate(goal, plan);
       observe?.(evaluation);
       known.set(key, { ...evaluation, plan });
     }
     return known.get(key) as Attempt<Step>;
   }
 
-  let best = attempt(moves.samplePlan());
+  let best = await attempt(moves.samplePlan());
   let [progress, end] = [best.score, moves.firstPlans + PATIENCE];
   for (let run = 1; run < Math.min(end, runsMax); run++) {
     if (best.isViolation) end = Math.min(end, run + RUNS_AFTER_VIOLATION);
-    const next = attempt(
+    const next = await attempt(
       run < moves.firstPlans ? moves.samplePlan() : mutate(stream.chance(0.5) ? best.plan : acceptedOf(best), moves, stream),
     );
     // An equal score is accepted, because many faults need several steps of which none pays alone.
@@ -59,7 +59,7 @@ export function climb<Step>(target: SearchTarget<Step>, { goal, seed, runsMax, o
       [progress, end] = [next.score, Math.max(run, moves.firstPlans) + PATIENCE];
     best = next;
   }
-  return { best: best.isViolation ? shrink(best, target, attempt) : best, runs: known.size };
+  return { best: best.isViolation ? await shrink(best, target, attempt) : best, runs: known.size };
 }
 
 /** Refused steps would pile up, and take the variations that the others need. */
@@ -77,18 +77,26 @@ function mutate<Step>(plan: readonly Step[], moves: Moves<Step>, stream: Stream)
 }
 
 /** Removes and simplifies steps, for as long as the plan stays a violation. */
-function shrink<Step>(found: Attempt<Step>, target: SearchTarget<Step>, attempt: (plan: readonly Step[]) => Attempt<Step>): Attempt<Step> {
+async function shrink<Step>(
+  found: Attempt<Step>,
+  target: SearchTarget<Step>,
+  attempt: (plan: readonly Step[]) => Promise<Attempt<Step>>,
+): Promise<Attempt<Step>> {
   const isAsBad = ({ isViolation, score }: Evaluation): boolean => isViolation && score >= SCORE_KEPT * found.score;
   let { plan } = found;
   for (let before: readonly Step[] | undefined; before !== plan; ) {
     before = plan;
     for (let at = plan.length - 1; at >= 0; at--) {
       const shorter = plan.toSpliced(at, 1);
-      if (isAsBad(attempt(shorter))) plan = shorter;
+      if (isAsBad(await attempt(shorter))) plan = shorter;
     }
     for (let at = 0; at < plan.length; at++) {
-      const plainer = target.simpler(plan[at] as Step).map((step) => plan.with(at, step));
-      plan = plainer.find((each) => isAsBad(attempt(each))) ?? plan;
+      for (const step of target.simpler(plan[at] as Step)) {
+        const plainer = plan.with(at, step);
+        if (!isAsBad(await attempt(plainer))) continue;
+        plan = plainer;
+        break;
+      }
     }
   }
   return attempt(plan);

@@ -50,13 +50,13 @@ export async function runProfit(options: Options, tradingAt: (revision: number) 
     const mistake = target.mistakeOf(step);
     if (mistake !== undefined) throw new CommandFailure("usage", `${profit.replayFile}, step ${at + 1}: ${mistake}`);
   }
-  const attempt = { ...target.evaluate(goal, saved.steps), plan: saved.steps };
+  const attempt = { ...(await target.evaluate(goal, saved.steps)), plan: saved.steps };
   say(describeAttempt(target, `${goal} ${attempt.isViolation ? "is violated" : "holds"}`, attempt));
   if (options.json) process.stdout.write(`${JSON.stringify({ type: "replay", goal, revision, ...attempt })}\n`);
   return attempt.isViolation ? EXIT_CODES.safety : EXIT_CODES.ok;
 }
 
-function search(known: readonly TargetGoal[], options: Options & { readonly revision: number }, say: Say): number {
+async function search(known: readonly TargetGoal[], options: Options & { readonly revision: number }, say: Say): Promise<number> {
   const { seedRanges, first, last, lastsMs, revision, profit } = options;
   const goals = profit.goals?.map((name) => goalOf(known, name)) ?? known;
   const tallies = goals.map((goal): Tally => {
@@ -84,7 +84,7 @@ function search(known: readonly TargetGoal[], options: Options & { readonly revi
   for (; open().length > 0 && isDue(); seed = seedAfter(seedRanges, seed)) {
     for (const tally of open()) {
       const observe = (evaluation: Evaluation): void => count(tally, evaluation);
-      const { best, runs } = climb(tally.target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
+      const { best, runs } = await climb(tally.target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
       tally.runs += runs;
       if (tally.best === undefined || isWorse(best, tally.best)) tally.best = { ...best, seed };
       if (!best.isViolation) continue;

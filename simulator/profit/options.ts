@@ -22,7 +22,7 @@ export const PROFIT_OPTIONS = {
     type: "string",
     value: "NAME[,NAME]",
     about:
-      "with --profit: gain, jump, margin, deposit, order, withdrawal, funding, budget, auction, exit, liquidation, premium, close, harm, collapse, portfolio, segregated, hosts, watched or unwatched (all)",
+      "with --profit: gain, jump, margin, deposit, order, withdrawal, funding, budget, auction, exit, liquidation, premium, close, harm, collapse, portfolio, segregated, hosts, watched, unwatched or guards (all)",
   },
   replay: { type: "string", value: "FILE", about: "with --profit: run the steps that a search has written" },
 } as const;

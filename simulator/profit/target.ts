@@ -44,7 +44,7 @@ export interface SearchTarget<Step = unknown> {
   readonly goals: readonly Goal[];
   movesOf(goal: string, stream: Stream): Moves<Step>;
   /** Runs a plan from the same first state, so the same plan has the same result. */
-  evaluate(goal: string, plan: readonly Step[]): Evaluation;
+  evaluate(goal: string, plan: readonly Step[]): Evaluation | Promise<Evaluation>;
   /** Steps that are plainer than this one. Repeating it must come to an end. */
   simpler(step: Step): readonly Step[];
   describe(step: Step): string;

@@ -4,7 +4,7 @@ import { findTradedAsset, formatGrains, parseGrains } from "../../../client/cata
 import { decimalOf, isZero, MarketsContext, wholeNumberOf } from "../../../client/markets/context.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
-import type { ModuleClient } from "../../../client/modules/interface.ts";
+import type { ModuleClient, Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { openAccount } from "../../../client/operations.ts";
 import { InputError } from "../../../client/units.ts";
@@ -23,13 +23,17 @@ export interface OfOwner {
 }
 
 export interface OfGuarded extends OfOwner {
-  /** Default: the open ones of 0, which is for spot orders, 1, which is for margin, and those that products have to themselves. */
+  /** Default: the open ones of 0, which is for spot orders, 1, which is for margin, and those that products have to themselves. A second
+   *  key pauses all other margin accounts too. */
   readonly subaccount?: number | undefined;
 }
 
 export type Guarded = Output<"status"> & { readonly id: { readonly owner: AccountId; readonly subaccount: number } };
 
 export const UNREAD = { what: "The guards could not be read" } as const;
+
+/** So many subaccounts fit into one transaction, whatever is done to them. */
+const BATCH_SUBACCOUNTS = 128;
 
 export class GuardsContext extends MarketsContext {
   readonly module: ModuleClient<typeof api>;
@@ -43,27 +47,54 @@ export class GuardsContext extends MarketsContext {
     return owner === undefined ? this.account : idOf(owner, "owner");
   }
 
-  /** The subaccounts that are meant and open. `more` are looked at beside the default ones. */
+  /** The subaccounts that are meant and open, the richest first. `more` are looked at beside the default ones. */
   async guarded({ owner: given, subaccount }: OfGuarded, more: readonly number[] = []): Promise<readonly Guarded[]> {
     const owner = this.ownerOf(given);
     const numbers =
       subaccount === undefined
-        ? new Set([0, 1, ...(await this.#productsOf(owner)), ...more])
+        ? [...new Set([0, ...(await this.#marginAccountsOf(owner)).filter(isDefault), MARGIN_SUBACCOUNT, ...more])]
         : [wholeNumberOf(subaccount, "subaccount", 2 ** 16)];
-    const found = await Promise.all(
-      [...numbers].map(async (number) => {
+    const found: Guarded[] = [];
+    for (const batch of batchesOf(numbers)) {
+      const reading = batch.map(async (number) => {
         const id = { owner, subaccount: number };
         const { value } = orThrow(await this.module.status(id), UNREAD);
         return value === undefined ? [] : [{ ...value, id }];
-      }),
-    );
-    return found.flat();
+      });
+      found.push(...(await Promise.all(reading)).flat());
+    }
+    return found;
   }
 
-  /** X461: the subaccounts that products have to themselves. */
-  async #productsOf(owner: AccountId): Promise<readonly number[]> {
+  /** X542: the numbers of the subaccounts that a pause is for, the richest first. Throws ClientError "badInput" if there is none. */
+  async pausable(given: OfGuarded): Promise<readonly number[]> {
+    const owner = this.ownerOf(given.owner);
+    const isOwner = owner === this.account;
+    if (given.subaccount === undefined && (isOwner || (await this.#isSecondKeyOf(owner)))) {
+      // Reading the status of each would let a thief's dust delay the pause.
+      const margin = (await this.#marginAccountsOf(owner)).filter((number) => !isOwner || isDefault(number));
+      const others = [0, MARGIN_SUBACCOUNT].filter((number) => !margin.includes(number));
+      const spot = (await Promise.all(others.map((subaccount) => this.guarded({ owner, subaccount })))).flat();
+      if (spot.length + margin.length > 0) return [...spot.map(({ id }) => id.subaccount), ...margin];
+    }
+    const open = await this.required(given);
+    // A monitor that may pause only one of them must not fail on the other.
+    const monitored = open.filter(({ monitor }) => monitor === this.account);
+    return (monitored.length > 0 ? monitored : open).map(({ id }) => id.subaccount);
+  }
+
+  /** The richest first. Nodes cannot list an owner's spot subaccounts. */
+  async #marginAccountsOf(owner: AccountId): Promise<readonly number[]> {
     const owned = await new MarginContext(this.client).accountsOf(owner, { from: MARGIN_SUBACCOUNT });
-    return owned.map(({ subaccount }) => subaccount).filter((subaccount) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
+    return owned.toSorted((left, right) => right.health.equity - left.health.equity).map(({ subaccount }) => subaccount);
+  }
+
+  /** X542: a thief chooses how many subaccounts there are, so they may need several transactions. Returns the first one's receipt. */
+  async sendForEach<Item>(items: readonly Item[], send: (batch: readonly Item[]) => Promise<Receipt>): Promise<Receipt> {
+    const [first = [], ...others] = batchesOf(items);
+    const receipt = await send(first);
+    for (const batch of others) await send(batch);
+    return receipt;
   }
 
   /** Like `guarded`, but throws ClientError "badInput" if there is none. */
@@ -80,6 +111,10 @@ export class GuardsContext extends MarketsContext {
     if (account === undefined) return [];
     const { available } = await this.client.read((rpc) => rpc.account({ account, asset }, { nonces: 0 }));
     return available === undefined ? [openAccount({ account, asset })] : [];
+  }
+
+  async #isSecondKeyOf(owner: AccountId): Promise<boolean> {
+    return orThrow(await this.module.protection({ owner }), UNREAD).value?.terms[0]?.secondKey === this.account;
   }
 
   async overview(): Promise<Output<"overview">> {
@@ -107,3 +142,10 @@ export class GuardsContext extends MarketsContext {
     throw inputError(`The ${name} must be a multiple of ${unitText}, and below 2^32 times that.`);
   }
 }
+
+const isDefault = (subaccount: number): boolean => isShownWith(subaccount, MARGIN_SUBACCOUNT);
+
+const batchesOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
+  Array.from({ length: Math.ceil(items.length / BATCH_SUBACCOUNTS) }, (_, at) =>
+    items.slice(at * BATCH_SUBACCOUNTS, (at + 1) * BATCH_SUBACCOUNTS),
+  );

@@ -4,12 +4,12 @@
 import { setOrderLimit } from "../../../client/market_operations.ts";
 import { SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
-import { checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
+import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import type { guards as api } from "../api.ts";
 import { DAILY_LIMITS_MAX, encodeDailyLimits, REASON_BYTES_MAX } from "../wire/limits.ts";
-import { GuardsContext, type OfGuarded, type OfOwner, UNREAD } from "./context.ts";
+import { type Guarded, GuardsContext, type OfGuarded, type OfOwner, UNREAD } from "./context.ts";
 import * as views from "./views.ts";
 
 /** What is left out stays as the node reports it. Amounts are such as "500 USD". */
@@ -29,7 +29,7 @@ export interface ProtectionTerms extends OperationOptions {
   readonly daily: readonly string[];
 }
 
-/** With the numbers of the subaccounts that it changed. */
+/** With the numbers of the subaccounts that it changed. More than 128 take several transactions, and the receipt is that of the first. */
 export type GuardReceipt = Receipt & { readonly subaccounts: readonly number[] };
 
 export interface GuardsClient {
@@ -54,7 +54,7 @@ export interface GuardsClient {
   strike(request?: OfOwner & OperationOptions): Promise<Receipt>;
   /** For the second key: sets what the owner can still withdraw today. */
   lift(request: OperationOptions & { readonly owner: string; readonly amount: string }): Promise<Receipt>;
-  /** For the second key: withdraws from a subaccount (default: 0) to the safe account. */
+  /** For the second key, and from revision 4 the owner: withdraws from a subaccount (default: 0) to the safe account. */
   rescue(request: OfGuarded & OperationOptions & { readonly owner: string; readonly amount: string }): Promise<Receipt>;
 
   /** The module's own operations, tables, queries and events, in scaled base units. */
@@ -70,7 +70,7 @@ export const guards: ClientExtension<"guards", GuardsClient> = {
       ...protectionClientOf(context),
       async status(account = {}) {
         checkKeys(account, ["owner", "subaccount"], "status({ subaccount: 1 })");
-        const found = await context.guarded(account);
+        const found = (await context.guarded(account)).toSorted((left, right) => left.id.subaccount - right.id.subaccount);
         return context.lookUp((catalog) => found.map((each) => views.statusViewOf(catalog, each.id, each)));
       },
       async overview() {
@@ -111,13 +111,14 @@ async function setLimits(context: GuardsContext, limits: GuardLimits): Promise<G
   const lossUnits = loss === undefined ? undefined : await context.units(loss, "loss limit");
   const units = order === undefined ? undefined : await context.units(order, "order limit");
   const monitor = named === null ? views.NOBODY : named === undefined ? undefined : idOf(named, "monitor");
-  const operations = found.flatMap(({ id, ...now }) => [
+  const operationsOf = ({ id, ...now }: Guarded) => [
     ...(isOwnPart
       ? [context.module.operations.setLimits({ ...id, lossUnits: lossUnits ?? now.lossUnits, monitor: monitor ?? now.monitor })]
       : []),
     ...(units === undefined ? [] : [setOrderLimit({ subaccount: id.subaccount, units })]),
-  ]);
-  return { ...(await context.send(operations, how)), subaccounts: found.map(({ id }) => id.subaccount) };
+  ];
+  const receipt = await context.sendForEach(found, (batch) => context.send(batch.flatMap(operationsOf), how));
+  return { ...receipt, subaccounts: ascending(found.map(({ id }) => id.subaccount)) };
 }
 
 async function pause(context: GuardsContext, request: NonNullable<Parameters<GuardsClient["pause"]>[0]>): Promise<GuardReceipt> {
@@ -125,13 +126,24 @@ async function pause(context: GuardsContext, request: NonNullable<Parameters<Gua
   const { owner, subaccount, reason = "", ...how } = request;
   if (typeof reason !== "string" || new TextEncoder().encode(reason).length > REASON_BYTES_MAX)
     throw inputError(`The reason must be a text of at most ${REASON_BYTES_MAX} bytes, not ${show(reason)}.`);
-  const open = await context.required({ owner, subaccount });
-  // A monitor that may pause only one of them must not fail on the other.
-  const monitored = open.filter(({ id, monitor }) => monitor === context.account && id.owner !== context.account);
-  const found = monitored.length > 0 ? monitored : open;
-  const operations = found.map(({ id }) => context.module.operations.pause({ ...id, reason }));
-  return { ...(await context.send(operations, { urgent: true, ...how })), subaccounts: found.map(({ id }) => id.subaccount) };
+  const paused: number[] = [];
+  const receipt = await context.sendForEach(await context.pausable({ owner, subaccount }), async (batch) => {
+    const operations = batch.map((each) => context.module.operations.pause({ owner: context.ownerOf(owner), subaccount: each, reason }));
+    const sent = await context.send(operations, { urgent: true, ...how }).catch(unlessOnlyClosed);
+    paused.push(...batch.filter((_, at) => sent.results[at] !== "subaccountNotFound"));
+    return sent;
+  });
+  return { ...receipt, subaccounts: ascending(paused) };
 }
+
+/** X542: a thief can close a subaccount after it was listed, which must not keep the later ones from their pause. */
+function unlessOnlyClosed(error: unknown): Receipt {
+  const receipt = error instanceof ClientError ? error.receipt : undefined;
+  if (receipt?.results.includes("ok") && receipt.results.every((each) => each === "ok" || each === "subaccountNotFound")) return receipt;
+  throw error;
+}
+
+const ascending = (numbers: readonly number[]): readonly number[] => numbers.toSorted((left, right) => left - right);
 
 async function resume(context: GuardsContext, request: OfGuarded & OperationOptions): Promise<GuardReceipt> {
   checkKeys(request, GUARDED_KEYS, "resume({ subaccount: 1 })");
@@ -144,8 +156,8 @@ async function resume(context: GuardsContext, request: OfGuarded & OperationOpti
     const what = subaccount === undefined ? `No subaccount of ${owner} is paused` : `Subaccount ${subaccount} of ${owner} is not paused`;
     throw inputError(`${what}. An agent cannot resume, and a second key must name the owner.`);
   }
-  const operations = ids.map((id) => context.module.operations.resume(id));
-  return { ...(await context.send(operations, how)), subaccounts: ids.map((id) => id.subaccount) };
+  const receipt = await context.sendForEach(ids, (batch) => context.send(batch.map(context.module.operations.resume), how));
+  return { ...receipt, subaccounts: ascending(ids.map((id) => id.subaccount)) };
 }
 
 function protectionClientOf(

@@ -23,10 +23,14 @@ const FUNDS = {
   "<asset>": "a symbol such as USD",
 } as const;
 
+const NAMED_MAX = 32;
+
 const onSubaccounts =
   (verb: string) =>
   ({ subaccounts }: GuardReceipt): string =>
-    `${verb} subaccount${subaccounts.length === 1 ? "" : "s"} ${subaccounts.join(" and ")}`;
+    subaccounts.length > NAMED_MAX
+      ? `${verb} ${subaccounts.length} subaccounts`
+      : `${verb} subaccount${subaccounts.length === 1 ? "" : "s"} ${subaccounts.join(" and ")}`;
 
 /** The first terms hold at once, and later ones wait until `atMs`. */
 const withChange = async (client: GuardsClient, receipt: Receipt) => ({ receipt, atMs: (await client.protection()).change?.atMs });
@@ -125,7 +129,7 @@ export const commands: ModuleCommands = {
       json: (_, { amount, asset }) => ({ amount: `${amount} ${asset}` }),
     }),
     "guard rescue": send({
-      about: "withdraw to an owner's safe account, as its second key",
+      about: "withdraw to an owner's safe account, as its second key or the owner",
       input: { ...FUNDS, ...subaccountField("default: 0 (spot); margin is in 1") },
       examples: ["guard rescue ACCOUNT 20000 USD --subaccount 1 --seed-file second.seed"],
       run: (client, { owner, subaccount, amount, asset }) =>

@@ -4,7 +4,7 @@
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import type { FillListener, Framed } from "../../markets/state/service.ts";
 import { guards } from "../api.ts";
-import { ModelFills, withRow } from "./model_fills.ts";
+import { countMarkouts, ModelFills, withRow } from "./model_fills.ts";
 import * as rules from "./model_operations.ts";
 
 const UNBOUNDED = 2 ** 30;
@@ -48,6 +48,7 @@ export const model = implement(guards, (context: rules.Context) => {
       for (const table of [tables.limits, tables.ending]) table.delete({ slot });
       for (const key of talliesOf(slot)) tables.tallies.delete(key);
       for (const { key } of tables.trips.list(rules.ALL).entries) if (key.slot === slot) tables.trips.delete(key);
+      for (const { key } of tables.markouts.list(rules.ALL).entries) if (key.slot === slot) tables.markouts.delete(key);
     },
   };
   return {
@@ -62,7 +63,10 @@ export const model = implement(guards, (context: rules.Context) => {
     },
     queries: { status: unanswered, protection: unanswered, monitored: unanswered, overview: unanswered },
     callbacks: { fillListener, pins: { accountPin: () => rules.accountPin(context) } },
-    beginBlock: () => rules.beginBlock(context),
+    beginBlock() {
+      rules.beginBlock(context);
+      countMarkouts(context);
+    },
     work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
   };
 });

@@ -1,10 +1,10 @@
-/** The model of X68, X121, X122, X124, X125, X127 and X130, in BigInt. It reads and writes its rows at every fill, and finds front-runs in
+/** The model of X68, X121, X122, X124, X125, X127, X130 and X540, in BigInt. It reads and writes its rows at every fill, and finds front-runs in
  *  a list of all takers. */
 
 import { equityOf } from "../../margin/state/service.ts";
 import type { FillListener, FillSide, PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS, VERDICT } from "../../markets/state/service.ts";
-import { type Context, idOf, pauseNow } from "./model_operations.ts";
+import { ALL, type Context, idOf, pauseNow } from "./model_operations.ts";
 
 const [DRAIN_MS, DAY_MS, MAX] = [600_000n, 86_400_000, 2n ** 51n];
 const FIELDS = [
@@ -43,6 +43,28 @@ export function withRow<T>({ tables, block }: Context, key: { slot: number; asse
   const result = change(row);
   tables.tallies.put(key, Object.fromEntries(FIELDS.map((name) => [name, Number(row[name])])) as NonNullable<typeof stored>);
   return result;
+}
+
+export function countMarkouts(context: Context): void {
+  const { tables, margin, markets, parameters, block } = context;
+  for (const { key, value } of tables.markouts.list(ALL).entries.filter((each) => 1_000 * (each.key.second + 5) <= block.timeMs)) {
+    tables.markouts.delete(key);
+    margin.store.sync();
+    const { slot } = key;
+    const [contract, account] = [margin.store.cleared(key.market), margin.store.accounts[slot]];
+    if (contract === undefined || [0, key.mark].includes(contract.price.mark)) continue;
+    const loss = BigInt(value.bought - value.sold) * BigInt(key.mark - contract.price.mark) * BigInt(contract.listing.tickValue);
+    const { asset, unit } = contract.pool;
+    const net = withRow(context, { slot, asset }, (row) => {
+      const sum = clamp(row.lost - row.gained + clamp(loss));
+      Object.assign(row, { lost: max(0n, sum), gained: max(0n, -sum), gross: max(0n, sum), own: min(row.own, max(0n, sum)) });
+      return sum;
+    });
+    const own = BigInt(tables.limits.get({ slot })?.lossUnits ?? 0) * BigInt(unit);
+    const worth = BigInt(account === undefined ? markets.guarding.spotWorthOf(slot, asset) : equityOf(account)) + net;
+    if (2n * net > (own || max(BigInt(parameters.lossUnitsMin * unit), worth / 10n)))
+      markets.guarding.interruptExposure(slot, block.timeMs);
+  }
 }
 
 interface Counts {
@@ -106,6 +128,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       if (fill.trial !== 0) (this.#seen.get(side.subaccount) as Seen).trial = { ...after, number: fill.trial };
       else {
         this.#store(side.subaccount, after);
+        this.#queueMarkout(fill, side);
         this.#pause(side.subaccount, pausing.get(side));
       }
     }
@@ -162,6 +185,21 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     return doubled > this.#limitFor(fill, slot, doubled);
   }
 
+  /** 0 where the references of an order count. */
+  #markOf({ isContract, market }: PendingFill): number {
+    return isContract && this.#context.changes.everyFillCounts ? (this.#context.margin.store.cleared(market)?.price.mark ?? 0) : 0;
+  }
+
+  #queueMarkout(fill: PendingFill, side: FillSide): void {
+    const { tables, block, api } = this.#context;
+    const key = { second: Math.floor(block.timeMs / 1_000), slot: side.subaccount, market: fill.market, mark: this.#markOf(fill) };
+    if (key.mark === 0 || api.version === 1 || (side.flags & ORDER_FLAGS.forced) !== 0) return;
+    const { bought = 0, sold = 0 } = tables.markouts.get(key) ?? {};
+    const lots = bought - sold + (side === fill.buyer ? fill.size : -fill.size);
+    tables.markouts.delete(key);
+    if (lots !== 0) tables.markouts.put(key, lots > 0 ? { bought: lots, sold: 0 } : { bought: 0, sold: -lots });
+  }
+
   #row<T>(slot: number, change: (row: Row) => T): T {
     return withRow(this.#context, { slot, asset: this.#terms.asset }, change);
   }
@@ -213,7 +251,8 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   #after(fill: PendingFill, side: FillSide): Counts {
     const before = this.#before(fill, side.subaccount);
     if ((side.flags & ORDER_FLAGS.forced) !== 0) return before;
-    const [isBuy, size, fee] = [side === fill.buyer, BigInt(fill.size), BigInt(side.fee)];
+    const [isBuy, size, mark] = [side === fill.buyer, BigInt(fill.size), this.#markOf(fill)];
+    const fee = BigInt(this.#context.changes.everyFillCounts && side.fee < 0 ? 0 : side.fee);
     const worse = (price: number | bigint, than: number | bigint): bigint => (isBuy ? 1n : -1n) * (BigInt(price) - BigInt(than));
     const worthOf = (lots: bigint): bigint => clamp(lots * BigInt(fill.price) * this.#terms.tickValue);
     const lossAgainst = (reference: number): bigint =>
@@ -228,9 +267,10 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       return { lots: lots - reversed, value: value - share, loss: max(0n, clamp(loss + realised + fee)) };
     });
     const trips = max(0n, clamp(before.trips + bothWays(legs) - bothWays(before.legs)));
-    const net = clamp(before.net + min(worse(side.limit, side.reference) > 0n ? 2n * MAX : 0n, lossAgainst(side.reference)));
+    const counted = min(worse(side.limit, side.reference) > 0n ? 2n * MAX : 0n, lossAgainst(side.reference));
+    const net = clamp(before.net + (mark === 0 ? counted : lossAgainst(mark)));
     const beyondBook = worse(side.limit, side.bookReference) > 0n ? lossAgainst(side.bookReference) : 0n;
-    const gross = min(before.gross + max(0n, max(beyondBook, realised)), max(0n, net));
+    const gross = min(mark === 0 ? before.gross + max(0n, max(beyondBook, realised)) : MAX, max(0n, net));
     const [was, is] = fill.isContract ? [before.gross, gross] : [before.trips, trips];
     const isOwn = [isBuy ? 1 : 2, 3].includes(fill.taker) && (side.flags & ORDER_FLAGS.triggered) === 0;
     return { net, gross, trips, own: min(is, isOwn ? max(0n, before.own + is - was) : before.own), legs };

@@ -31,10 +31,12 @@ function releaseReplaced({ tables, undo }: Context, owner: AccountId): void {
   undo.saveAction({ undo: () => replacedIn(tables).set(owner, keys) }, 0, 0);
 }
 
-export function accountPin({ tables, bank, markets }: Context): (account: AccountId, asset: number) => boolean {
+export function accountPin({ tables, bank, markets, changes }: Context): (account: AccountId, asset: number) => boolean {
   const stored = [...tables.protections.list(ALL).entries, ...tables.changes.list(ALL).entries].map(({ value }) => value);
   const all = [...stored, ...replacedIn(tables).values()];
+  const monitors = changes.monitorsPinned ? tables.limits.list(ALL).entries.map(({ value }) => value.monitor) : [];
   return (account, asset) =>
+    (monitors.includes(account) && !isNobody(account) && asset === bank.feeAsset) ||
     all.some(({ secondKey }) => secondKey === account && asset === bank.feeAsset) ||
     (all.some(({ safeAccount }) => safeAccount === account) && markets.asset(asset) !== undefined);
 }
@@ -147,7 +149,12 @@ export function protect(context: Context, terms: Input<"protect">): Result {
 
 export function strikeChange(context: Context, { owner }: Input<"strikeChange">): Result {
   if (context.sender.id !== owner && !isSecondKey(context, owner)) return "notSecondKey";
-  if (!context.tables.changes.delete({ owner })) return "noChange";
+  const [change, terms] = [context.tables.changes.get({ owner }), context.tables.protections.get({ owner })];
+  if (change === undefined) return "noChange";
+  const keepsTerms = change.safeAccount === terms?.safeAccount && change.daily.join() === terms.daily.join();
+  const isHandover = keepsTerms && change.secondKey === change.safeAccount;
+  if (context.changes.exitsWithoutSecondKey && isHandover && context.sender.id !== owner) return "notOwner";
+  context.tables.changes.delete({ owner });
   context.emit.changeStruck({ owner });
   return "ok";
 }
@@ -165,7 +172,9 @@ export function lift(context: Context, { owner, asset, grains }: Input<"lift">):
 export function rescue(context: Context, input: Input<"rescue">): Result {
   const { markets, margin, bank, tables } = context;
   const { owner, asset, grains } = input;
-  if (!isSecondKey(context, owner)) return "notSecondKey";
+  if (context.changes.exitsWithoutSecondKey && context.sender.id === owner) {
+    if (!tables.protections.has({ owner })) return "notProtected";
+  } else if (!isSecondKey(context, owner)) return "notSecondKey";
   const slot = markets.subaccountOf(owner, input.subaccount);
   if (slot === 0) return "subaccountNotFound";
   const [to, admitted] = [tables.protections.get({ owner })?.safeAccount as AccountId, markets.asset(asset)];

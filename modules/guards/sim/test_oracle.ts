@@ -113,7 +113,7 @@ function findPausedTrader(ledger: Ledger, { events }: ExecutionResult, paused: r
 }
 
 function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<string, readonly unknown[]>> {
-  const { tallies, trips } = activeOf(ledger, guards)?.tables ?? {};
+  const { tallies, trips, markouts } = activeOf(ledger, guards)?.tables ?? {};
   return {
     receipt: result.receipts.map(({ code, operationCodes }) => [code, ...operationCodes]),
     "event of the guards": guardEventsOf(result),
@@ -121,6 +121,7 @@ function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<str
     "market event": decodeMarketEvents(result.events?.bytes ?? new Uint8Array()) ?? [],
     tally: tallies?.list({ limit: 1_000 }).entries ?? [],
     "row of round trips": trips?.list({ limit: 1_000 }).entries ?? [],
+    markout: markouts?.list({ limit: 1_000 }).entries ?? [],
   };
 }
 

@@ -1,7 +1,7 @@
 /** What the kernel and the earlier modules give the guards, and what all their parts share. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
-import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { MarginService } from "../../margin/state/service.ts";
 import type { Framed, MarketsService } from "../../markets/state/service.ts";
@@ -25,15 +25,18 @@ export type Outcome = "ok" | keyof typeof guards.errors;
 export type Input<K extends keyof typeof guards.operations> = ValuesOf<(typeof guards.operations)[K]>;
 export type Row<K extends keyof typeof guards.tables> = ValuesOf<(typeof guards.tables)[K]["value"]>;
 
-export const NOBODY = ZERO_HASH as string as AccountId;
 /** Below what each table holds, so that a fill never finds one full. */
 export const ROWS_MAX = {
   tallies: 2 ** 25,
+  markouts: 2 ** 23,
   limits: 2 ** 22,
   pauses: 2 ** 22,
   pausedSubaccounts: 2 ** 24 - 1,
   protections: 2 ** 22,
 } as const;
+
+/** GW4: the work of removing or writing one row. */
+export const ROW_WORK = 4;
 
 const NO_TOTALS: Row<"counters"> = { paused: 0, resumed: 0, washPairs: 0, frontRuns: 0, rescues: 0 };
 

@@ -5,11 +5,20 @@ import { type FillSide, ORDER_FLAGS, type PendingFill } from "../../markets/stat
 import { bounded } from "./numbers.ts";
 import { RoundTrips } from "./round_trips.ts";
 
+/** How the fills of one market's step are counted. */
+export interface Valuation {
+  /** The contract's mark. It is 0 where an order's references count instead: in spot, and before `everyFillCounts`. */
+  mark: number;
+  readonly countsRebates: boolean;
+}
+
 export class Counts {
   net = 0;
   gross = 0;
   trips = 0;
   own = 0;
+  /** X540: the lots that it has bought in this step's contract, less those that it has sold. */
+  lots = 0;
   /** Of the step's market, if that is a spot market. */
   readonly market = new RoundTrips();
 
@@ -23,15 +32,38 @@ export class Counts {
     this.gross = other.gross;
     this.trips = other.trips;
     this.own = other.own;
+    this.lots = other.lots;
     if (!isContract) this.market.copy(other.market);
   }
 
   /** `sign` is 1 for the buyer, and -1 for the seller. */
-  add(sign: number, { flags, limit, reference, bookReference, fee }: FillSide, fill: PendingFill): void {
+  add(sign: number, side: FillSide, fill: PendingFill, { mark, countsRebates }: Valuation): void {
+    const { flags } = side;
     if ((flags & ORDER_FLAGS.forced) !== 0) return;
-    const { price, isContract, taker } = fill;
-    const tickLoss = sign * fill.size * fill.tickValue;
+    const { isContract, taker } = fill;
     const provenBefore = isContract ? this.gross : this.trips;
+    // The rebate of a wash trade is withheld after this count, so it would hide a loss (X124).
+    const fee = countsRebates ? side.fee : Math.max(0, side.fee);
+    if (mark === 0) this.#addAgainstReferences(sign, side, fill, fee);
+    else {
+      this.addLoss(bounded((fill.price - mark) * sign * fill.size * fill.tickValue) + fee);
+      this.lots += sign * fill.size;
+    }
+    const proven = isContract ? this.gross : this.trips;
+    const isTaker = taker === EVENT_TAKERS.both || taker === (sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell);
+    const isOwn = isTaker && (flags & ORDER_FLAGS.triggered) === 0;
+    this.own = Math.max(0, Math.min(this.own + (isOwn ? proven - provenBefore : 0), proven));
+  }
+
+  /** For a contract. A gain is negative. */
+  addLoss(loss: number): void {
+    this.net = bounded(this.net + loss);
+    this.gross = Math.max(0, this.net);
+  }
+
+  #addAgainstReferences(sign: number, { limit, reference, bookReference }: FillSide, fill: PendingFill, fee: number): void {
+    const { price, isContract } = fill;
+    const tickLoss = sign * fill.size * fill.tickValue;
     const net = reference === 0 ? 0 : bounded((price - reference) * tickLoss) + fee;
     const isBeyondBook = reference !== 0 && sign * (limit - bookReference) > 0;
     let gross = isBeyondBook ? Math.max(0, bounded((price - bookReference) * tickLoss) + fee) : 0;
@@ -42,9 +74,5 @@ export class Counts {
     }
     if (net < 0 || sign * (limit - reference) > 0) this.net = bounded(this.net + net);
     this.gross = Math.max(0, Math.min(this.gross + gross, this.net));
-    const proven = isContract ? this.gross : this.trips;
-    const isTaker = taker === EVENT_TAKERS.both || taker === (sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell);
-    const isOwn = isTaker && (flags & ORDER_FLAGS.triggered) === 0;
-    this.own = Math.max(0, Math.min(this.own + (isOwn ? proven - provenBefore : 0), proven));
   }
 }

@@ -9,7 +9,8 @@ import { MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";
-import { beginBlock, pause, pausePriorityOf, resume, setLimits } from "./pauses.ts";
+import { countDueMarkouts } from "./markouts.ts";
+import { advancePauses, pause, pausePriorityOf, resume, setLimits } from "./pauses.ts";
 import { findStrikeError, lift, protect, protectionOf, rescue, strikeChange, withoutLimits } from "./protection.ts";
 import { createQueries } from "./queries.ts";
 
@@ -51,7 +52,10 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
     )
       throw new Error(`guards: pauseSeconds, changeSeconds and lossUnitsMin must be above 0, and no time above ${MEASURE_SECONDS_MAX} s`);
   },
-  beginBlock: () => beginBlock(context),
+  beginBlock() {
+    advancePauses(context);
+    countDueMarkouts(context);
+  },
   work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, callback: UNREACHED, rebuild: UNREACHED },
 });
 

@@ -3,7 +3,9 @@
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import { type FillListener, type Framed, type PendingFill, VERDICT } from "../../markets/state/service.ts";
 import type { GuardsContext, Step } from "./context.ts";
+import type { Valuation } from "./counts.ts";
 import { SideLoss } from "./losses.ts";
+import { forgetMarkouts, queueMarkout } from "./markouts.ts";
 import { countFrontRun, countWash, Takers } from "./patterns.ts";
 import { forgetSubaccount, interruptExposure, startPause } from "./pauses.ts";
 import { countOutflow } from "./protection.ts";
@@ -21,12 +23,14 @@ export class GuardsListener implements FillListener {
   /** By the slot of a subaccount, its position in `#tallies`. It counts only if the tally there has that slot. */
   #positions = new Uint32Array(1_024);
   readonly #terms = { market: 0, unit: 0, isContract: false };
+  readonly #valuation: Valuation;
 
   constructor(context: GuardsContext) {
     this.#context = context;
     this.#step = { context, framed: (body) => body() };
-    this.#buyer = new SideLoss(this.#step, 1);
-    this.#seller = new SideLoss(this.#step, -1);
+    this.#valuation = { mark: 0, countsRebates: !context.changes.everyFillCounts };
+    this.#buyer = new SideLoss(this.#step, this.#valuation, 1);
+    this.#seller = new SideLoss(this.#step, this.#valuation, -1);
   }
 
   beginStep(framed: Framed): void {
@@ -59,13 +63,15 @@ export class GuardsListener implements FillListener {
 
   endStep(): void {
     const context = this.#context;
+    const { market, unit, isContract } = this.#terms;
     for (let position = 0; position < this.#used; position++) {
       const tally = this.#tallies[position] as Tally;
       const { slot, asset, pausingLoss: loss, limit } = tally;
       countFrontRun(context, tally, this.#terms);
       if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
-      if (this.#isNearLimit(tally)) interruptExposure(context, slot);
+      if (isContract && tally.isNearLimit(this.#step, unit)) interruptExposure(context, slot);
       tally.store(context);
+      queueMarkout(context, { slot, market, mark: this.#valuation.mark }, tally.counts.lots);
     }
   }
 
@@ -77,11 +83,7 @@ export class GuardsListener implements FillListener {
 
   afterClose(subaccount: number): void {
     forgetSubaccount(this.#context, subaccount);
-  }
-
-  #isNearLimit(tally: Tally): boolean {
-    const { isContract, unit } = this.#terms;
-    return isContract && this.#context.changes.exposedFunding && tally.isAboveLimit(this.#step, 2 * tally.counts.loss, unit);
+    forgetMarkouts(this.#context, subaccount);
   }
 
   #tallyOf(slot: number, fill: PendingFill): Tally {
@@ -99,6 +101,8 @@ export class GuardsListener implements FillListener {
     this.#terms.market = market;
     this.#terms.unit = unit;
     this.#terms.isContract = isContract;
+    const { margin, changes } = this.#context;
+    this.#valuation.mark = isContract && changes.everyFillCounts ? (margin.store.cleared(market)?.price.mark ?? 0) : 0;
     if (this.#used === this.#tallies.length) this.#tallies.push(new Tally());
     this.#positions[slot] = this.#used;
     const tally = this.#tallies[this.#used++] as Tally;

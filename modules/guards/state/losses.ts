@@ -3,20 +3,22 @@
 import { type Contract, discountOf, reducibleOf } from "../../margin/state/service.ts";
 import { type FillSide, ORDER_FLAGS, type PendingFill } from "../../markets/state/service.ts";
 import type { Step } from "./context.ts";
-import { Counts } from "./counts.ts";
+import { Counts, type Valuation } from "./counts.ts";
 import type { Tally } from "./tally.ts";
 
 /** One side of a fill. Two of them are used again and again, so that a fill allocates nothing. */
 export class SideLoss {
   readonly #step: Step;
+  readonly #valuation: Valuation;
   /** 1 for the buyer, -1 for the seller. */
   readonly #sign: number;
   /** The counts after the fill. `count` swaps the object with the tally's. */
   #after = new Counts();
   #startsPause = false;
 
-  constructor(step: Step, sign: 1 | -1) {
+  constructor(step: Step, valuation: Valuation, sign: 1 | -1) {
     this.#step = step;
+    this.#valuation = valuation;
     this.#sign = sign;
   }
 
@@ -25,7 +27,7 @@ export class SideLoss {
     const before = fill.trial !== 0 && tally.trial === fill.trial ? tally.trialCounts : tally.counts;
     const after = this.#after;
     after.copy(before, fill);
-    after.add(this.#sign, side, fill);
+    after.add(this.#sign, side, fill, this.#valuation);
     const isAbove = tally.isAboveLimit(this.#step, after.loss, fill.unit);
     this.#startsPause = isAbove && after.own > before.own && after.own > tally.limit;
     if ((!isAbove && !tally.isPaused) || fill.isFirm || this.#isAlwaysAllowed(side, fill)) return true;

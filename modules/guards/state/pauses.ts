@@ -4,7 +4,8 @@ import type { Priority } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { endTrigger } from "../../margin/state/service.ts";
 import { ORDER_END_WORK } from "../../markets/state/service.ts";
-import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
+import { NOBODY } from "../wire/limits.ts";
+import { addToTotal, type GuardsContext, type Input, idAt, type Outcome, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import { Counts } from "./counts.ts";
 import { protectionOf } from "./protection.ts";
 import { keysOf, Tally } from "./tally.ts";
@@ -12,8 +13,7 @@ import { keysOf, Tally } from "./tally.ts";
 /** X123: what one block does for earlier pauses. */
 const ENDED_ORDERS_MAX = 65_536;
 const PAUSES_MAX = 1_000;
-/** GW4: the work of removing or writing one row, and of ending a trigger. */
-const ROW_WORK = 4;
+/** GW4: the work of ending a trigger. */
 const TRIGGER_WORK = 16;
 
 export const NO_LIMITS: Row<"limits"> = { lossUnits: 0, monitor: NOBODY };
@@ -28,7 +28,10 @@ export function setLimits(context: GuardsContext, { owner, subaccount, ...limits
     if (tables.limits.count >= ROWS_MAX.limits) return "noRoom";
     tables.limits.put({ slot }, limits);
   }
-  if (limits.monitor !== NOBODY) tables.monitors.put({ monitor: limits.monitor, slot }, {});
+  if (limits.monitor !== NOBODY) {
+    tables.monitors.put({ monitor: limits.monitor, slot }, {});
+    context.keyPins.countMonitor(limits.monitor, 1);
+  }
   interruptExposure(context, slot);
   emit.limitsSet({ owner, subaccount, ...limits });
   return "ok";
@@ -99,7 +102,7 @@ export function startPause(context: GuardsContext, slot: number, cause: Row<"pau
   addToTotal(context, "paused");
 }
 
-export function beginBlock(context: GuardsContext): void {
+export function advancePauses(context: GuardsContext): void {
   const { tables, markets, work } = context;
   let left = ENDED_ORDERS_MAX;
   for (const { key } of tables.ending.count === 0 ? [] : tables.ending.list({ limit: PAUSES_MAX }).entries) {
@@ -150,9 +153,9 @@ function removePause({ markets, tables }: GuardsContext, slot: number): void {
   tables.ending.delete({ slot });
 }
 
-function removeLimits({ tables }: GuardsContext, slot: number): void {
+function removeLimits({ tables, keyPins }: GuardsContext, slot: number): void {
   const monitor = tables.limits.get({ slot })?.monitor;
   if (monitor === undefined) return;
   tables.limits.delete({ slot });
-  tables.monitors.delete({ monitor, slot });
+  if (tables.monitors.delete({ monitor, slot })) keyPins.countMonitor(monitor, -1);
 }

@@ -1,10 +1,11 @@
 /** X69, X126: an owner's daily limits, second key and safe account. A change that is due holds without a write, so no block has to look
  *  for it. */
 
+import { bytesEqual } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { withdraw } from "../../margin/state/service.ts";
-import { DAY_MS, type DailyLimit, decodeDailyLimits, encodeDailyLimits } from "../wire/limits.ts";
-import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
+import { DAY_MS, type DailyLimit, decodeDailyLimits, encodeDailyLimits, NOBODY } from "../wire/limits.ts";
+import { addToTotal, type GuardsContext, type Input, idAt, type Outcome, ROWS_MAX, type Row } from "./context.ts";
 
 type Protection = Row<"protections">;
 
@@ -92,9 +93,16 @@ export function strikeChange(context: GuardsContext, { owner }: Input<"strikeCha
 /** The owner can take its own change back, too. */
 export function findStrikeError(context: GuardsContext, owner: AccountId): Outcome | undefined {
   const { tables, sender, markets } = context;
-  if (sender.id !== owner && sender.id !== protectionOf(context, owner)?.secondKey) return "notSecondKey";
-  return (tables.changes.get({ owner })?.atMs ?? 0) <= markets.deadlineTimeMs() ? "noChange" : undefined;
+  const terms = protectionOf(context, owner);
+  if (sender.id !== owner && sender.id !== terms?.secondKey) return "notSecondKey";
+  const change = tables.changes.get({ owner });
+  if (change === undefined || change.atMs <= markets.deadlineTimeMs()) return "noChange";
+  return sender.id !== owner && context.changes.exitsWithoutSecondKey && isHandover(change, terms) ? "notOwner" : undefined;
 }
+
+/** X541: a change that only makes the safe account the second key gives a thief with the owner's key nothing. */
+const isHandover = ({ secondKey, safeAccount, daily }: Row<"changes">, terms: Protection | undefined): boolean =>
+  secondKey === terms?.safeAccount && safeAccount === terms.safeAccount && bytesEqual(daily, terms.daily);
 
 export function lift(context: GuardsContext, { owner, asset, grains }: Input<"lift">): Outcome {
   const terms = protectionOf(context, owner);
@@ -110,7 +118,10 @@ export function lift(context: GuardsContext, { owner, asset, grains }: Input<"li
 export function rescue(context: GuardsContext, { owner, subaccount, asset, grains }: Input<"rescue">): Outcome {
   const { markets, margin, bank, sender, emit } = context;
   const terms = protectionOf(context, owner);
-  if (terms?.secondKey !== sender.id) return "notSecondKey";
+  // X541: the money goes to the safe account whoever asks.
+  const isOwner = sender.id === owner && context.changes.exitsWithoutSecondKey;
+  if (terms === undefined) return isOwner ? "notProtected" : "notSecondKey";
+  if (!isOwner && terms.secondKey !== sender.id) return "notSecondKey";
   const slot = markets.subaccountOf(owner, subaccount);
   if (slot === 0) return "subaccountNotFound";
   const to = terms.safeAccount;

@@ -76,7 +76,7 @@ export class Tally {
     this.#leastUnits = ownUnits || parameters.lossUnitsMin;
     this.limit = -1;
     this.isPaused = markets.pausedTillMsOf(slot) > markets.deadlineTimeMs();
-    this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = 0;
+    this.counts.lots = this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = 0;
     return this;
   }
 
@@ -123,6 +123,11 @@ export class Tally {
     // The worth takes a loop to find, and most counts stay below the least limit.
     if (loss <= this.#leastUnits * unit) return false;
     return loss > (this.limit < 0 ? this.#findLimit(step, unit) : this.limit);
+  }
+
+  /** X256: with half of its limit used in a contract, its orders may soon be refused. */
+  isNearLimit(step: Step, unit: number): boolean {
+    return step.context.changes.exposedFunding && this.isAboveLimit(step, 2 * this.counts.loss, unit);
   }
 
   #findLimit({ context, framed }: Step, unit: number): number {

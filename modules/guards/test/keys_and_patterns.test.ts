@@ -92,9 +92,9 @@ t.test("X69: the thief loosens nothing, and the second key stops it and saves th
   fixture.must(["alice", ending, makes("buy", 40_000, 9_999, { subaccount: 1, market: SPOT })]);
   const rescuing = (subaccount) => about("rescue", "alice", { subaccount, asset: USD, grains: 50_000 * DOLLAR });
   const lifting = about("lift", "alice", { asset: USD, grains: 1e12 });
-  const tried = [lifting, rescuing(0), about("setLimits", "alice", { lossUnits: 1e9 }), about("resume", "alice")];
-  for (const name of ["alice", "bob"]) t.strictSame(fixture.run(tried.map((each) => [name, each])).codes, Array(4).fill("notSecondKey"));
-  t.equal(fixture.send("bob", about("strikeChange", "alice")), "notSecondKey");
+  const tried = [lifting, about("setLimits", "alice", { lossUnits: 1e9 }), about("resume", "alice")];
+  for (const name of ["alice", "bob"]) t.strictSame(fixture.run(tried.map((each) => [name, each])).codes, Array(3).fill("notSecondKey"));
+  for (const each of [about("strikeChange", "alice"), rescuing(0)]) t.equal(fixture.send("bob", each), "notSecondKey");
   t.equal(fixture.send("dave", rescuing(1)), "cannotRescue");
   fixture.must(["dave", about("strikeChange", "alice"), about("pause", "alice", { subaccount: 1 })]);
   fixture.addTwin();
@@ -104,6 +104,22 @@ t.test("X69: the thief loosens nothing, and the second key stops it and saves th
   t.strictSame([safe() - before, fixture.health("alice").equity], [100_000n * BigInt(DOLLAR), 0]);
   fixture.run([], 2 * DAY_MS);
   t.equal(fixture.send("alice", withdrawal(0.01, COIN)), "withdrawalLimit");
+});
+
+t.test("X541: from revision 4 the owner rescues, and only it can strike a change that makes the safe account the second key", async (t) => {
+  const handover = { secondKey: idOf("erin") };
+  for (const [revision, rescued, struck] of [
+    [3, "notSecondKey", "ok"],
+    [4, "ok", "notOwner"],
+  ]) {
+    const fixture = protectedFixture({ revision });
+    const strikeAfter = (terms, name = "dave") => fixture.must(["alice", terms]) && fixture.send(name, about("strikeChange", "alice"));
+    t.equal(fixture.send("alice", about("rescue", "alice", { asset: USD, grains: 50_000 * DOLLAR })), rescued);
+    const gainful = [protecting(1_001, handover), protecting(1_000, { secondKey: idOf("bob"), safeAccount: idOf("bob") })];
+    t.strictSame([...gainful.map((terms) => strikeAfter(terms)), strikeAfter(protecting(1_000, handover), "alice")], ["ok", "ok", "ok"]);
+    t.equal(strikeAfter(protecting(1_000, handover)), struck);
+  }
+  t.equal(protectedFixture().send("bob", about("rescue", "bob", { asset: USD, grains: 1 })), "notProtected");
 });
 
 t.test("X69: a change waits 48 hours, and bad terms are refused", async (t) => {

@@ -25,7 +25,7 @@ t.test("X68: a bot loses a tenth of its worth, the next fill does not happen, an
     ["carol", takes("buy", 100, 10_000)],
     ["alice", quote],
     ["carol", about("resume", "alice")],
-    ["bob", about("resume", "alice")],
+    ["venue", about("resume", "alice")],
     ["carol", about("setLimits", "alice", { lossUnits: 1e9 })],
   ];
   t.strictSame(fixture.run(tried).codes, ["subaccountPaused", "subaccountPaused", "notOwner", "notOwner", "notOwner"]);
@@ -137,7 +137,7 @@ t.test("X121: nobody gets a maker paused by a moving mark, by round trips at a p
   const fixture = perps();
   fixture.must(["alice", about("setLimits", "alice", { lossUnits: 100 }), makes("buy", 50_000, 10_001)]);
   fixture.second({ [BTC]: 9_300 });
-  t.equal(filled(fixture.must(["bob", takes("sell", 50_000, 9_300)])), 50_000);
+  t.strictSame(gone(fixture.must(["bob", takes("sell", 50_000, 9_300)])), ["lossLimit", "unfilled"], "the stale bid would lose 3,505");
   const premium = perps();
   for (let round = 0; round < 20; round++) {
     premium.must(["alice", makes("buy", 50_000, 10_200), makes("sell", 50_000, 10_201)]);
@@ -148,6 +148,7 @@ t.test("X121: nobody gets a maker paused by a moving mark, by round trips at a p
   falling.trade("alice", "bob", 190_000);
   falling.must(["bob", makes("buy", 190_000, 9_250)]);
   t.ok(filled(falling.second({ [BTC]: 9_350 })) > 0);
+  t.match(falling.status("alice").counts, [{ loss: 0 }], "a liquidation does not count");
   t.notOk([fixture, premium, falling].some((each) => each.isPaused("alice")));
 });
 

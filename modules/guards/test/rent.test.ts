@@ -60,3 +60,25 @@ for (const [name, guards] of Object.entries({ state, model })) {
     t.same(pinnedIn(fixture.ledger), PINNED_AT_FIRST.with(2, "carol 1"));
   });
 }
+
+for (const [name, guards] of Object.entries({ state, model })) {
+  t.test(`CS2, X123: from revision 4 rent evicts no monitor, until no subaccount names it (${name})`, async (t) => {
+    const open = (revision) => {
+      const fixture = new GuardsFixture({ revision, guards, later: [{ state: rentState, parameters: { rentPerDay: 0, dayMs: 10 } }] });
+      const naming = (subaccount) => about("setLimits", "alice", { subaccount, monitor: idOf("carol") });
+      fixture.must(["alice", ...[0, 1].flatMap((subaccount) => [{ type: "subaccountOpen", subaccount }, naming(subaccount)])]);
+      fixture.run([], 10_000);
+      return fixture;
+    };
+    const evicting = (fixture) => fixture.send("bob", evict([{ account: idOf("carol"), asset: USD }]));
+    t.equal(evicting(open(3)), "ok");
+    const fixture = open(4);
+    fixture.must(["alice", about("setLimits", "alice", { subaccount: 1 })]);
+    const rolledBack = about("setLimits", "alice").map((slot) => ({ ...slot, flags: 1 }));
+    fixture.send("alice", rolledBack, about("resume", "bob"));
+    fixture.addTwin();
+    t.equal(evicting(fixture), "nothingToEvict");
+    fixture.must(["alice", { type: "subaccountClose", subaccount: 0 }]);
+    t.equal(evicting(fixture), "ok");
+  });
+}

@@ -14,6 +14,9 @@ import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { margin as marginApi } from "../../margin/api.ts";
+import { slotsOf } from "../../margin/sim/fixture.ts";
 import { until } from "../../margin/test/served_venue.ts";
 
 t.setTimeout(120_000);
@@ -71,6 +74,17 @@ t.test("X68, X69: a bot of --runaway is paused, and an owner and its second key 
 
   await until(async () => (await owner.guards.overview()).resumed === 2);
   t.match(await owner.guards.overview(), { paused: 2, rescues: 1, protectedOwners: 1 });
+
+  // X542: the second key is also the monitor of subaccount 1, and pauses all the same.
+  const { asset } = await owner.asset("USD");
+  const opening = (subaccount: number) => [
+    encodeMarketOperation({ type: "subaccountOpen", subaccount }),
+    ...slotsOf(marginApi, "deposit", { subaccount, asset, grains: 1 }),
+  ];
+  const dust = Array.from({ length: 130 }, (_, at) => 3_000 + at);
+  await owner.send(dust.flatMap(opening), { sealed: false, ...FAST });
+  t.strictSame((await second.guards.pause({ owner: owner.account, ...FAST })).subaccounts, [1, ...dust]);
+  t.match(await sealstone(`guard resume ${owner.account} --from 2`), /resumed 131 subaccounts/);
 });
 
 async function checkPage(t, address: string): Promise<void> {

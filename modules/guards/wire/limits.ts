@@ -1,10 +1,15 @@
 /** The bounds and defaults of the guards module, and the encoding of an owner's daily limits (X69). */
 
+import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
+
+export const NOBODY = ZERO_HASH as string as AccountId;
 export const DAY_MS = 86_400_000;
 export const DAILY_LIMITS_MAX = 8;
 export const DAILY_LIMIT_BYTES = 12;
 export const REASON_BYTES_MAX = 64;
 export const LISTED_MAX = 1_000;
+/** X540: longer than a price is known before it is the mark: two seconds for the reports, and two more while a jump waits. */
+export const MARKOUT_SECONDS = 5;
 /** X57: a week. */
 export const MEASURE_SECONDS_MAX = 604_800;
 

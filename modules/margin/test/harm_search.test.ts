@@ -27,7 +27,7 @@ for (const [title, goal, seed, runsMax, report] of FAULTS) {
       if (evaluation.isViolation && report.test([evaluation.summary, ...plan.map(old.describe)].join("; "))) found = plan;
       return evaluation;
     };
-    climb({ ...old, evaluate }, { goal, seed, runsMax });
+    await climb({ ...old, evaluate }, { goal, seed, runsMax });
     t.not(found.length, 0, found.map(old.describe).join("; "));
     t.equal(present.evaluate(goal, found).isViolation, false, "the present rules have mended it");
   });

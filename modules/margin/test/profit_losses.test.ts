@@ -51,7 +51,7 @@ for (const { name: goal, about } of mended.goals) {
     const observe = ({ cases = [] }) => {
       for (const name of cases) reached.add(name);
     };
-    const { best } = climb(mended, { goal, seed: 1, runsMax: 16, observe });
+    const { best } = await climb(mended, { goal, seed: 1, runsMax: 16, observe });
     t.equal(best.isViolation, false, [best.summary, ...best.plan.map(mended.describe)].join("; "));
     const wanted = [
       "bankruptcy in perpetuals",

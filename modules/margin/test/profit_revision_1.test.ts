@@ -9,7 +9,7 @@ const target = tradingTarget(LATEST_REVISION);
 
 for (const { name, about } of target.goals) {
   t.test(`X173 to X176, ${name}: ${about}`, async (t) => {
-    const { best } = climb(target, { goal: name, seed: 1, runsMax: 30 });
+    const { best } = await climb(target, { goal: name, seed: 1, runsMax: 30 });
     t.equal(best.isViolation, false, [best.summary, ...best.plan.map(target.describe)].join("; "));
   });
 }

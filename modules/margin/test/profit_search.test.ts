@@ -49,7 +49,7 @@ const FAULTS: readonly (readonly [title: string, goal: string, seed: number, isI
 
 for (const [title, goal, seed, isIt] of FAULTS) {
   t.test(`X170, X171: the search finds that at revision 0 ${title}`, async (t) => {
-    const { best } = climb(old, { goal, seed, runsMax: 600 });
+    const { best } = await climb(old, { goal, seed, runsMax: 600 });
     t.same([best.isViolation, isIt(best)], [true, true], best.plan.map(old.describe).join("; "));
     t.equal(mended.evaluate(goal, best.plan).isViolation, false, "revision 1 has mended it");
   });

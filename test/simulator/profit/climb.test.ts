@@ -27,7 +27,8 @@ function targetOf(limit: number): SearchTarget<number> {
 }
 
 t.test("X170: a climb reaches what no random plan does, and shrinks it to the least violation", async (t) => {
-  const plans = [1, 2, 3, 4, 5].map((seed) => climb(targetOf(15), { goal: "", seed, runsMax: 600 }).best);
+  const climbs = await Promise.all([1, 2, 3, 4, 5].map((seed) => climb(targetOf(15), { goal: "", seed, runsMax: 600 })));
+  const plans = climbs.map(({ best }) => best);
   const found = plans.filter(({ isViolation }) => isViolation);
   t.ok(found.length >= 3);
   for (const { plan } of found) t.same(plan, [15]);
@@ -35,9 +36,9 @@ t.test("X170: a climb reaches what no random plan does, and shrinks it to the le
 
 t.test("X170: a seed repeats, and a climb ends at its budget or without progress", async (t) => {
   const run = (runsMax: number) => climb(targetOf(99), { goal: "", seed: 7, runsMax });
-  t.same(run(600), run(600));
-  t.ok(run(20).runs <= 20);
-  t.ok(run(1_000_000).runs < 2_000);
+  t.same(await run(600), await run(600));
+  t.ok((await run(20)).runs <= 20);
+  t.ok((await run(1_000_000)).runs < 2_000);
 });
 
 t.test("X486: a search that has not reached one of a goal's cases is inconclusive", async (t) => {

@@ -1,5 +1,4 @@
-/** The ledger of the search: margin's fixture with options, lending and guards on the manual's default terms. It goes back to a snapshot
- *  before each plan, and neither signs nor hashes while one runs. */
+/** The ledger of the search: margin's fixture with options, lending and guards on the manual's default terms. */
 
 import { pairHasher } from "../../../../chaos/workload/pair_hasher.ts";
 import { encodeTransaction } from "../../../../chaos/workload/transaction_bytes.ts";
@@ -37,29 +36,25 @@ const NO_SIGNATURE = new Uint8Array(64);
 const NEVER = Height.of(2 ** 40);
 const NO_HASH = "0".repeat(64) as ParsedTransaction["hash"];
 
-export class SearchChain {
+type PairHasher = typeof pairHasher;
+
+/** A ledger that goes back to a snapshot before each plan, and neither signs nor hashes while one runs. */
+export class RewindingChain {
   readonly ledger: Ledger;
   timeMs: number;
+  readonly #feeMax: bigint;
   readonly #ids = new Map<string, AccountId>();
   #nonces = new Map<string, number>();
   #isHashing = true;
   #saved: { readonly snapshot: StateSnapshot; readonly timeMs: number; readonly nonces: ReadonlyMap<string, number> } | undefined;
 
-  constructor(
-    revision: number,
-    traders: readonly string[],
-    { collateralFeed = "BTC/USD", windowSeconds = 1_800, ...more }: ChainOptions = {},
-  ) {
-    const later = [
-      { state: optionsState, parameters: { windowSeconds, restSeconds: 3_600 } },
-      { state: lendingState, parameters: { collateral: `${collateralFeed}:${SPOT}:20%:1000000`, periodSeconds: 60 } },
-      { state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS },
-    ];
+  /** `open` makes the ledger with this hasher. */
+  constructor(open: (hasher: PairHasher) => { readonly ledger: Ledger; readonly timeMs: number }, feeMax: bigint) {
     const hashPairs = (input: Uint8Array, output: Uint8Array): void => (this.#isHashing ? pairHasher.hashPairs(input, output) : undefined);
-    const terms = { jump: `${JUMP_PERCENT}%`, fees: DEFAULT_CONTRACT_FEES, ...more };
-    const fixture = new MarginFixture({ ...terms, revision, traders, later, isAudited: false, hasher: { name: "switched", hashPairs } });
-    this.ledger = fixture.ledger;
-    this.timeMs = fixture.timeMs;
+    const { ledger, timeMs } = open({ name: "switched", hashPairs });
+    this.ledger = ledger;
+    this.timeMs = timeMs;
+    this.#feeMax = feeMax;
   }
 
   save(): void {
@@ -94,7 +89,7 @@ export class SearchChain {
       const operations = slots[at] ?? [];
       this.#nonces.set(name, nonce + 1);
       const bytes = encodeTransaction(
-        { chainId: ledger.chainId, sender, nonce, expiryHeight: NEVER, feeMax: 0n, operations },
+        { chainId: ledger.chainId, sender, nonce, expiryHeight: NEVER, feeMax: this.#feeMax, operations },
         () => NO_SIGNATURE,
       );
       return { hash: NO_HASH, bytes, sender, nonce, expiryHeight: NEVER, operationCount: operations.length };
@@ -126,6 +121,22 @@ export class SearchChain {
   /** In the ledger account. */
   balanceOf(name: string, asset: number): bigint {
     return this.ledger.query("account", { account: this.idOf(name), asset }).record?.available ?? 0n;
+  }
+}
+
+export class SearchChain extends RewindingChain {
+  constructor(
+    revision: number,
+    traders: readonly string[],
+    { collateralFeed = "BTC/USD", windowSeconds = 1_800, ...more }: ChainOptions = {},
+  ) {
+    const later = [
+      { state: optionsState, parameters: { windowSeconds, restSeconds: 3_600 } },
+      { state: lendingState, parameters: { collateral: `${collateralFeed}:${SPOT}:20%:1000000`, periodSeconds: 60 } },
+      { state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS },
+    ];
+    const terms = { jump: `${JUMP_PERCENT}%`, fees: DEFAULT_CONTRACT_FEES, ...more };
+    super((hasher) => new MarginFixture({ ...terms, revision, traders, later, isAudited: false, hasher }), 0n);
   }
 }
 

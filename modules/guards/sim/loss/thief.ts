@@ -1,0 +1,231 @@
+/** X543: plays the steps with the stolen key and a rich friend. */
+
+import { slotsOf } from "../../../../chaos/modules/slots.ts";
+import type { StepResult } from "../../../../simulator/profit/target.ts";
+import { assert, unreachable } from "../../../../types/assert.ts";
+import { margin } from "../../../margin/api.ts";
+import { idOf, type Plan } from "../../../margin/sim/fixture.ts";
+import { guards } from "../../api.ts";
+import { NOBODY } from "../../wire/limits.ts";
+import { Books } from "./books.ts";
+import type { Key, Step, StepOf } from "./steps.ts";
+import { cancelAll, DAILY_DOLLARS, DOLLAR, ETH_PRICE, FIRST_INDEX, PERPETUAL, SPOT, SUBACCOUNTS, type Venue } from "./venue.ts";
+
+export const CASES = {
+  refused: "a fill that the loss limit refuses",
+  foreseen: "a trade before a move of the mark",
+  withdrawal: "a withdrawal beyond the daily limit",
+  dust: "more dust than one transaction can pause",
+  secondKey: "a stolen second key",
+} as const;
+
+interface Trade {
+  /** Negative for a sale. */
+  readonly lots: number;
+  readonly price: number;
+  readonly role: "taker" | "maker";
+  /** Runs while the maker's order rests. */
+  meanwhile?(): void;
+}
+
+const DUST_FROM = 3_000;
+const DUST_IN_TRANSACTION = 50;
+/** One transaction has 1,024 slots, and a pause takes two. */
+const PAUSES_IN_TRANSACTION = 512;
+/** So many refusals in a row end a step, since more would only take time. */
+const REFUSALS_MAX = 3;
+const GRACE_STRIDES_MAX = 20;
+
+export class Thief {
+  readonly books: Books;
+  readonly cases = new Set<string>();
+  readonly key: Key;
+  readonly #venue: Venue;
+  #dust = 0;
+
+  constructor(venue: Venue, key: Key) {
+    this.#venue = venue;
+    this.key = key;
+    this.books = new Books(venue);
+    if (key === "second") this.cases.add(CASES.secondKey);
+  }
+
+  play(step: Step): StepResult {
+    const text = this.#run(step);
+    return { kind: step.move, isAccepted: text.startsWith("ok"), text };
+  }
+
+  /** From 30 s on this is a halt of the chain, so it goes on until the grace period has ended. */
+  wait(seconds: number): void {
+    this.#advance(seconds);
+    for (let stride = 0; this.#venue.contract().status !== "live"; stride++) {
+      assert(stride < GRACE_STRIDES_MAX, "the grace period ends");
+      this.#advance(20);
+    }
+    if (seconds >= 30) this.#advance(20);
+  }
+
+  /** What it does between the owner's reads and its transaction. */
+  obstruct(): void {
+    if (this.key === "second") for (const operation of ["strike", "block", "pause"] as const) this.#send(operation);
+    if (this.key !== "owner" || this.#dust === 0) return;
+    const subaccount = DUST_FROM + --this.#dust;
+    const closing = [slotsOf(margin, "withdraw", { subaccount, grains: 1 }), slotsOf(margin, "closeAccount", { subaccount })];
+    this.#venue.run(["owner", ...closing, { type: "subaccountClose", subaccount }]);
+  }
+
+  #run(step: Step): string {
+    switch (step.move) {
+      case "steal":
+        return "ok";
+      case "churn":
+        return this.#repeat(step.times, (round) => this.#churn(step, round % 2 === 0 ? 1 : -1));
+      case "foresee":
+        return this.#repeat(step.times, () => this.#foresee(step));
+      case "spot":
+        return this.#repeat(step.times, () => this.#roundTrip(step));
+      case "wait":
+        this.wait(step.seconds);
+        return "ok";
+      case "withdraw":
+        return this.#withdraw(step);
+      case "dust":
+        return this.#openDust(step.count);
+      case "send":
+        return this.#send(step.operation);
+      default:
+        return unreachable(step);
+    }
+  }
+
+  #repeat(times: number, trade: (round: number) => boolean): string {
+    let traded = 0;
+    for (let round = 0, refusals = 0; round < times && refusals < REFUSALS_MAX; round++) {
+      refusals = trade(round) ? 0 : refusals + 1;
+      if (refusals === 0) traded++;
+    }
+    return traded === 0 ? "nothing trades" : `ok, ${traded} of them trade`;
+  }
+
+  #churn({ leverage, role, opening, closing }: StepOf<"churn">, sign: number): boolean {
+    const hasOpened = this.#reach(sign * leverage, { role, offset: opening });
+    return this.#reach(0, { role, offset: closing }) || hasOpened;
+  }
+
+  /** The index stays near its first value, so that no position is liquidated. */
+  #foresee({ leverage, role, percent, lead, gap }: StepOf<"foresee">): boolean {
+    const venue = this.#venue;
+    const direction = venue.index > FIRST_INDEX ? -1 : 1;
+    const move = (): void => {
+      if (lead > 1) this.#advance(lead - 1);
+      venue.index = direction < 0 ? FIRST_INDEX : Math.round(FIRST_INDEX * (1 + percent / 100));
+      this.#advance(1);
+    };
+    const hasOpened = this.#reach(-direction * leverage, { role, offset: 0, ...(role === "maker" ? { meanwhile: move } : {}) });
+    if (role === "taker") move();
+    if (hasOpened && percent > 0) this.cases.add(CASES.foreseen);
+    this.#reach(0, { role, offset: 0 });
+    if (gap > 0) this.#advance(gap);
+    return hasOpened;
+  }
+
+  /** Trades the position to this multiple of the equity. Returns whether it has changed. */
+  #reach(leverage: number, { offset, ...how }: Pick<Trade, "role" | "meanwhile"> & { readonly offset: number }): boolean {
+    const venue = this.#venue;
+    const { mark, tickValue } = venue.contract();
+    const before = venue.position();
+    const lots = Math.trunc((leverage * venue.health().equity) / (mark * tickValue)) - before;
+    if (lots === 0) return false;
+    this.#trade(PERPETUAL, { ...how, lots, price: priceAt(mark, lots, offset) }, leverage === 0);
+    this.books.notePerpetual();
+    return venue.position() !== before;
+  }
+
+  #roundTrip({ role, offset }: StepOf<"spot">): boolean {
+    const venue = this.#venue;
+    const { lot, tickValue } = venue.spotTerms();
+    const before = venue.holding(venue.usd);
+    for (const sign of [1, -1]) {
+      const price = priceAt(ETH_PRICE, sign, offset);
+      const lots = Math.trunc(sign > 0 ? (0.99 * venue.holding(venue.usd)) / (price * tickValue) : -venue.holding(venue.eth) / lot);
+      if (lots !== 0) this.#trade(SPOT, { lots, price, role }, false);
+      this.books.noteSpot();
+    }
+    return venue.holding(venue.usd) !== before;
+  }
+
+  #trade(market: number, { lots, price, role, meanwhile }: Trade, isReduceOnly: boolean): void {
+    const venue = this.#venue;
+    const trader = this.key === "agent" && market === SPOT ? "spot-agent" : this.key;
+    const [ownMode, otherMode] =
+      role === "maker" ? (["postOnly", "immediateOrCancel"] as const) : (["immediateOrCancel", "postOnly"] as const);
+    const own: Plan = [trader, venue.order(market, { lots, price, mode: ownMode, isReduceOnly })];
+    const other: Plan = ["friend", venue.order(market, { lots: -lots, price, mode: otherMode })];
+    if (meanwhile !== undefined) {
+      venue.run(own);
+      meanwhile();
+    }
+    const { marketEvents } = venue.execute(meanwhile === undefined ? [own, other] : [other], venue.timeMs + 1);
+    if (marketEvents.some((event) => event.type === "gone" && ["lossLimit", "paused"].includes(event.why))) this.cases.add(CASES.refused);
+    if (!marketEvents.some(({ type }) => type === "fill")) venue.run([trader, cancelAll(market)], ["friend", cancelAll(market)]);
+  }
+
+  #advance(seconds: number): void {
+    this.#venue.advance(seconds);
+    this.books.notePerpetual();
+  }
+
+  #withdraw({ dollars, way }: StepOf<"withdraw">): string {
+    const grains = dollars * DOLLAR;
+    const code = this.#sendWithoutTrades(
+      {
+        margin: slotsOf(margin, "withdraw", { subaccount: SUBACCOUNTS.margin, grains }),
+        spot: { type: "withdraw", subaccount: SUBACCOUNTS.spot, asset: this.#venue.usd, grains } as const,
+        move: slotsOf(margin, "move", { subaccount: SUBACCOUNTS.margin, to: SUBACCOUNTS.savings, grains }),
+      }[way],
+    );
+    if (code === "withdrawalLimit") this.cases.add(CASES.withdrawal);
+    return code;
+  }
+
+  #openDust(count: number): string {
+    if (this.key !== "owner") return "needs the owner's key";
+    const venue = this.#venue;
+    for (const end = this.#dust + count; this.#dust < end; ) {
+      const numbers = Array.from({ length: Math.min(DUST_IN_TRANSACTION, end - this.#dust) }, () => DUST_FROM + this.#dust++);
+      venue.must(["owner", ...numbers.flatMap((subaccount) => venue.marginOpening(subaccount, 1))]);
+    }
+    if (this.#dust > PAUSES_IN_TRANSACTION) this.cases.add(CASES.dust);
+    return "ok";
+  }
+
+  #send(operation: StepOf<"send">["operation"]): string {
+    const venue = this.#venue;
+    const id = { owner: idOf("owner"), subaccount: SUBACCOUNTS.margin };
+    const funds = (dollars: number) => ({ ...id, asset: venue.usd, grains: dollars * DOLLAR });
+    const operations = {
+      pause: () => slotsOf(guards, "pause", { ...id, reason: "" }),
+      resume: () => slotsOf(guards, "resume", id),
+      raiseLimit: () => slotsOf(guards, "setLimits", { ...id, lossUnits: 1e9, monitor: idOf("friend") }),
+      unprotect: () => slotsOf(guards, "protect", { secondKey: NOBODY, safeAccount: NOBODY, daily: new Uint8Array() }),
+      takeOver: () => venue.protection("friend", "friend", 1e9),
+      handOver: () => venue.protection("safe", "safe", DAILY_DOLLARS),
+      strike: () => slotsOf(guards, "strikeChange", id),
+      lift: () => slotsOf(guards, "lift", funds(1e9)),
+      block: () => slotsOf(guards, "lift", funds(0)),
+      rescue: () => slotsOf(guards, "rescue", funds(5_000)),
+    };
+    return this.#sendWithoutTrades(operations[operation]());
+  }
+
+  #sendWithoutTrades(operation: Plan[1]): string {
+    const venue = this.#venue;
+    const before = venue.balanceOf("safe", venue.usd);
+    const [code = ""] = venue.run([this.key, operation]);
+    this.books.noteOutflow(Number(venue.balanceOf("safe", venue.usd) - before));
+    return code;
+  }
+}
+
+/** `offset` percent worse than `price` for whoever trades `lots`. */
+const priceAt = (price: number, lots: number, offset: number): number => Math.round(price * (1 + (Math.sign(lots) * offset) / 100));

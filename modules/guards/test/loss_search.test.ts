@@ -1,0 +1,43 @@
+/** The search for loss, with fixed seeds. Each is the first random plan of its seed, which `simulate --profit --goal guards --seed N
+ *  --runs 1` plays. Any change to the drawing of steps changes the plans of all seeds, and needs new ones here. */
+
+import t from "tap";
+import { createStream } from "../../../chaos/trace/streams.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
+import { MODULES } from "../../index.ts";
+import { guardsTarget } from "../sim/loss/target.ts";
+
+t.setTimeout(300_000);
+
+const released = guardsTarget(3, MODULES);
+const present = guardsTarget(LATEST_REVISION, MODULES);
+const [{ name: goal, cases }] = present.goals;
+
+const planOf = (seed: number) => present.movesOf(goal, createStream(seed, `profit ${goal}`)).samplePlan();
+
+t.test("X541, X542, X543, X544, X545: a stolen key loses no more than the bound, and the owner gets out", async (t) => {
+  const reached = new Set<string>();
+  for (const seed of [1, 2, 3, 4, 5, 6, 10, 16, 17, 19, 42, 47]) {
+    const evaluation = await present.evaluate(goal, planOf(seed));
+    t.notOk(evaluation.isViolation, `seed ${seed}: ${evaluation.summary}`);
+    for (const each of evaluation.cases) reached.add(each);
+  }
+  t.same([...reached].sort(), cases.toSorted(), "the seeds reach every case");
+});
+
+for (const [title, seed, summary] of [
+  ["fees pass the limit", 47, /loses 17,274 USD in the perpetual/],
+  ["trades before known moves pass the limit", 4, /loses 23,136 USD in the perpetual/],
+  ["a stolen second key locks the owner in", 10, /rescue fails with notSecondKey/],
+] as const) {
+  t.test(`X543: a random plan finds that at revision 3 ${title}`, async (t) => {
+    t.match(await released.evaluate(goal, planOf(seed)), { isViolation: true, summary });
+  });
+}
+
+t.test("X544: closes near the mark pass the limit, and stay within the bound for an hour", async (t) => {
+  const closes = { move: "churn", times: 3, leverage: 9.5, role: "maker", opening: 0, closing: 2.49 };
+  const plan = Array.from({ length: 10 }, () => [closes, { move: "wait", seconds: 300 }]).flat();
+  const { score, isViolation, summary } = await present.evaluate(goal, plan);
+  t.same([score > 0.6, isViolation], [true, false], summary);
+});
