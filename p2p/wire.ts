@@ -7,6 +7,7 @@ import { unreachable } from "../types/assert.ts";
 import { offeredBidCodec } from "../types/blocks/bid.ts";
 import { proposalCodec } from "../types/blocks/block.ts";
 import { boundaryCodec } from "../types/blocks/boundary.ts";
+import { headerRequestCodec } from "../types/blocks/header_request.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../types/codec.ts";
 import {
   type AccountId,
@@ -62,6 +63,7 @@ export const consensusTopic = (chainId: ChainId): string => `/sealstone/${chainI
 export function topicOf(message: Message): "transactions" | "consensus" | undefined {
   switch (message.type) {
     case "transactions":
+    case "headerRequest":
       return "transactions";
     case "proposal":
     case "vote":
@@ -152,6 +154,7 @@ const FRAME_BOUNDS: ReadonlyMap<number, number> = new Map([
   [8, 1],
   [9, 1 + boundaryCodec.bytesMax],
   [10, 1 + attestationCodec.bytesMax],
+  [11, 1 + headerRequestCodec.bytesMax],
   [CONTROL_STATUS, 1 + linkStatusCodec.bytesMax],
   [CONTROL_PING, 1 + TOKEN_BYTES],
   [CONTROL_PONG, 1 + TOKEN_BYTES],

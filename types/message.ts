@@ -4,6 +4,7 @@
 import { type OfferedBid, offeredBidCodec } from "./blocks/bid.ts";
 import { type Proposal, proposalCodec } from "./blocks/block.ts";
 import { type BoundaryProof, boundaryCodec } from "./blocks/boundary.ts";
+import { type HeaderRequest, headerRequestCodec } from "./blocks/header_request.ts";
 import type { DecodeFailure } from "./codec.ts";
 import { FRAME_BYTES_MAX } from "./limits.ts";
 import { decodeSealingMessage, encodeSealingMessage, isDecryptionKind, type SealingMessage } from "./sealing/decryption_message.ts";
@@ -26,6 +27,8 @@ export type Message =
   | { readonly type: "boundary"; readonly proof: BoundaryProof }
   /** Between validators only (SP11). */
   | ({ readonly type: "attestation" } & Attestation)
+  /** From any node towards the validators (CL32). */
+  | ({ readonly type: "headerRequest" } & HeaderRequest)
   /** Between validators only: inclusion lists, shares, seeds, disputes. */
   | SealingMessage;
 
@@ -46,6 +49,7 @@ const FRAME_TYPES = {
   signaturesRequest: 8,
   boundary: 9,
   attestation: 10,
+  headerRequest: 11,
 } as const;
 
 const NOTHING = new Uint8Array(0);
@@ -77,6 +81,8 @@ export function encodeMessage(message: Message): Uint8Array {
       return framed(FRAME_TYPES.boundary, boundaryCodec.encode(message.proof));
     case "attestation":
       return framed(FRAME_TYPES.attestation, attestationCodec.encode(message));
+    case "headerRequest":
+      return framed(FRAME_TYPES.headerRequest, headerRequestCodec.encode(message));
     case "list":
     case "shares":
     case "seeds":
@@ -137,6 +143,10 @@ export function decodeMessage(frame: Uint8Array): DecodedMessage {
     case FRAME_TYPES.attestation: {
       const decoded = attestationCodec.decode(inner);
       return decoded.ok ? { ok: true, message: { type: "attestation", ...decoded.value } } : decoded;
+    }
+    case FRAME_TYPES.headerRequest: {
+      const decoded = headerRequestCodec.decode(inner);
+      return decoded.ok ? { ok: true, message: { type: "headerRequest", ...decoded.value } } : decoded;
     }
     case FRAME_TYPES.sealing:
       return decodeSealingMessage(inner);

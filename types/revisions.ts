@@ -296,6 +296,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "Rent can evict an idle monitor, which must then revive its account before it can pause.",
   },
+  requestedHeaders: {
+    revision: 4,
+    modules: ["kernel"],
+    without: "An empty block follows each block with sealed transactions even if nobody wants a proof, and the next order waits behind it.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -212,6 +212,8 @@ function describeMessage(message: WireMessage): string {
       return describeBoundary(message.proof);
     case "attestation":
       return `an attestation of batch ${shortHash(message.batchId)}`;
+    case "headerRequest":
+      return `a request for a header that names height ${message.height}`;
     case "signaturesRequest":
       return "a request for its own signatures (double-sign check)";
     case "signatures":

@@ -24,6 +24,7 @@ export const MESSAGE_KINDS = [
   "attestation",
   "fastVote",
   "keep",
+  "headerRequest",
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

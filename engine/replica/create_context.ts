@@ -192,6 +192,7 @@ function createBlocks(
     finalQueue: [],
     unopened: [],
     orderedHeight: finalHead.height,
+    headerRequests: { sealedHeight: Height.ZERO, wantedHeight: Height.ZERO, toSendHeight: Height.ZERO, sentHeight: Height.ZERO },
     execution: createExecution({
       parts: {
         application,

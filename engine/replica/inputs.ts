@@ -3,7 +3,7 @@
 import { unreachable } from "../../types/assert.ts";
 import { acceptTransactions, republish } from "./admission.ts";
 import { acceptBatch } from "./batch_admission.ts";
-import { proveForHeader } from "./blocks/awaited_header.ts";
+import { acceptHeaderRequest, proveForHeader } from "./blocks/awaited_header.ts";
 import { fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onSyncTimer } from "./blocks/catch_up.ts";
 import { drainFinalQueue, resumeExecution } from "./blocks/final_flow.ts";
@@ -40,6 +40,8 @@ function accept(context: Context, input: ReplicaInput): void {
       return context.feed(input);
     case "sealing":
       return acceptSealing(context, input);
+    case "headerRequest":
+      return acceptHeaderRequest(context, input);
     case "seedsFound":
       return onSeedsFound(context, input);
     case "proposal":

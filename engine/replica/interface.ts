@@ -25,6 +25,7 @@ import type {
   ValidatorIndex,
   View,
 } from "../../types/ids.ts";
+import type { Message } from "../../types/message.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { SealingMessage } from "../../types/sealing/decryption_message.ts";
 import type { DecryptionResult, FoundSeed, KeyId, PositionedSeedTask } from "../../types/sealing/sealing.ts";
@@ -75,6 +76,8 @@ export type ReplicaInput =
   | { readonly type: "boundary"; readonly from: Sender; readonly proof: BoundaryProof }
   /** Inclusion lists, shares, seeds, disputes. */
   | { readonly type: "sealing"; readonly from: Sender; readonly message: SealingMessage }
+  /** CL32: a client of this or of another node wants a proof of the state after `height`. */
+  | { readonly type: "headerRequest"; readonly from: Sender; readonly height: Height }
   /** SP15: the results of a `findSeeds` effect. */
   | { readonly type: "seedsFound"; readonly blockHash: BlockHash; readonly found: readonly FoundSeed[] }
   /** From a builder, for a block that we may be about to propose. */
@@ -173,7 +176,7 @@ export interface OrderedBlock {
   readonly transactionHashes: Sequence<TransactionHash> | undefined;
 }
 
-type ProposalMessage = { readonly type: "proposal"; readonly proposal: Proposal };
+type DirectMessage = SealingMessage | Extract<Message, { readonly type: "proposal" | "headerRequest" }>;
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
   | ({ readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean } & RemoteBallot)
@@ -188,8 +191,8 @@ export type ReplicaEffect =
   | LeaseEffect
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
   | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }
-  /** Over the direct link to validator `to`, or to all validators when undefined; nobody else needs it, and nothing is lost if it is. */
-  | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage | ProposalMessage }
+  /** Over the direct link to validator `to`, or to all validators when undefined. It may be lost. Observers send only by FN6. */
+  | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: DirectMessage }
   /** R17: signing stopped or resumed; for the operator's log. */
   | { readonly type: "signingStop"; readonly change: StopChange }
   /** R16: over the direct links, to all validators. Old releases do not know the question. */

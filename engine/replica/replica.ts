@@ -6,7 +6,7 @@ import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.
 import { assert, unreachable } from "../../types/assert.ts";
 import { Height, type Moment, type TransactionHash, View } from "../../types/ids.ts";
 import { refusalOf } from "./admission.ts";
-import { isHeaderDue } from "./blocks/awaited_header.ts";
+import { isHeaderDue, sendHeaderRequest } from "./blocks/awaited_header.ts";
 import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
 import {
@@ -84,6 +84,7 @@ class Machine implements Replica {
     if (lease !== undefined && isHolder(lease)) advanceRequests(context, lease);
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
     sendPriorityCopies(context);
+    sendHeaderRequest(context);
     context.blocks.transactionCache.endStep();
     return finishStep(context);
   }

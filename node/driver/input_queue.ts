@@ -2,8 +2,8 @@
  *  inputs. V12 A full node or builder steps transactions first, and then proposals and certificates by view.
  *
  *  Our own inputs (start, timers, signed votes and proposals, client transactions) and the results of our requests (responses, failures,
- *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, or its newer request or response in
- *  the startup double-sign check (R16), replaces the older one.
+ *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, request for a header, or request or
+ *  response in the startup double-sign check (R16) replaces the older one.
  *
  *  When peers' inputs exceed their bound, in number or in bytes, the peer with the most queued loses its oldest input of the first kind
  *  that it has: bids, transactions, sealing messages, proposals, certificates, votes. So a peer within an equal share loses nothing, and
@@ -203,6 +203,7 @@ function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "peerStatus") return `status ${input.peer}`;
   if (input.type === "validatorLinks") return "links";
   if (input.type === "signaturesAsked") return `asked ${input.by}`;
+  if (input.type === "headerRequest") return `header ${input.from.type === "self" ? "" : input.from.peer}`;
   return input.type === "signatures" && input.from.type !== "self" ? `told ${input.from.peer}` : undefined;
 }
 

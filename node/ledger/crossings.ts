@@ -36,11 +36,17 @@ export interface Opened {
 export interface EngineEnd {
   onReplies(replies: readonly SentReply[]): void;
   onProofsVerified(): void;
+  onHeaderWanted(height: Height): void;
   /** Of the snapshot that is being restored. */
   chunkAt(index: number): Uint8Array;
 }
 
-export const ENGINE_END: Crossings<EngineEnd> = { onReplies: "notice", onProofsVerified: "notice", chunkAt: "blocking" };
+export const ENGINE_END: Crossings<EngineEnd> = {
+  onReplies: "notice",
+  onProofsVerified: "notice",
+  onHeaderWanted: "notice",
+  chunkAt: "blocking",
+};
 
 export type SharedCore = Omit<EngineCore, "submit" | "closedTo" | "waitForFinal" | "lookUp" | "createPrefetcher" | "engineSilentMs"> &
   ClientCalls;

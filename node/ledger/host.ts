@@ -32,6 +32,8 @@ import type { ChainAccess, LedgerFacts, LedgerHost, LedgerOptions, ModuleProtoco
 
 export interface HostOptions extends LedgerOptions {
   readonly onProofsVerified: () => void;
+  /** CL32: somebody reads the certified state while the ledger is at this height. */
+  readonly onHeaderWanted: (height: Height) => void;
   readonly beforeRequest?: () => void;
   /** HK4: where the history thread reads the store, if that is on another thread than this one. */
   readonly storeEnd?: ReadsEnd;
@@ -61,6 +63,7 @@ export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[])
   const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
   startDue();
   application.listen({ onExecuted: startDue });
+  application.onCertifiedRead?.(options.onHeaderWanted);
   return new Host(options, { parts, chain, application, shardWorkers }, cleanups);
 }
 

@@ -14,7 +14,12 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
   const own: Cleanup[] = [];
   cleanups.push({ name: "ledger", run: () => runCleanups(own, options.log) });
   const host = await startLedgerHost(
-    { ...options, onProofsVerified: () => submit?.({ type: "proofsVerified" }), fail: failed.resolve },
+    {
+      ...options,
+      onProofsVerified: () => submit?.({ type: "proofsVerified" }),
+      onHeaderWanted: (height) => submit?.({ type: "headerRequest", from: { type: "self" }, height }),
+      fail: failed.resolve,
+    },
     own,
   );
   const { server, started } = host;

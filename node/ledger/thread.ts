@@ -37,10 +37,11 @@ export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ 
   const cleanups: Cleanup[] = [];
   calls.functions.set(OPEN, async (shared): Promise<Opened> => {
     const engine = stubOf(calls, shared as Shared<EngineEnd>);
-    const { onProofsVerified } = engine;
+    const { onProofsVerified, onHeaderWanted } = engine;
     // A block does not wait for all the requests that have arrived together.
     const beforeRequest = (): void => port.poll(MESSAGES_BEFORE_REQUEST);
-    const host = await startLedgerHost({ ...setup, modules, bls, suite, threads, log, fail, onProofsVerified, beforeRequest }, cleanups);
+    const options = { ...setup, modules, bls, suite, threads, log, fail, onProofsVerified, onHeaderWanted, beforeRequest };
+    const host = await startLedgerHost(options, cleanups);
     const end = share(calls, "ledger", ledgerEndOf(host, { engine, calls, threads, engineSilentMs }), LEDGER_END);
     return { end, first: host.server.firstUpdate(), takesCandidates: host.started.application.application.takesCandidates };
   });

@@ -47,6 +47,7 @@ export interface NodeApplication {
   /** The state that proofs are made against. Undefined until a header names one. */
   readonly certified: ServiceContext["certified"];
   readonly noteProofAwaited?: ServiceContext["noteProofAwaited"];
+  readonly onCertifiedRead?: CertifiedAccounts["onRead"];
   /** SP14: whether that state only advances if every block gets its own certificate. */
   readonly isCertifiedStale: () => boolean;
   /** Whether a result code says that a sealed transaction paid and had no content that could run. */
@@ -193,6 +194,7 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
     blockTimeMs: () => blockTimeMs,
     certified: certified.encoded,
     noteProofAwaited: certified.noteAwaited,
+    onCertifiedRead: certified.onRead,
     isCertifiedStale: certified.isStale,
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),
     noteFinal: certified.noteFinal,

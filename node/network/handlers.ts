@@ -80,6 +80,8 @@ export function createNetworkHandlers(parts: {
         return submit({ type: "signatures", from, held: message.held });
       case "boundary":
         return submit({ type: "boundary", from, proof: message.proof });
+      case "headerRequest":
+        return submit({ type: "headerRequest", from, height: message.height });
       case "attestation":
         return parts.sharedChecks?.onAttestation(from, message);
       case "signaturesRequest":

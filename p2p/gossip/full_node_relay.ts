@@ -15,7 +15,7 @@ import { hasFastPayload, lengthPrefixed } from "../wire.ts";
 import type { Gossip } from "./gossip.ts";
 
 export interface FullNodeRelay {
-  /** Sends our own proposal or certificate to the full nodes that have no link. Other messages are not for them. */
+  /** Sends our own proposal or certificate to the full nodes that have no link, or our request for a header (FN6). */
   publish(message: Message, body: Uint8Array): void;
   /** Passes on a proposal or certificate that came over the link with `source`, a validator. */
   passOn(source: Peer, message: Message, body: Uint8Array): void;
@@ -28,7 +28,7 @@ const VOTE_PAYLOADS_MAX = 256;
 
 export function createFullNodeRelay(options: {
   readonly peers: Pick<PeerTable, "all">;
-  readonly gossip: Pick<Gossip, "subscribers" | "send">;
+  readonly gossip: Pick<Gossip, "subscribers" | "send" | "requestHeader">;
   readonly handlers: Pick<NetworkHandlers, "onMessage" | "onGossipedTransactions">;
   readonly hasFastFinality?: (() => boolean) | undefined;
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
@@ -56,6 +56,7 @@ export function createFullNodeRelay(options: {
 
   return {
     publish(message, body) {
+      if (message.type === "headerRequest") return gossip.requestHeader(body);
       if (message.type === "certificate") ownVotePayloads.set(payloadOf(message.certificate), true);
       else if (message.type !== "proposal") return;
       gossip.send(gossip.subscribers("consensus").filter(isUnlinked), "consensus", body);

@@ -33,6 +33,8 @@ export interface Gossip {
   send(to: readonly Peer[], topic: Topic, body: Uint8Array): void;
   /** Sends our own message to all subscribers of the consensus topic. It is not delivered to us if it comes back. */
   publishConsensus(body: Uint8Array): void;
+  /** FN6: sends a full node's request for a header to the validators that it is connected with, or else to all its peers. */
+  requestHeader(body: Uint8Array): void;
   /** Are most of the peers that we depend on unable to accept data? A slow listener is not one of them (FN4). */
   readonly isCongested: boolean;
   /** Records a frame received over a direct link, so that a gossiped copy is not delivered again. */
@@ -55,7 +57,7 @@ export interface GossipOptions {
   readonly isPoor: (peer: PeerKey) => boolean;
   readonly hasFastFinality?: (() => boolean) | undefined;
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
-  /** Receives messages of the consensus topic. */
+  /** Receives all messages but transactions. */
   readonly onMessage: (peer: Peer, message: Message) => void;
   /** Resolves to whether the transactions may be forwarded. */
   readonly onTransactions: (peer: Peer, transactions: readonly Uint8Array[]) => Promise<boolean>;
@@ -148,6 +150,9 @@ export function createGossip(options: GossipOptions): Gossip {
         if (isForwarded) forward(peer, topic, received.data);
         carry(peer, transactions);
       });
+    } else if (decoded.message.type === "headerRequest") {
+      // FN6: the replica passes it on.
+      options.onMessage(peer, decoded.message);
     } else {
       // A direct frame cancels only one copy: consensus may have dropped it, as it does an early keep (FF12), and needs the repetition.
       if (isHandedOver && !recent.delete(id)) options.onMessage(peer, decoded.message);
@@ -181,6 +186,11 @@ export function createGossip(options: GossipOptions): Gossip {
     publishConsensus(body) {
       repetitions.noteOwn(hashOf(body), nowMs());
       gossip.publish(topics.consensus, body).catch((error: unknown) => options.onDropped(describeError(error)));
+    },
+    requestHeader(body) {
+      if (self !== undefined) return;
+      const all = subscribers("transactions");
+      send(all.every(isStrange) ? all : all.filter((peer) => !isStrange(peer)), "transactions", body);
     },
     get isCongested() {
       const chosen = dependedOn(peers.all, self);

@@ -33,6 +33,7 @@ const LATEST_ONLY: ReadonlySet<FrameKind> = new Set<FrameKind>([
   "rival",
   "signatures",
   "signaturesRequest",
+  "headerRequest",
   "list",
   "bid",
 ]);

@@ -29,6 +29,8 @@ export function acceptMessage(message: WireMessage, reception: Reception): void 
       return input({ type: "signatures", from: sender, held: message.held });
     case "boundary":
       return input({ type: "boundary", from: sender, proof: message.proof });
+    case "headerRequest":
+      return input({ type: "headerRequest", from: sender, height: message.height });
     case "signaturesRequest":
       return sender.type === "validator" ? input({ type: "signaturesAsked", by: sender.validator }) : undefined;
     case "attestation":

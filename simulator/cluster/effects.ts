@@ -26,6 +26,7 @@ import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
 import { createSimulatedAdmission, type SimulatedAdmission } from "./admission.ts";
 import type { BallotEffect, Host, RemoteSigning } from "./host.ts";
+import { createProofReaders } from "./proof_readers.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";
 import type { Requests } from "./requests.ts";
 import { createSharedChecks } from "./shared_checks.ts";
@@ -87,6 +88,7 @@ export function createEffects(parts: EffectsParts): Effects {
   /** Undefined while the identity is that of the first epoch. */
   let identity: SigningIdentity | undefined;
   const runs = createSimulatedRuns({ ...parts, penalize });
+  const proofReaders = createProofReaders(parts);
   const owner = validatorOfNode(host.fixture.scenario, validator);
   const remote = host.connectSigner({ ...parts, node: validator, boundary: (epoch) => parts.store.boundary(epoch), cast: castSigned });
 
@@ -225,6 +227,7 @@ export function createEffects(parts: EffectsParts): Effects {
     const closed = admission?.enter(parsed.transaction, admissionRequest);
     if (closed !== undefined) return answer(hash, closed);
     waiting.set(hash, [client]);
+    proofReaders.noteSubmitted(parsed.transaction, client);
     parts.input({ type: "transactions", source: { type: "client" }, transactions: [withOwnShare(parsed.transaction)] });
   }
 
@@ -273,7 +276,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "sendCertificate":
           return parts.send(effect.to, { type: "certificate", certificate: effect.certificate });
         case "sendDirect":
-          if (owner === undefined) return;
+          if (owner === undefined && effect.message.type !== "headerRequest") return;
           for (let to = 0; to < (isForBuilders(effect.message) ? nodeCount : validatorCount); to++) {
             if (to !== validator && (effect.to === undefined || effect.to === to)) parts.send(to, effect.message);
           }
@@ -288,6 +291,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "executed": {
           const { blockHash, header } = effect.block;
           host.emit({ type: "executed", atUs: host.scheduler.nowUs, validator, height: header.height, blockHash });
+          proofReaders.noteExecuted([effect.block]);
           return admission?.noteExecuted([effect.block]);
         }
         case "epochBegan":
@@ -332,6 +336,7 @@ export function createEffects(parts: EffectsParts): Effects {
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "finalized":
           admission?.noteExecuted(effect.blocks);
+          proofReaders.noteExecuted(effect.blocks);
           host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
           return stopIfModulesAreMissing(effect.blocks.at(-1)?.header.height ?? 0);
         case "snapshotDue":

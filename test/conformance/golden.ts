@@ -19,6 +19,7 @@ import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire
 import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
+import { headerRequestCodec } from "../../types/blocks/header_request.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import { HashColumn } from "../../types/collections/hash_column.ts";
@@ -32,7 +33,7 @@ import {
   plannedGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
-import type { TransactionHash } from "../../types/ids.ts";
+import { Height, type TransactionHash } from "../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
@@ -150,6 +151,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(proofsMessageCodec, [opening.proofsMessage]),
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
   codecCases(attestationCodec, [epochs.attestation]),
+  codecCases(headerRequestCodec, [{ height: Height.of(7) }]),
   codecCases(boundaryCodec, epochs.boundaries),
   codecCases(memberTableCodec, [epochs.memberTable]),
   codecCases(reportCodec, epochs.reports),
@@ -183,6 +185,7 @@ export const GOLDEN_MESSAGES: readonly Message[] = [
   { type: "signatures", held: samples.heldSignatures },
   ...epochs.boundaryMessages,
   { type: "attestation", ...epochs.attestation },
+  { type: "headerRequest", height: Height.of(7) },
 ];
 
 /** File name to content. */

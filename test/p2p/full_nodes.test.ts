@@ -1,7 +1,7 @@
 /** Full nodes and builders beside three validators, over real networks on loopback: who gets what, and from whom. */
 
 import t from "tap";
-import { ValidatorIndex } from "../../types/ids.ts";
+import { Height, ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import { certificateMessage, hasCertificate, hasTransaction, OWN } from "./builder_support.ts";
 import { addressesOf, areLinked, startBuilder, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
@@ -68,6 +68,24 @@ t.test("FN4: a chain carries more than a stranger may send, and the full node th
   second.network.publishTransactions(Array.from({ length: batches }, (_, index) => new Uint8Array(40_000).fill(index).fill(8, 0, 1)));
   await until("all at the first full node", () => sendersOf(narrow, 8).length === batches);
   await reach(second, 9, [behind]);
+  for (const node of everybody) t.ok(node.network.peers.every(({ score }) => score === 0));
+});
+
+t.test("FN6: a request for a header goes one hop towards the validators, and a validator's only to those", async (t) => {
+  const receiversOf = (height: number) =>
+    everybody.filter(({ messages }) => messages.some(({ message }) => message.type === "headerRequest" && message.height === height));
+  const ways: readonly (readonly [TestNode, readonly TestNode[]])[] = [
+    [behind, [narrow]],
+    [narrow, [first]],
+    [builder, [first]],
+    [first, [second, third]],
+  ];
+  for (const [height, [from, to]] of ways.entries()) {
+    from.network.broadcast({ type: "headerRequest", height: Height.of(height) });
+    await until(`request ${height}`, () => receiversOf(height).length >= to.length);
+  }
+  await reach(second, 13, [behind, builder]);
+  for (const [height, [, to]] of ways.entries()) t.ok(receiversOf(height).every((node) => to.includes(node)));
   for (const node of everybody) t.ok(node.network.peers.every(({ score }) => score === 0));
 });
 

@@ -5,6 +5,7 @@ import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire
 import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
+import { headerRequestCodec } from "../../types/blocks/header_request.ts";
 import type { Codec, DecodeFailure } from "../../types/codec.ts";
 import {
   firstGenesisCodec,
@@ -160,6 +161,7 @@ export const CODECS: readonly WireType[] = [
   wireType(proofRequestCodec, opening.proofRequests),
   wireType(proofsMessageCodec, opening.proofsMessages),
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),
+  wireType(headerRequestCodec, fc.record({ height: arbitraries.heights }, { noNullPrototype: true })),
   wireType(attestationCodec, fc.record({ epoch: arbitraries.epochs, batchId: arbitraries.hashes<BatchId>() }, { noNullPrototype: true })),
   wireType(boundaryCodec, fc.constantFrom(...epochs.boundaries)),
   wireType(memberTableCodec, fc.constant(epochs.memberTable)),

@@ -1,16 +1,44 @@
-/** A requested header is work (MK31, CL32). A header names only a proven height (SP14), so an empty block is of use only after the commit
- *  votes were checked. A chain with other work checks nothing for it: its next blocks prove the height anyway. */
+/** Empty blocks whose headers make a state provable. A block's mark is work for all validators (MK31). A node's request is work for the
+ *  leader alone, so nobody times out over it, and only while a sealed block is unnamed, so each empty block costs a fee (CL32).
+ *
+ *  A header names only a proven height (SP14), so an empty block is of use only after the commit votes were checked. A chain with other
+ *  work checks nothing for it: its next blocks prove the height anyway. */
 
+import { Height } from "../../../types/ids.ts";
+import type { Sender } from "../../../types/sender.ts";
 import { armTimer, type Context } from "../context.ts";
 
-/** Call it when there is no other work. The check gets a step of its own, so that the block's results leave first. */
+/** The sender of a request may be so many blocks ahead of us. A greater height counts as that one, so that no request lasts for ever. */
+export const REQUEST_AHEAD_MAX = 8;
+
+export function acceptHeaderRequest({ blocks }: Context, request: { readonly from: Sender; readonly height: Height }): void {
+  const { headerRequests: requests, orderedHeight } = blocks;
+  const height = Math.min(request.height, orderedHeight + REQUEST_AHEAD_MAX);
+  requests.wantedHeight = Height.of(Math.max(requests.wantedHeight, height));
+  // A validator has told the others itself.
+  if (request.from.type !== "validator") requests.toSendHeight = Height.of(Math.max(requests.toSendHeight, height));
+}
+
+/** Call it at the end of each step. Passes on the requests of our clients and of full nodes, once for a height. */
+export function sendHeaderRequest(context: Context): void {
+  const requests = context.blocks.headerRequests;
+  const height = Height.of(Math.min(requests.toSendHeight, requests.sealedHeight));
+  if (height <= requests.sentHeight || isNamed(context, height)) return;
+  requests.sentHeight = height;
+  context.outbox.effects.push({ type: "sendDirect", to: undefined, message: { type: "headerRequest", height } });
+}
+
+/** Call it when there is no other work. The check gets a step of its own, so that the block's results leave first. Followers make it too,
+ *  since they cannot vote before it. */
 export function isHeaderDue(context: Context): boolean {
   const { work, execution, checkedForHeader } = context.blocks;
-  const { awaitedHeight } = work;
+  const markedHeight = work.awaitedHeight;
+  const awaitedHeight = markedHeight ?? requestedHeightOf(context);
   if (awaitedHeight === undefined) return false;
+  const isOurWork = markedHeight !== undefined || context.consensus.leaderOf(context.consensus.view) === context.epochContext.self;
   const isUnproven = awaitedHeight > execution.proven.height && awaitedHeight <= execution.final.height;
   // After wrong signatures only a further block proves the height.
-  if (!isUnproven || checkedForHeader === execution.final.height) return true;
+  if (!isUnproven || checkedForHeader === execution.final.height) return isOurWork;
   armTimer(context, "header", 0);
   return false;
 }
@@ -19,4 +47,15 @@ export function proveForHeader(context: Context): void {
   const { height } = context.blocks.execution.final;
   context.blocks.checkedForHeader = height;
   context.feed({ type: "prove", height });
+}
+
+/** One header serves all requests, so it waits for the execution of all final blocks, and names the last sealed one. */
+function requestedHeightOf(context: Context): Height | undefined {
+  const { headerRequests, orderedHeight, execution } = context.blocks;
+  const { wantedHeight, sealedHeight } = headerRequests;
+  return orderedHeight > execution.final.height || isNamed(context, Math.min(wantedHeight, sealedHeight)) ? undefined : sealedHeight;
+}
+
+function isNamed({ blocks: { work, finalHeader } }: Context, height: number): boolean {
+  return height <= (finalHeader?.executedHeight ?? 0) || height <= (work.namedHeight ?? 0);
 }

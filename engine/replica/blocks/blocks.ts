@@ -30,6 +30,17 @@ export interface Leading {
   isParentRequested: boolean;
 }
 
+/** CL32: the state of awaited_header.ts. */
+export interface HeaderRequests {
+  /** The last executed block with sealed transactions, from `requestedHeaders` on. */
+  sealedHeight: Height;
+  /** The highest request of anybody. */
+  wantedHeight: Height;
+  /** The highest request that the validators must learn from us. */
+  toSendHeight: Height;
+  sentHeight: Height;
+}
+
 export interface Blocks {
   readonly bodies: Bodies;
   readonly transactionCache: TransactionCache;
@@ -42,6 +53,7 @@ export interface Blocks {
   orderedHeight: Height;
   /** CL32: the last executed height for whose header we have had commit votes checked. */
   checkedForHeader?: Height | undefined;
+  readonly headerRequests: HeaderRequests;
   readonly execution: Execution;
   /** KG10: the next block to be executed, while the DKG computes it. */
   preparing?: (ExecutableFinalBlock & { readonly pieces: Pieces<void> }) | undefined;

@@ -257,9 +257,10 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   context.builders.history.execute({ ...next, changes: applied.changes });
   noteBuilt(context, executed);
   const { sealedCount, executedHeight } = next.header;
-  // CL32: the senders of sealed transactions wait for proofs of their results.
+  // CL32: the senders of sealed transactions may want proofs of their results. Earlier revisions assume that they do.
   const changes = sealedCount > 0 ? context.application.query("changesAt", executedHeight) : undefined;
-  const isProofDue = changes?.headersAfterSealed === true;
+  if (changes?.requestedHeaders === true) context.blocks.headerRequests.sealedHeight = next.header.height;
+  const isProofDue = changes?.headersAfterSealed === true && !changes.requestedHeaders;
   const isOwnStateKept = changes?.oneHeaderAfterSealed === true && !applied.isHeaderRequested;
   const named = isOwnStateKept ? next.header.height : Height.next(next.header.height);
   if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(named);

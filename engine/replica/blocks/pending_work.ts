@@ -43,6 +43,8 @@ export interface PendingWork {
   requestHeader(height: Height): void;
   /** The requested height, while the tip does not name it. `isAvailable` leaves this work out. */
   readonly awaitedHeight: Height | undefined;
+  /** The executed height in the header of the tip, if that is held. */
+  readonly namedHeight: Height | undefined;
   /** What the blocks from the tip down to the head carry. */
   carriedByTip(finalHash: BlockHash): Carried;
   /** Hashes that the blocks from `tip` down to the head carry: a new block on `tip` must not repeat them. */
@@ -144,10 +146,11 @@ export function createPendingWork(sources: Sources): PendingWork {
     return underWay.contentView !== undefined && underWay.contentView <= view;
   }
 
+  const namedHeight = (): Height | undefined => (tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight);
+
   function awaitedHeight(): Height | undefined {
     if (requestedHeight === undefined) return undefined;
-    const named = tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight;
-    return (named ?? heads.executedHeight - 1) < requestedHeight ? requestedHeight : undefined;
+    return (namedHeight() ?? heads.executedHeight - 1) < requestedHeight ? requestedHeight : undefined;
   }
 
   return {
@@ -156,6 +159,9 @@ export function createPendingWork(sources: Sources): PendingWork {
     },
     get awaitedHeight() {
       return awaitedHeight();
+    },
+    get namedHeight() {
+      return namedHeight();
     },
     setTip(blockHash) {
       tip = blockHash;

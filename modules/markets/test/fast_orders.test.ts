@@ -65,6 +65,12 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
   t.equal((await jsonOf(node, "status")).executedHeight, height + 1);
 });
 
+t.test("CL32: a read without a wait asks for the header too", async (t) => {
+  const { hash, status } = await traderOf(bob).send([deposit({ asset: 1, grains: 1 })], { isSealed: true });
+  await until("there is a proof", async () => (await rpc.receiptProof(hash)).ok);
+  t.equal((await jsonOf(node, "status")).executedHeight, status.height + 1);
+});
+
 t.test("CL28: buy: has the same outcome from a node that sends no status with the proof", async (t) => {
   const asked: string[] = [];
   const earlier: Fetch = (url, init) => {

@@ -6,7 +6,8 @@
  *  SP14: on a busy chain most heights are never named, and most headers have no certificate of their own. The pattern repeats, so it can miss
  *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate.
  *
- *  CL32: only one header follows a sealed block. So consecutive states are frozen from that block on, until one of them is certified.
+ *  CL32: a read of the certified state asks for a header. Only one follows a sealed block. So consecutive states are frozen from that
+ *  block on, until one of them is certified.
  *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
  *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are
@@ -39,6 +40,8 @@ export interface CertifiedAccounts {
   readonly isStale: () => boolean;
   /** CL31: a client waits for a proof. */
   readonly noteAwaited: () => void;
+  /** CL32: `listener` gets the executed height at the first call of `encoded` after each block. */
+  readonly onRead: (listener: (height: Height) => void) => void;
   /** Call while the ledger stands at `height`. */
   noteExecuted(height: Height, nowMs: number): void;
   /** TH11: call before the ledger leaves a height that has a checked CC, since `noteFinal` of that height may come later. */
@@ -74,6 +77,9 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   let sealedHeight = 0;
   let misses = 0;
   let awaitedBlocks = 0;
+  /** The executed height, until a read has reported it. */
+  let unreportedHeight: Height | undefined;
+  let reportRead = (_height: Height): void => undefined;
   const restsUntilMs = { candidates: 0, multiples: 0 };
   const isStale = (): boolean => misses >= STALE_MISSES || awaitedBlocks > 0;
 
@@ -97,10 +103,15 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
     noteAwaited() {
       awaitedBlocks = AWAITED_BLOCKS;
     },
+    onRead(listener) {
+      reportRead = listener;
+    },
     get latest() {
       return latest;
     },
     encoded(choice) {
+      if (unreportedHeight !== undefined) reportRead(unreportedHeight);
+      unreportedHeight = undefined;
       const state = choice?.fast === 1 ? latest : committed;
       if (state === undefined) return undefined;
       const { accounts: frozen, header, certificate } = state;
@@ -108,6 +119,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       return state.encoded;
     },
     noteExecuted(height, nowMs) {
+      unreportedHeight = height;
       if (height % ORDINARY_HEIGHTS_APART === 0 && nowMs >= restsUntilMs.multiples && isFast()) {
         const wasMissed = (committed?.accounts.height ?? 0) < run.fromHeight;
         run = { fromHeight: height, toHeight: wasMissed ? height + RUN_HEIGHTS_MAX - 1 : height };

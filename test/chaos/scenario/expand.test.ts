@@ -61,8 +61,8 @@ t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are writte
 });
 
 const IN_SCENARIOS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
-/** Sent once per link: they are lost on links whose faults touch all kinds. */
-const ON_START_ALONE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures"]);
+/** Sent once and never repeated: they are lost on links whose faults touch all kinds. */
+const SENT_ONCE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures", "headerRequest"]);
 /** Only where validators change, which has scenarios of its own. */
 const BETWEEN_EPOCHS = "boundary";
 /** Only where validators share signature checks, which has scenarios of its own. */
@@ -122,7 +122,7 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     [
       "kind",
       MESSAGE_KINDS.filter(
-        (kind) => !ON_START_ALONE.has(kind) && !WITH_FAST_FINALITY.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS,
+        (kind) => !SENT_ONCE.has(kind) && !WITH_FAST_FINALITY.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS,
       ),
       ({ faults }) => faults.flatMap(({ action }) => (action.type === "link" ? action.kinds : [])),
     ],

@@ -1,28 +1,107 @@
 /** CL32 with whole replicas: the empty blocks that follow a sealed one on an idle chain. */
 
 import t from "tap";
+import { REQUEST_AHEAD_MAX } from "../../../../engine/replica/blocks/awaited_header.ts";
 import { REVISIONS } from "../../../../types/revisions.ts";
+import { TEST_CONFIG } from "../../../support/cluster.ts";
 import { createSealedCluster } from "../../../support/sealed_cluster.ts";
 
 /** By revision: the height that each following header names, relative to the sealed block. */
 const NAMED = [[], [0, 0, 1], [0, 0, 1], [0]];
 
-t.test("CL32: a lone sealed transaction is followed by the headers of its revision, and no view is lost", async (t) => {
-  for (const revision of REVISIONS) {
-    const cluster = createSealedCluster({ count: 4, seed: 1, revision, delayMs: [4, 4] });
-    cluster.generateKey();
-    const [{ finalized }] = cluster.nodes;
-    const { length } = finalized;
-    // Right after a heartbeat, the next one is far enough away.
-    cluster.run({ forMs: 2_000, until: () => finalized.length > length });
-    cluster.run({ forMs: 20 });
-    cluster.submitSealed(0, 0);
-    cluster.run({ forMs: 200 });
-    const [sealed, ...after] = finalized.slice(finalized.findIndex(({ header }) => header.sealedCount > 0)).map(({ header }) => header);
-    t.same(
-      after.map(({ executedHeight, view }) => [executedHeight - sealed.height, view - sealed.view]),
-      (NAMED[revision] ?? NAMED.at(-1)).map((named, at) => [named, at + 1]),
-      `revision ${revision}`,
-    );
+t.test(
+  "CL32: a lone sealed transaction whose proof is wanted is followed by the headers of its revision, and no view is lost",
+  async (t) => {
+    for (const revision of REVISIONS) {
+      const cluster = createSealedCluster({ count: 4, seed: 1, revision, delayMs: [4, 4] });
+      cluster.generateKey();
+      const [{ finalized }] = cluster.nodes;
+      const { length } = finalized;
+      // Right after a heartbeat, the next one is far enough away.
+      cluster.run({ forMs: 2_000, until: () => finalized.length > length });
+      cluster.run({ forMs: 20 });
+      cluster.submitSealed(0, 0);
+      cluster.run({ forMs: 200 });
+      const [sealed, ...after] = finalized.slice(finalized.findIndex(({ header }) => header.sealedCount > 0)).map(({ header }) => header);
+      t.same(
+        after.map(({ executedHeight, view }) => [executedHeight - sealed.height, view - sealed.view]),
+        (NAMED[revision] ?? NAMED.at(-1)).map((named, at) => [named, at + 1]),
+        `revision ${revision}`,
+      );
+    }
+  },
+);
+
+/** An idle chain right after a heartbeat, with an observer as node 4. */
+function startCluster() {
+  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs: 3_000, proofDelayMs: 150 } };
+  const cluster = createSealedCluster({ count: 4, observers: 1, seed: 1, delayMs: [4, 4], config });
+  cluster.generateKey();
+  const [{ finalized }] = cluster.nodes;
+  const { length } = finalized;
+  cluster.run({ forMs: 5_000, until: () => finalized.length > length });
+  cluster.run({ forMs: 20 });
+  const marks = cluster.nodes.map(({ effects }) => effects.length);
+  const effects = () => cluster.nodes.flatMap((node) => node.effects.slice(marks[node.index]));
+  return {
+    cluster,
+    /** Client 1 wants no proof. Returns the height of its block. */
+    order(): number {
+      cluster.simulated.nodes[0].submit(cluster.seal(0), 1);
+      cluster.run({ forMs: 250 });
+      return finalized.findLast(({ header }) => header.sealedCount > 0).header.height;
+    },
+    ask(node: number, height: number, from = { type: "self" }): void {
+      cluster.inject(cluster.nodes[node], { type: "headerRequest", from, height });
+      cluster.run({ forMs: 60 });
+    },
+    namedAfter: (height: number) => finalized.slice(height).map(({ header }) => header.executedHeight),
+    requestCount: () => effects().filter(({ message }) => message?.type === "headerRequest").length,
+    hasTimedOut: () => effects().some(({ ballot }) => ballot?.kind === "timeout"),
+  };
+}
+
+t.test("CL32: no block follows a sealed one until a validator or an observer asks, and then one, however often they ask", async (t) => {
+  const { order, ask, namedAfter, requestCount, hasTimedOut } = startCluster();
+  for (const node of [0, 1, 2, 3, 4]) {
+    const height = order();
+    t.same(namedAfter(height), [], `before node ${node} asks`);
+    ask(node, height);
+    t.same(namedAfter(height), [height]);
+    const count = requestCount();
+    for (const other of [node, (node + 1) % 5]) ask(other, height + 1);
+    t.same([namedAfter(height), requestCount()], [[height], count]);
   }
+  t.notOk(hasTimedOut());
+});
+
+t.test("CL32: a full node's request reaches the leader through any validator", async (t) => {
+  const { cluster, order, ask, namedAfter } = startCluster();
+  const height = order();
+  ask((cluster.nodes[0].replica.status.leader + 1) % 4, height, cluster.senderOf(cluster.nodes[4]));
+  t.same(namedAfter(height), [height]);
+});
+
+t.test("CL32: a leader ignores a request, so nobody times out and the heartbeat brings the header", async (t) => {
+  const { cluster, order, ask, namedAfter, requestCount, hasTimedOut } = startCluster();
+  const height = order();
+  const { leader } = cluster.nodes[0].replica.status;
+  cluster.filter = ({ to, kind }) => to !== leader || kind !== "headerRequest";
+  for (let count = 0; count < 3; count++) ask((leader + 1) % 4, height);
+  cluster.run({ forMs: 2_000 });
+  t.same([namedAfter(height), requestCount()], [[], 1]);
+  cluster.run({ forMs: 1_000 });
+  t.same(namedAfter(height), [height]);
+  t.notOk(hasTimedOut());
+});
+
+t.test("CL32: a request for a height far ahead makes no block by itself, and soon ends", async (t) => {
+  const { cluster, order, ask, namedAfter } = startCluster();
+  const { length } = cluster.nodes[0].finalized;
+  ask(4, Number.MAX_SAFE_INTEGER);
+  t.same(namedAfter(length), []);
+  let height = order();
+  t.same(namedAfter(height), [height]);
+  while (height <= length + REQUEST_AHEAD_MAX + 1) height = order();
+  t.same(namedAfter(height), []);
 });
