@@ -62,10 +62,10 @@ export interface Rpc extends MarketRpc {
   transaction(hash: TransactionHash, options?: CallOptions & { readonly waitMs?: number | undefined }): Promise<Answer<TransactionStatus>>;
   sealing(options?: CallOptions): Promise<Answer<SealingAnswer>>;
   /** Each call reserves the next nonce, so that concurrent payments of one account use different ones. `nonces` is how many to reserve, 1
-   *  by default. */
+   *  by default. With `mayBeStale` the node makes no effort for a recent proof. */
   account(
     query: { readonly account: AccountId; readonly asset: number },
-    options?: CallOptions & { readonly nonces?: number | undefined },
+    options?: CallOptions & { readonly nonces?: number | undefined; readonly mayBeStale?: boolean | undefined },
   ): Promise<Answer<AccountStatus>>;
   /** The transactions that an account sent or that name it, the newest first. `before` is the previous page's `next`. `count` is 1 to
    *  100, 50 by default. A node without history fails with the code "notFound". */
@@ -130,7 +130,7 @@ export function createRpc(options: RpcOptions): Rpc {
         { read: transactionStatusOf, withProgress, waitMs, signal },
       ),
     sealing: ({ signal } = {}) => call(sealingRoute, {}, { read: sealingOf, signal }),
-    account: ({ account, asset }, { signal, nonces = 1 } = {}) => {
+    account: ({ account, asset }, { signal, nonces = 1, mayBeStale } = {}) => {
       const read = (json: unknown): AccountStatus | undefined => {
         const status = accountStatusOf(json);
         if (status?.nonces === undefined) return status;
@@ -138,7 +138,7 @@ export function createRpc(options: RpcOptions): Rpc {
         return { ...status, nonces: handOutNonces(status.account, status.nonces, nonces) };
       };
       // A program without types may forget the asset. It must get an error, not the balance in asset 0.
-      return call(accountRoute, { id: account, asset: asset ?? Number.NaN, fast: 1 }, { read, signal });
+      return call(accountRoute, { id: account, asset: asset ?? Number.NaN, stale: mayBeStale ? 1 : undefined, fast: 1 }, { read, signal });
     },
     history: ({ account, before, count }, { signal } = {}) =>
       call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),

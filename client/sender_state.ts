@@ -94,7 +94,8 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
     takePushed(chain, linkOffers.get(rpc.submit)?.link?.prices);
     const [status, mine] = await Promise.all([
       get(chain.status, limit(HEIGHT_MS), () => rpc.status()),
-      get(own, limit(ACCOUNT_MS), () => rpc.account({ account, asset }, { nonces: 0 })),
+      // The transaction would wait behind the empty block that a recent proof takes (CL32).
+      get(own, limit(ACCOUNT_MS), () => rpc.account({ account, asset }, { nonces: 0, mayBeStale: true })),
     ]);
     if (!status.ok) return status;
     if (!mine.ok) return mine;

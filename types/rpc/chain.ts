@@ -195,6 +195,10 @@ export const accountRoute = defineRoute({
   parameters: {
     id: accountParameter(ACCOUNT),
     asset: parameter(t.u32.describe("the number of the asset"), { default: 0, error: ACCOUNT }),
+    stale: parameter(t.integer(0, 1).describe("1: an old proof will do, so the node asks the validators for no new header"), {
+      isOptional: true,
+      error: "stale must be 0 or 1",
+    }),
     fast,
   },
   advice: "for example /v1/accounts/<key>?asset=0",

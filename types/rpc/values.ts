@@ -41,6 +41,8 @@ export const fast = parameter(t.integer(0, 1).describe("1: a fast certificate ma
 /** The input of such a route. */
 export interface FastChoice {
   readonly fast?: number | undefined;
+  /** CL32: 1 asks for no header. Only the route of an account has it. */
+  readonly stale?: number | undefined;
 }
 /** A proof against the state root in a header, and the certificate that makes the header final. */
 export const certifiedProof = t.object({ proof: t.hex(PROOF_BYTES_MAX), header: encodedHeader, certificate: encodedCertificate });

@@ -110,8 +110,10 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       return latest;
     },
     encoded(choice) {
-      if (unreportedHeight !== undefined) reportRead(unreportedHeight);
-      unreportedHeight = undefined;
+      if (unreportedHeight !== undefined && choice?.stale !== 1) {
+        reportRead(unreportedHeight);
+        unreportedHeight = undefined;
+      }
       const state = choice?.fast === 1 ? latest : committed;
       if (state === undefined) return undefined;
       const { accounts: frozen, header, certificate } = state;

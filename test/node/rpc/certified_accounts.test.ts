@@ -34,7 +34,7 @@ function nodeOf(count = 100) {
     accounts.noteFinal([{ blockHash, header, certificate } as unknown as FinalizedBlock], nowMs);
   };
   const latest = () => accounts.latest && [Number(accounts.latest.accounts.height), Number(accounts.latest.header.height)];
-  return { execute, latest, frozen };
+  return { accounts, execute, latest, frozen };
 }
 
 t.test("createCertifiedAccounts: a block later a header names what was frozen, and so on", async (t) => {
@@ -59,6 +59,17 @@ t.test("createCertifiedAccounts: a height that headers pass over is given up, on
   t.equal(latest(), undefined);
   execute(40, { names: 3 });
   t.same(latest(), [3, 5]);
+});
+
+t.test("CL32: the first read after a block asks for a header, unless a stale proof will do", async (t) => {
+  const { accounts } = nodeOf();
+  const asked: number[] = [];
+  accounts.onRead((height) => void asked.push(height));
+  for (const [height, reads] of [[], [{ stale: 1 }], [{ stale: 1 }, undefined, { fast: 1 }], [{ fast: 1 }]].entries()) {
+    accounts.noteExecuted(Height.of(height + 1), 0);
+    for (const choice of reads) accounts.encoded(choice);
+  }
+  t.same(asked, [3, 4]);
 });
 
 t.test("CL32: the first header that names a sealed block's state, or the next one, certifies it, whatever was frozen before", async (t) => {
