@@ -2,6 +2,7 @@
 
 import { hashPair, sha256 } from "../../../crypto/hashes.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { HISTORY_DEPTH } from "../../../types/markets/market_proof.ts";
 import { KEPT_LEVELS, type MarketEvents } from "./event_store.ts";
 
@@ -35,7 +36,25 @@ function besideOf(leaf: number, level: number): number {
   return position % 2 === 0 ? position + 1 : position - 1;
 }
 
-type Entries = Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode">;
+interface Entries extends Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode"> {
+  /** Gets every complete node that was computed. */
+  noteNode?(level: number, position: number, node: Node): void;
+}
+
+/** Twice the nodes that one path may compute below a kept level. */
+const RECENT_NODES_MAX = 2 ** (KEPT_LEVELS + 2);
+
+/** The paths of consecutive heights share almost all nodes, and each would read up to 255 heights for them. Use it only for certified
+ *  counts, whose entries never change. */
+export function withRecentNodes(entries: Entries): Entries {
+  const recent = createBoundedMap<string, Node>(RECENT_NODES_MAX);
+  return {
+    rootsAt: (height) => entries.rootsAt(height),
+    nodeAt: (level, position) => recent.get(`${level} ${position}`) ?? entries.nodeAt(level, position),
+    keepNode: (level, position, node) => entries.keepNode(level, position, node),
+    noteNode: (level, position, node) => void recent.set(`${level} ${position}`, node),
+  };
+}
 
 /** The path of one height in the list of `count` entries. Undefined: this node lacks earlier heights. */
 export function siblingsOfEntry(
@@ -57,7 +76,9 @@ interface TreePosition {
 function nodeAt(entries: Entries, { level, position, count }: TreePosition): Node | undefined {
   const first = position * 2 ** level;
   if (first >= count) return emptyAt(level);
-  const kept = entries.nodeAt(level, position);
+  // Later heights may have completed the node, and are not in this list.
+  const isComplete = first + 2 ** level <= count;
+  const kept = isComplete ? entries.nodeAt(level, position) : undefined;
   if (kept !== undefined) return kept;
   if (level === 0) {
     const roots = entries.rootsAt(position);
@@ -67,7 +88,9 @@ function nodeAt(entries: Entries, { level, position, count }: TreePosition): Nod
   const right = nodeAt(entries, { level: level - 1, position: 2 * position + 1, count });
   const left = right && nodeAt(entries, { level: level - 1, position: 2 * position, count });
   const node = left && hashPair(left, right);
-  if (node !== undefined && level % KEPT_LEVELS === 0 && first + 2 ** level <= count) entries.keepNode(level, position, node);
+  if (node === undefined || !isComplete) return node;
+  entries.noteNode?.(level, position, node);
+  if (level % KEPT_LEVELS === 0) entries.keepNode(level, position, node);
   return node;
 }
 

@@ -13,7 +13,7 @@ import type { EventPosition } from "../../../types/rpc/values.ts";
 import { fillsFromEnd, ownersOf, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType, eventsWithId } from "./event_scan.ts";
 import { CANDLE_SPANS_MS, type MarketBlock, type MarketEvents } from "./event_store.ts";
-import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
+import { siblingsOfEntry, siblingsOfPair, withRecentNodes } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { isEventOf, type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
@@ -223,13 +223,14 @@ const receiptsRootOf = (receipts: readonly TransactionReceipt[]): Uint8Array =>
 function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
   // The senders of one block ask for their proofs together, under the same header.
   const paths = createBoundedMap<string, readonly Uint8Array[]>(PATHS_MAX);
+  const entries = withRecentNodes(events);
 
   function entryAt(height: Height, historyCount: number) {
     // The proof needs the queued blocks too.
     recorder.flush();
     const block = recorder.blockAt(height);
     const key = `${height}/${historyCount}`;
-    const historySiblings = block && (paths.get(key) ?? siblingsOfEntry(events, { height, count: historyCount }));
+    const historySiblings = block && (paths.get(key) ?? siblingsOfEntry(entries, { height, count: historyCount }));
     if (historySiblings !== undefined) paths.set(key, historySiblings);
     return block && historySiblings && { block, inHistory: { height, historyCount, historySiblings } };
   }

@@ -10,7 +10,7 @@ import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
-import { siblingsOfEntry } from "../node/event_trees.ts";
+import { noteEntry, siblingsOfEntry, withRecentNodes } from "../node/event_trees.ts";
 import { cancel, DAVE, MarketFixture } from "./market_fixture.ts";
 import { genesis, place, TradedNode } from "./traded_node.ts";
 
@@ -136,6 +136,39 @@ t.test("X59: a node that has forgotten old heights proves events of all that it 
     t.match(await rpc.marketEvent({ height: first - 1, index: 0 }), { failure: { code: "notFound" } });
   }
   node.stop();
+});
+
+/** A file in memory with this many heights. It counts the heights that are read. */
+function entriesOf(count: number) {
+  const kept = new Map<string, Uint8Array>();
+  const entries = {
+    readCount: 0,
+    rootsAt(height: number) {
+      entries.readCount++;
+      return new Uint8Array(new Uint32Array(16).fill(height).buffer);
+    },
+    nodeAt: (level: number, position: number) => kept.get(`${level} ${position}`),
+    keepNode: (level: number, position: number, node: Uint8Array) => void kept.set(`${level} ${position}`, node),
+  };
+  for (let height = 0; height < count; height++) noteEntry(entries, height);
+  entries.readCount = 0;
+  return entries;
+}
+
+t.test("X59: siblingsOfEntry: later heights have completed a kept node, the path in the shorter list", async (t) => {
+  const wanted = { height: 250, count: 511 };
+  t.same(siblingsOfEntry(entriesOf(512), wanted), siblingsOfEntry(entriesOf(511), wanted));
+});
+
+t.test("X59: withRecentNodes: the same paths, and a few reads for each further height", async (t) => {
+  const [plain, counted] = [entriesOf(600), entriesOf(600)];
+  const recent = withRecentNodes(counted);
+  const wanted = Array.from({ length: 100 }, (_, at) => ({ height: 450 + at, count: 451 + at + (at % 4) }));
+  t.same(
+    [...wanted, ...wanted.slice(0, 4)].map((each) => siblingsOfEntry(recent, each)),
+    [...wanted, ...wanted.slice(0, 4)].map((each) => siblingsOfEntry(plain, each)),
+  );
+  t.ok(counted.readCount < 256 + 5 * wanted.length && plain.readCount > 100 * wanted.length, `${counted.readCount} ${plain.readCount}`);
 });
 
 t.test("X59: siblingsOfEntry: heights beyond 32 bits", async (t) => {
