@@ -66,8 +66,10 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
 });
 
 t.test("CL32: a read without a wait asks for the header too", async (t) => {
-  const { hash, status } = await traderOf(bob).send([deposit({ asset: 1, grains: 1 })], { isSealed: true });
-  await until("there is a proof", async () => (await rpc.receiptProof(hash)).ok);
+  const sender = createSender({ rpc: { ...rpc }, chainId, account: bob, deadlineMs: 60_000 });
+  const transaction = await sender.prepare([deposit({ asset: 1, grains: 1 })], { isSealed: true });
+  const { status } = await sender.follow(transaction, { via: rpc });
+  await until("there is a proof", async () => (await rpc.receiptProof(transaction.hash)).ok);
   t.equal((await jsonOf(node, "status")).executedHeight, status.height + 1);
 });
 
