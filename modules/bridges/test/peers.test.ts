@@ -3,8 +3,12 @@
 import fc from "fast-check";
 import t from "tap";
 import { openAccount, transfer } from "../../../client/operations.ts";
-import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
+import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
+import { chainIdOf, hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
+import { successorOfLedger } from "../../../ledger/successor.ts";
+import { STATES } from "../../../test/support/modules.ts";
 import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
@@ -17,7 +21,7 @@ import { remoteAccountOf } from "../crypto/packets.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
 import { EVIDENCE_BYTES_MIN, FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX, PAUSE_EVERY_MS, PAUSE_MS, TRUST_MS } from "../wire/terms.ts";
-import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./fixture.ts";
+import { BRIDGE, bls, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./fixture.ts";
 import { REVISED } from "./watched_end.ts";
 
 t.setTimeout(120_000);
@@ -348,4 +352,22 @@ t.test("BR4: with 128 validators a relay still fits one operation", async (t) =>
   send(home, "alice", "bob", 50n);
   settle();
   t.equal(peer.has("bob", VOUCHER), 50n);
+});
+
+t.test("BR34, E16: a successor chain's bridge stands still, and loses nothing once the peer thaws its end for the new chain", async (t) => {
+  const { home, peer, send, settle } = openPair();
+  send(home, "alice", "bob", 1_000n);
+  settle();
+  const last = { timeMs: home.timeMs, rules: home.genesis.parameters.rules };
+  const { genesis, state } = successorOfLedger(home.ledger, { genesis: home.genesis, last });
+  const backends = { bls, verifyEd25519 };
+  home.ledger = createLedger({ genesis, chainId: chainIdOf(genesis), modules: STATES, backends, readInheritance: () => state });
+  t.same([send(home, "alice", "bob", 50n), send(peer, "bob", "carol", 70n)], ["ok", "ok"]);
+  t.same([relay(home, peer), relay(peer, home)], ["badEvidence", "otherPeer"]);
+  peer.must(["venue", op("pause")]);
+  const { stoppedMs, received, acknowledged, receivedHead } = peer.record;
+  const thaw = { ...PARAMETERS, ...home.checkpoint, thaw: BRIDGE, stoppedMs, received, acknowledged, receivedHead };
+  peer.upgrade(plannedModuleOf(bridges, thaw));
+  settle();
+  t.same([peer.has("bob", VOUCHER), home.has("carol", COIN), home.route(COIN).held], [980n, START + 70n, 980n]);
 });

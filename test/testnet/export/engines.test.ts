@@ -1,7 +1,13 @@
 /** What the files of each engine mean for a validator, beyond the syntax that the engines' own checkers see. */
 
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import process from "node:process";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
+import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { composeFiles } from "../../../testnet/export/compose.ts";
@@ -59,6 +65,39 @@ t.test("Z20: systemd and Compose: a restart asks /restartable before and /voting
   for (const text of [compose, fileOf(systemdFiles, "a/sealstone-v0.service")])
     t.match(text, /^# +curl -fsS 127.0.0.1:8080\/restartable && .*v0.* &&\n# +curl -fsS .* 127.0.0.1:8080\/voting$/m);
   t.match(parse(compose).services.v0.healthcheck.test.at(-1), "8080/voting");
+});
+
+t.test("all engines: the RPC is not published beyond the host or cluster", async (t) => {
+  t.equal(JSON.parse(fileOf(systemdFiles, "a/v0/config.json")).rpc.host, "127.0.0.1");
+  const { ports, network_mode } = parse(fileOf(composeFiles, "a/compose.yaml")).services.v0;
+  t.same([ports, network_mode], [["4001:4001", "127.0.0.1:8080:8080"], undefined]);
+  t.notMatch(
+    kubernetesFiles(PARTS)
+      .map(({ text }) => text)
+      .join(),
+    /LoadBalancer|NodePort|Ingress|hostPort|hostNetwork|externalIPs/,
+  );
+});
+
+t.test("all engines: nothing restarts a validator after exit code 129", async (t) => {
+  t.match(fileOf(systemdFiles, "a/sealstone-v0.service"), /^RestartPreventExitStatus=1 129$/m);
+  // Stand-ins: `node` exits with the code that it is given, and `sleep` shows that the container waits.
+  const tools = t.testdir({ node: '#!/bin/sh\nexit "$3"\n', sleep: "#!/bin/sh\necho waiting\n" });
+  for (const name of ["node", "sleep"]) chmodSync(join(tools, name), 0o755);
+  const env = { PATH: `${tools}${delimiter}${process.env.PATH}` };
+  for (const [code, waits] of [
+    [2, false],
+    [129, true],
+  ]) {
+    const container = spawn("sh", [join(PROJECT_ROOT, "testnet/export/container.sh"), `${code}`], { env });
+    let hasWaited = false;
+    container.stdout.on("data", () => {
+      hasWaited = true;
+      container.kill("SIGTERM");
+    });
+    const [exitCode] = await once(container, "close");
+    t.same([exitCode, hasWaited], [code, waits]);
+  }
 });
 
 t.test("all engines: validators listen on IPv6 too, and containers get it on request", async (t) => {
