@@ -14,7 +14,7 @@ import { PAYLOAD_ADMISSION_LIMITS } from "../limits.ts";
 import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
 import { addressOf } from "./client_addresses.ts";
 import { workOf } from "./pooled_backlog.ts";
-import { BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
+import { BUSY, HELD_CODES, STOPPING, type SubmitResult } from "./refusals.ts";
 import type { Arrival } from "./transaction_tracker.ts";
 
 /** The results of transactions that all parsed: their hashes, and the refusals by position. */
@@ -74,9 +74,6 @@ export interface ClientBatches {
 }
 
 type Settle = (refusals: ReadonlyMap<number, Refusal>) => void;
-
-/** The replica has the transaction already: for the client that is acceptance. */
-const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal"]);
 
 const refuseAll = (count: number, refusal: Refusal): ReadonlyMap<number, Refusal> =>
   new Map(Array.from({ length: count }, (_, position) => [position, refusal]));

@@ -12,7 +12,7 @@ import { addressOf } from "./client_addresses.ts";
 import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import type { Applicant, PriorityRequest, Quoter } from "./priority_admission.ts";
-import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
+import { BAD_SIGNATURE, BUSY, HELD_CODES, STOPPING, type SubmitResult } from "./refusals.ts";
 import { RequestParts } from "./request_parts.ts";
 import {
   type Candidate,
@@ -222,7 +222,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
         refusal?.code === BUSY.code ? undefined : refusal,
       );
     if (typeof priority === "object") priority.leave();
-    respond(request, position, { hash, refusal });
+    respond(request, position, { hash, refusal: HELD_CODES.has(refusal?.code ?? "") ? undefined : refusal });
   }
 
   return {
@@ -235,7 +235,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
       const { request, candidate } = waiting[0] as Entered;
       if (refusal === undefined)
         options.onAccepted(hash, candidate.transaction.sealed === undefined ? request.arrival : { ...request.arrival, isSealed: true });
-      // "duplicate" says that the pool holds it already: for the client that is acceptance.
+      // A duplicate waits in the pool, so admission control counts it like an accepted transaction.
       for (const entered of waiting) settle(entered, refusal?.code === "duplicate" ? undefined : refusal);
     },
     stop() {

@@ -28,6 +28,9 @@ export const BAD_SIGNATURE: Refusal = {
     "the Ed25519 signature does not fit sender and payload; sign tag and encoded payload with the sender's key (what was signed for a bundle runs in that bundle alone)",
 };
 
+/** The replica has the transaction already. For the client that is acceptance, or it would sign a second one. */
+export const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal"]);
+
 /** Rejections that do not depend on a node's height or state. */
 export const FAULT_CODES: ReadonlySet<string> = new Set([
   BAD_SIGNATURE.code,

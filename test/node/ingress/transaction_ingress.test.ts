@@ -1,6 +1,7 @@
 /** The way of transactions into the machine, with a parser, workers and a machine that the test plays. */
 
 import t from "tap";
+import { ALREADY_FINAL } from "../../../engine/replica/admission.ts";
 import { MEMBERS_NOT_YET } from "../../../engine/replica/epochs/before_members.ts";
 import { isSealCheck, VALID } from "../../../node/ingress/signature_ring.ts";
 import type { TransactionIngressOptions } from "../../../node/ingress/transaction_ingress.ts";
@@ -39,6 +40,14 @@ t.test("fromClient: pending, final or duplicate already, accepted without asking
     [undefined, undefined, undefined],
   );
   t.same(await again, [{ hash: hashOf(3), refusal: undefined }]);
+});
+
+t.test("fromClient: a transaction that becomes final during its signature check is accepted, not rejected", async (t) => {
+  const { ingress } = bench();
+  const results = ingress.fromClient(bytesOf(1));
+  await settle();
+  ingress.onAdmitted(hashOf(1), ALREADY_FINAL);
+  t.same(await results, [{ hash: hashOf(1), refusal: undefined }]);
 });
 
 t.test("fromClient: workers full or too many waiting, busy and may be sent again", async (t) => {
