@@ -28,6 +28,8 @@ const stepSchema = z.union([
 ]);
 type Step = z.infer<typeof stepSchema>;
 
+type Score = number | bigint;
+
 interface Hooks {
   score(chain: TestChain): unknown;
   setUp(chain: TestChain): void;
@@ -44,9 +46,9 @@ export async function applicationTarget(path: string): Promise<SearchTarget<Step
   if (Object.keys(api.operations).length === 0) throw fail("it has no operation to search with");
   const hooks = { score, setUp } as Hooks;
 
-  function scoreOf(chain: TestChain): number {
+  function scoreOf(chain: TestChain): Score {
     const value = own("score", () => hooks.score(chain));
-    if ((typeof value === "number" || typeof value === "bigint") && Number.isFinite(Number(value))) return Number(value);
+    if ((typeof value === "number" || typeof value === "bigint") && Number.isFinite(Number(value))) return value;
     throw fail(`score must return a finite number or a bigint, not ${String(value)}`);
   }
 
@@ -76,13 +78,18 @@ export async function applicationTarget(path: string): Promise<SearchTarget<Step
       } catch (error) {
         return { score: Number.MAX_SAFE_INTEGER, isViolation: true, summary: messageOf(error), results };
       }
-      const rise = scoreOf(chain) - firstScore;
+      const rise = riseOf({ from: firstScore, to: scoreOf(chain) });
       return { score: rise, isViolation: rise > 0, summary: `the score ${rise < 0 ? "falls" : "rises"} by ${Math.abs(rise)}`, results };
     },
     simpler: () => [],
     describe: (step) => ("waitMs" in step ? `${step.waitMs} ms pass` : `${step.as} sends ${step.operation} ${withNames(step.input)}`),
     mistakeOf: (step) => mistakeOf(api, step),
   };
+}
+
+/** Bigints are subtracted first, since rounding a score above 2^53 would hide a small rise. */
+function riseOf({ from, to }: { readonly from: Score; readonly to: Score }): number {
+  return typeof from === "bigint" && typeof to === "bigint" ? Number(to - from) : Number(to) - Number(from);
 }
 
 function openChain(state: ModuleState): TestChain {

@@ -6,6 +6,7 @@ import path from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
+import { applicationTarget } from "../../../simulator/profit/application.ts";
 
 const ROOT = path.join(import.meta.dirname, "../../..");
 const page = readFileSync(path.join(ROOT, "docs/build/applications.md"), "utf8");
@@ -15,6 +16,7 @@ const debit = "savings.put({ owner }, { amount: (savings.get({ owner })?.amount 
 const cwd = t.testdir({
   "bank.mts": bank,
   "mended.mts": bank.replace("bank.pay(", `${debit} bank.pay(`),
+  "large.mts": bank.replace('=> chain.balanceOf("ada")', '=> 10n ** 24n + chain.balanceOf("ada")'),
   "wrong.json": JSON.stringify({ goal: "score", revision: 1, steps: [{ as: "ada", operation: "save", input: { amount: "x" } }] }),
 });
 
@@ -30,6 +32,13 @@ t.test("X177: the search finds the second withdrawal, and its file replays on th
   const file = /--replay (\S+)/.exec(found.text)?.[1];
   t.match(simulate(`--application bank.mts --replay ${file}`), { status: 129, text: /score is violated: the score rises/ });
   t.match(simulate(`--application mended.mts --replay ${file}`), { status: 0, text: /score holds.*tooMuch/s });
+});
+
+t.test("X177: a score of 10^24 that rises by one unit is a violation", async (t) => {
+  const target = await applicationTarget(path.join(cwd, "large.mts"));
+  const steps = ["save", "withdraw", "withdraw"].map((operation) => ({ as: "ada", operation, input: { amount: "1" } }));
+  t.match(target.evaluate("score", steps), { isViolation: true, summary: "the score rises by 1" });
+  t.match(target.evaluate("score", steps.slice(0, 2)), { isViolation: false });
 });
 
 t.test("X177: a wrong step is named", async (t) => {
