@@ -73,6 +73,20 @@ t.test("a validator with replicas", async (t) => {
     t.same([closed.disk.texts.slice(3), opened.disk.texts.slice(3)], [["y"], ["y", "stranger"]]);
   });
 
+  await t.test("SM4: an entry reaches the node encrypted, and is public once it is ordered", async (t) => {
+    const posted = [];
+    function fetch(url, init) {
+      if (isSubmission(url, init)) posted.push(Buffer.from(init.body));
+      return toNode(url, init);
+    }
+    const isPosted = (text) => posted.some((bytes) => bytes.includes(text));
+    await open(t, { name: "secret", via: { fetch } }).submit("hush");
+    await connect(0, { fetch }).namespace.send("secret", frameOf("psst"));
+    await connect(0, { fetch }).namespace.send("secret", frameOf("loud"), { sealed: false });
+    t.same(["hush", "psst", "loud"].map(isPosted), [false, false, true]);
+    t.same(await chain.framesOf("secret"), [["hush"], ["psst"], ["loud"]]);
+  });
+
   await t.test("SM2, SM3: after a crash before or after each commit, and on another node, every entry is applied once", async (t) => {
     const writer = open(t, { name: "crash" });
     const digests = { replicas: [ids[4]], everyMs: 1 };
