@@ -265,3 +265,17 @@ t.test("MM3, X424: the maker of an isolated contract makes its offer once its qu
   round();
   t.ok(venue.health("alice").backstop > 0);
 });
+
+t.test("MM3, X424: the maker of an isolated contract gets no other one if its index jumps around its first offer", async (t) => {
+  for (const isJumpSeen of [true, false]) {
+    const { venue, round, plan, send } = open({ markets: { "ETH/USD": {} } }, LATEST_REVISION, {}, { secondTerms: { isIsolated: true } });
+    venue.open("carol", 500).trade("carol", "bob", 5_000);
+    round();
+    const early = plan();
+    venue.second({ [ETH]: 1 });
+    send(isJumpSeen ? plan() : early);
+    round();
+    for (let second = 0; second < 4; second++) venue.second({ [BTC]: 9_200 });
+    t.same([venue.contract().mark, venue.sizeOf("alice")], [9_200, 0]);
+  }
+});

@@ -88,13 +88,12 @@ export function decide(terms: MakerTerms, seen: Observation): Decision {
   const markets = limited.map((market) => decideMarket(market, terms, seen));
   const orders = markets.flatMap(({ operations }) => operations);
   const timer = orders.length > 0 && seen.hasTimer ? [cancelAfter({ subaccount, timeMs: seen.timeMs + terms.cancelAfterMs })] : [];
-  const offer = terms.backstopShare > 0 && seen.hasFeeFunds && coversOwnProduct(limited, seen) ? offerOf(limited, budget, seen) : 0;
+  const cancels = markets.flatMap((market) => market.cancels);
+  const mayOffer = terms.backstopShare > 0 && seen.hasFeeFunds && coversOwnProduct(limited, cancels, seen);
+  const offer = mayOffer ? offerOf(limited, budget, seen) : 0;
   const isOfferDue = offer !== seen.account.backstop && !isLate(terms, seen);
-  return {
-    markets,
-    cancels: markets.flatMap(({ cancels }) => cancels),
-    operations: [...timer, ...orders, ...(isOfferDue ? [offerOperation(terms, offer)] : [])],
-  };
+  // The offer goes first, since quotes that meet a stale index end the old ones and may leave the account empty (X424).
+  return { markets, cancels, operations: [...(isOfferDue ? [offerOperation(terms, offer)] : []), ...timer, ...orders] };
 }
 
 /** Ends all orders and the offer, and refuses quotes that were decided up to this block time and are still on their way (MM4). */
@@ -229,9 +228,11 @@ function ladderOf(market: LimitedMarket, { side, lots }: { readonly side: Side; 
 const replacementOf = ({ free, standing }: Readonly<Record<"free" | "standing", number>>): number =>
   Math.max(0, Math.floor(Math.min(free / 2, free - standing)));
 
-/** X424: a new offer of an account that holds nothing covers the shared contracts, so an isolated one waits for its quotes. */
-const coversOwnProduct = (markets: readonly LimitedMarket[], { account }: Observation): boolean =>
-  account.backstop > 0 || account.positions.length > 0 || !markets.some(({ isQuoted, contract }) => isQuoted && contract.isIsolated);
+/** X424: a new offer of an account that holds nothing covers the shared contracts, so an isolated one waits for quotes that stay. */
+function coversOwnProduct(markets: readonly LimitedMarket[], cancels: Operations, { account }: Observation): boolean {
+  if (account.backstop > 0 || !markets.some(({ isQuoted, contract }) => isQuoted && contract.isIsolated)) return true;
+  return account.positions.some(({ size }) => size !== 0 || cancels.length === 0);
+}
 
 /** MM3: the offer gets the part of the budget that positions and quotes cannot use. */
 function offerOf(markets: readonly LimitedMarket[], budget: number, { account, unit }: Observation): number {
