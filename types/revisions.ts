@@ -301,6 +301,11 @@ export const CHANGES = {
     modules: ["kernel"],
     without: "An empty block follows each block with sealed transactions even if nobody wants a proof, and the next order waits behind it.",
   },
+  repaymentsRenewWeek: {
+    revision: 4,
+    modules: ["margin"],
+    without: "The venue's keys can take three quarters of an insurance fund at once, by two repayments around the end of a week.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

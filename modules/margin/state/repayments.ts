@@ -55,9 +55,11 @@ export function repayableOf(store: Store, contract: Contract): number {
   return Math.max(0, Math.min(withinCap, equity - forTraders - rateCeil(ownNotional, initialPpm)));
 }
 
-/** The running period of repayments, or the one that a repayment would begin. */
+/** What earlier repayments count against the cap, and until when they would after another one. */
 function periodOf({ context, sideTables }: Store, fund: Account): Readonly<Record<"repaid" | "repaidUntilMs", number>> {
   const { timeMs } = context.block;
   const stored = sideTables.fundState(fund);
-  return timeMs < stored.repaidUntilMs ? stored : { repaid: 0, repaidUntilMs: timeMs + REPAYMENT_PERIOD_MS };
+  const repaidUntilMs = timeMs + REPAYMENT_PERIOD_MS;
+  if (timeMs >= stored.repaidUntilMs) return { repaid: 0, repaidUntilMs };
+  return context.changes.repaymentsRenewWeek ? { repaid: stored.repaid, repaidUntilMs } : stored;
 }

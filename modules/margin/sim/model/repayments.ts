@@ -23,8 +23,9 @@ export function repayFromFund(model: Model, { market, asset, payments }: Input<"
   if (paid.length === 0) return "noMarginAccount";
 
   const { timeMs } = context.block;
-  const week =
-    fund.repayments && fund.repayments.repaidUntilMs > timeMs ? fund.repayments : { repaid: 0n, repaidUntilMs: timeMs + 604_800_000 };
+  const running = fund.repayments && fund.repayments.repaidUntilMs > timeMs ? fund.repayments : undefined;
+  const renewed = { repaid: running?.repaid ?? 0n, repaidUntilMs: timeMs + 604_800_000 };
+  const week = context.changes.repaymentsRenewWeek ? renewed : (running ?? renewed);
   const total = sum(paid, ({ grains }) => grains);
   const left = equityOf(fund) - total;
   const rate = BigInt(contract.terms.initialPpm);
