@@ -136,7 +136,7 @@ export class ClientSide {
     });
   }
 
-  /** Agrees on a final state if the provider responds, and begins the period with the newest state. */
+  /** Agrees on a final state if the provider and all towers respond, and begins the period with the newest state. */
   beginClose(): Promise<void> {
     const { chain, channel } = this.#options;
     return this.#enqueue(async () => {
@@ -207,7 +207,9 @@ export class ClientSide {
     const { record } = this.view;
     // CH3: a countersignature that comes after the payout moves no money.
     if (record?.phase === "settled" && record.version < state.version - 1) throw channelError("channelClosing");
-    await this.#towers.announce(this.view, state, quote === null ? TOWER_MS : ANNOUNCE_TRADE_MS);
+    // No tower can overrule a final state, so a store from a backup must not sign one (CH18).
+    if (!state.isFinal) await this.#towers.announce(this.view, state, quote === null ? TOWER_MS : ANNOUNCE_TRADE_MS);
+    else if (!(await this.#towers.confirmNewest(this.view, state, TOWER_MS))) throw channelError("channelClosing");
     const message = this.#signingBytes({ ...state, hash: stateHashOf(state), expiryMs: 0 });
     const signature = this.#sign(message);
     const untilMs = clock.nowMs() + (quote === null && !state.isFinal ? RESPONSE_MS : QUOTE_MS.countersign);

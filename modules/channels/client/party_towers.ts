@@ -5,7 +5,7 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { ChannelRecord } from "../api.ts";
 import { type StateContent, stateHashOf } from "../crypto/channel_state.ts";
 import { CONTENT_BYTES, contentSigningBytes, decryptContent, encryptContent, proposalSigningBytes } from "../crypto/encrypted_content.ts";
-import { type Party, response, towerRequest } from "../wire/messages.ts";
+import { type ChannelResponse, type Party, response, type TowerRequest, towerRequest } from "../wire/messages.ts";
 import { signedHashOf } from "./dispute.ts";
 import type { ChannelLink, ChannelPorts } from "./ports.ts";
 import type { FirmState } from "./records.ts";
@@ -18,6 +18,8 @@ export interface PartyTowersOptions extends Pick<ChannelPorts, "chain" | "suite"
   readonly seed: Uint8Array;
   readonly towers: readonly ChannelLink[];
 }
+
+type VersionedContent = StateContent & { readonly version: number };
 
 const RECALL_MS = 3_000;
 
@@ -44,15 +46,26 @@ export class PartyTowers {
     return notifyTowers(towers, { ...signed, content }, deadlineMs);
   }
 
-  /** CH17: gives the towers a proposal's content. A tower that does not respond in time stops no payment. */
-  async announce(view: ChainView, state: StateContent & { readonly version: number }, deadlineMs: number): Promise<void> {
+  /** CH17: gives the towers a proposal's content, and returns their responses. A tower that does not respond stops no payment. */
+  async announce(view: ChainView, state: VersionedContent, deadlineMs: number): Promise<readonly (ChannelResponse | undefined)[]> {
     const { towers } = this.#options;
     const secret = towers.length === 0 ? undefined : view.record && this.#secretOf(view, view.record);
-    if (secret === undefined) return;
+    if (secret === undefined) return [];
     const proposed = { version: state.version, hash: stateHashOf(state), encrypted: encryptContent(secret, state) };
     const signature = this.#sign(proposalSigningBytes(proposed));
-    const request = towerRequest.write({ type: "expect", channel: view.channel, ...proposed, signature });
-    await Promise.all(towers.map((tower) => tower.request(request, deadlineMs)));
+    return Promise.all(towers.map((tower) => ask(tower, { type: "expect", channel: view.channel, ...proposed, signature }, deadlineMs)));
+  }
+
+  /** Announces a proposal, and returns whether every tower has kept it. A tower that knows a newer state does not (CH18). */
+  async confirmNewest(view: ChainView, state: VersionedContent, deadlineMs: number): Promise<boolean> {
+    const responses = await this.announce(view, state, deadlineMs);
+    const confirms = async (tower: ChannelLink, at: number): Promise<boolean> => {
+      const got = responses[at];
+      // A tower of release 0.5.0 knows no proposals.
+      if (got?.type === "refused") return got.reason === "malformed";
+      return got?.type === "watching" && (await recall(tower, view.channel, stateHashOf(state))).length > 0;
+    };
+    return (await Promise.all(this.#options.towers.map(confirms))).every(Boolean);
   }
 
   /** The content behind the record's winning hash, from a tower or else from the chain. Throws ClientError. */
@@ -61,11 +74,7 @@ export class PartyTowers {
     const secret = this.#secretOf(view, record);
     if (secret === undefined) return undefined;
     const open = (copies: readonly Uint8Array[]) => copies.flatMap((copy) => decryptContent(secret, hash, copy) ?? [])[0];
-    const copiesOf = async (tower: ChannelLink): Promise<readonly Uint8Array[]> => {
-      const got = response.read(await tower.request(towerRequest.write({ type: "recall", channel, hash }), RECALL_MS));
-      return got?.type === "contents" ? got.copies : [];
-    };
-    const recalled = open((await Promise.all(towers.map(copiesOf))).flat());
+    const recalled = open((await Promise.all(towers.map((tower) => recall(tower, channel, hash)))).flat());
     if (recalled !== undefined) return recalled;
     const onChain = await chain.contentOf(channel, view.height);
     return onChain && open([onChain.subarray(0, CONTENT_BYTES), onChain.subarray(CONTENT_BYTES)]);
@@ -77,4 +86,13 @@ export class PartyTowers {
     if (secret !== undefined) this.#secrets.set(view, secret);
     return secret;
   }
+}
+
+const ask = async (tower: ChannelLink, request: TowerRequest, deadlineMs: number): Promise<ChannelResponse | undefined> =>
+  response.read(await tower.request(towerRequest.write(request), deadlineMs));
+
+/** The tower's encrypted copies of the state with this hash. */
+async function recall(tower: ChannelLink, channel: number, hash: string): Promise<readonly Uint8Array[]> {
+  const got = await ask(tower, { type: "recall", channel, hash }, RECALL_MS);
+  return got?.type === "contents" ? got.copies : [];
 }

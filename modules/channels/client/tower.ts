@@ -112,7 +112,9 @@ function withState(held: Kept, { content, ...signed }: WatchRequest): Kept | und
 
 /** CH17: the first proposal of a version stays, since a client with a restored store proposes that version again. So does the one before
  *  it, which may be the newest firm state. */
-function withProposal({ proposed = [] }: Kept, { version, hash, encrypted }: ExpectRequest): Kept | undefined {
+function withProposal({ signed, proposed = [] }: Kept, { version, hash, encrypted }: ExpectRequest): Kept | undefined {
+  // The client takes a kept proposal as proof that its store is up to date (CH18).
+  if (signed !== undefined && signed.version >= version && signed.hash !== hash) return undefined;
   return version > (proposed.at(-1)?.version ?? 0) ? { proposed: [...proposed.slice(-1), { version, hash, encrypted }] } : undefined;
 }
 

@@ -1,5 +1,5 @@
-/** CH15, CH16: a party whose store is restored from a backup, while the other party is gone. The tests compare what it is paid with and
- *  without towers. */
+/** CH15 to CH18: a party whose store is restored from a backup, while the other party is gone or cheats. The tests compare what it is
+ *  paid with and without towers. */
 
 import t from "tap";
 import { sharedSecretOf } from "../../../crypto/ed25519_noble.ts";
@@ -223,6 +223,50 @@ t.test("CH17: a provider that keeps its signature from the client cannot lock a 
       t.same(await payout(fixture, { towers: ["tower"], gone: way === "to the chain" ? [] : ["tower"] }), DUE, `${way}, after ${paid}`);
     }
   }
+});
+
+/** What happens at the client's tower before a restored client closes. */
+const TOWER_STATES = {
+  "is up": () => undefined,
+  "is down until the period runs": (fixture) => delete fixture.up.tower,
+  "has missed the proposals": (fixture) => {
+    const [[key, text]] = fixture.disks.tower;
+    fixture.disks.tower.set(key, JSON.stringify({ ...JSON.parse(text), proposed: [] }));
+  },
+};
+
+t.test("CH18: a provider that signs any final state gains nothing when a restored client closes", async (t) => {
+  for (const [name, change] of Object.entries(TOWER_STATES)) {
+    for (let kept = 0; kept <= STEPS.length; kept++) {
+      const fixture = await restored({ towers: OWN }, { kept });
+      change(fixture);
+      fixture.intercept = async (request) => {
+        const signature = fixture.sign("provider", { ...request, hash: stateHashOf(request) });
+        return { type: "signed", signature: toHex(signature) };
+      };
+      await (await fixture.start("client")).beginClose();
+      t.equal(fixture.record === undefined, kept === STEPS.length && fixture.up.tower !== undefined, "is paid out at once");
+      t.same(await payout(fixture, { towers: ["tower"] }), DUE, `the tower ${name}, ${kept} states kept`);
+    }
+  }
+});
+
+t.test("CH18: a tower of release 0.5.0 does not delay a close", async (t) => {
+  const fixture = await Fixture.opened({}, { towers: OWN });
+  asReleased(fixture, "tower");
+  await fixture.up.client.pay([0n, 4n]);
+  await fixture.up.client.beginClose();
+  t.same([fixture.record, fixture.gainOf("client")], [undefined, DUE]);
+});
+
+t.test("CH3: a restored provider that closes before it serves signs no old version again", async (t) => {
+  const fixture = await restored({ towers: { provider: ["tower"] } }, { role: "provider", kept: 0 });
+  close(fixture, "provider");
+  const state = { type: "propose", channel: 1, version: 2, net: ZEROS, salt: ZEROS, isFinal: true, quote: null };
+  const signature = toHex(fixture.sign("client", { ...state, hash: stateHashOf(state) }));
+  t.has(await (await fixture.start("provider")).handle({ ...state, signature }), { reason: "closing" });
+  await fixture.run(["tower", "provider"], TERMS.periodMs + 4_000);
+  t.same([fixture.record, fixture.gainOf("provider")], [undefined, [0n, 4n]]);
 });
 
 t.test("CH16: a client's false copy does not keep the provider's off the chain", async (t) => {
