@@ -26,6 +26,8 @@ const ACCOUNTS_MAX = 4_096;
 interface Taken {
   readonly untilMs: number;
   readonly isSigned: boolean;
+  /** No transaction has it (CL50). */
+  readonly isSkipped?: true;
   /** While its transaction has no result: this nonce, or the first that was skipped for it. */
   pendingFrom?: number | undefined;
 }
@@ -61,9 +63,9 @@ export function handOutNonces(account: AccountId, { base, used }: NonceWindow, c
   return { base, used: [...used, ...Array.from({ length: next - first }, (_, index) => first + index)] };
 }
 
-/** CL46: a nonce without a reservation, or else the one that was reserved longest ago. */
+/** CL46: a nonce that is skipped or has no reservation, or else the one that was reserved longest ago. */
 function leastRecent(taken: TakenNonces, { first, last }: { readonly first: number; readonly last: number }): number {
-  for (let nonce = first; nonce <= last; nonce++) if (!taken.has(nonce)) return nonce;
+  for (let nonce = first; nonce <= last; nonce++) if (!taken.has(nonce) || taken.peek(nonce)?.isSkipped) return nonce;
   const oldest = [...taken.rkeys()].find((nonce) => nonce >= first && nonce <= last);
   return oldest ?? first;
 }
@@ -74,17 +76,10 @@ export function noteSigned(account: AccountId, nonce: number): void {
   takenBy.set(account, taken);
 }
 
-/** Call it when a block has the transaction with this nonce. */
+/** Call it when a block has the transaction with this nonce. A node's window does not tell, since it has the waiting ones too. */
 export function noteEnded(account: AccountId, nonce: number): void {
   const entry = takenBy.get(account)?.peek(nonce);
   if (entry !== undefined) entry.pendingFrom = undefined;
-}
-
-/** The same for all that a node shows as used, since a caller may follow a transaction by itself. */
-export function noteWindow(account: AccountId, { base, used }: NonceWindow): void {
-  takenBy.get(account)?.forEach((entry, nonce) => {
-    if (entry.pendingFrom !== undefined && (nonce < base || used.includes(nonce))) entry.pendingFrom = undefined;
-  });
 }
 
 /** Exchanges `next`, which was just reserved, for a nonce at a random distance above it. Another program with the same key takes the next
@@ -104,7 +99,7 @@ export function skipNonces(account: AccountId, next: number): number {
   const untilMs = nowMs + SIGNED_MS;
   let nonce = next;
   // The skipped nonces stay reserved, so that another sender of this program sees that its count is outdated.
-  for (; nonce < wanted && !taken.has(nonce + 1); nonce++) taken.set(nonce, { untilMs, isSigned: true });
+  for (; nonce < wanted && !taken.has(nonce + 1); nonce++) taken.set(nonce, { untilMs, isSigned: true, isSkipped: true });
   taken.set(nonce, { untilMs, isSigned: true, pendingFrom: next });
   return nonce;
 }

@@ -42,7 +42,7 @@ import type { Answer, RequestBody } from "./http.ts";
 import { objectOf } from "./json.ts";
 import { type LinkOffer, linkOffers } from "./links/offer.ts";
 import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
-import { handOutNonces, noteWindow } from "./nonces.ts";
+import { handOutNonces } from "./nonces.ts";
 import { type CallRoute, callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
 import { gatherSubmissions } from "./submissions.ts";
 
@@ -134,7 +134,6 @@ export function createRpc(options: RpcOptions): Rpc {
       const read = (json: unknown): AccountStatus | undefined => {
         const status = accountStatusOf(json);
         if (status?.nonces === undefined) return status;
-        noteWindow(status.account, status.nonces);
         return { ...status, nonces: handOutNonces(status.account, status.nonces, nonces) };
       };
       // A program without types may forget the asset. It must get an error, not the balance in asset 0.

@@ -8,7 +8,7 @@ import {
   type NonceWindow,
   noteEnded,
   noteSigned,
-  noteWindow,
+  SPAN_MAX,
   skipNonces,
   takeNonce,
   takeNonceAfter,
@@ -121,8 +121,7 @@ t.test("CL50: skipNonces: a lone order takes any of the 16 nonces after the next
   const distances = new Set<number>();
   for (let count = 0, last = -1; count < 1_000; count++) {
     const window = { base: last + 1, used: [] };
-    if (count % 2 === 0) noteEnded(account, last);
-    else noteWindow(account, window);
+    noteEnded(account, last);
     const nonce = skipNonces(account, takeNonce(account, window));
     distances.add(nonce - last - 1);
     last = nonce;
@@ -140,4 +139,13 @@ t.test("CL50: skipNonces: at most 16 are skipped while a transaction has no resu
   }
   t.ok(last > 111 && last <= 111 + 16, `the last nonce is ${last}`);
   t.equal(takeNonceAfter(account, { last: stuck, used: stuck }), undefined);
+});
+
+t.test("CL46, CL50: 16 cancels behind the most orders that may be under way take the nonce of none", async (t) => {
+  for (let round = 0; round < 20; round++) {
+    const [account, window] = [idOf(`a burst ${round}`), { base: 0, used: [] }];
+    const orders = Array.from({ length: SPAN_MAX }, () => skipNonces(account, takeNonce(account, window)));
+    const cancels = Array.from({ length: 16 }, () => takeNonce(account, window));
+    t.equal(new Set([...orders, ...cancels]).size, SPAN_MAX + 16);
+  }
 });

@@ -2,11 +2,13 @@
 
 import t from "tap";
 import { envelopeOf } from "../../../client/follow.ts";
-import { createClient, createLightClient, createRpc, createTrader, placeOrder } from "../../../client/index.ts";
+import { cancelOrder, createClient, createLightClient, createRpc, createTrader, placeOrder } from "../../../client/index.ts";
 import { createFloorCache } from "../../../client/sealing_terms.ts";
+import { createSender } from "../../../client/sender.ts";
 import { libraryErrorOf } from "../../../integrations/ccxt/errors.ts";
 import { until } from "../../../test/released/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 import { failureOfTrade } from "../../markets/commands/raw_text.ts";
 import { planned } from "./fee_fixture.ts";
@@ -86,4 +88,29 @@ t.test("CL17, CL50: an order that its caller repeats after a refusal has the non
   const nonces = new Set();
   for (let count = 0; count < 4; count++) nonces.add(envelopeOf((await trader.send(ORDER)).transaction.bytes).nonce);
   t.equal(nonces.size, 1);
+});
+
+t.test("CL50: a sealed cancel skips nonces like an order, also after an order that was resumed", async (t) => {
+  const client = createClient({ ...PATIENT, account: bob, url: node.rpcUrl });
+  const sender = createSender({ ...PATIENT, account: bob, rpc });
+  const order = await sender.prepare(ORDER, { isSealed: true });
+  await t.rejects(client.resume(order, { prove: false }), { type: "executed" });
+  const cancel = await sender.prepare([cancelOrder({ market: 1, id: 1 })], { isSealed: true });
+  t.ok(envelopeOf(cancel.bytes).nonce > envelopeOf(order.bytes).nonce + 1);
+});
+
+t.test("CL50: 64 orders that wait in a node's pool stay within the window, however often the account is read", async (t) => {
+  const waiting = [];
+  async function withWaiting(url, init) {
+    if (!url.includes("/v1/accounts/")) return fetch(url, init);
+    const json = await (await fetch(url, init)).json();
+    return Response.json({ ...json, nonces: { ...json.nonces, used: [...json.nonces.used, ...waiting] } });
+  }
+  const pooling = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000, fetch: withWaiting });
+  const sender = createSender({ ...PATIENT, rpc: pooling });
+  while (waiting.length < 64) {
+    waiting.push(envelopeOf((await sender.prepare(ORDER, { isSealed: true })).bytes).nonce);
+    t.ok((await pooling.account({ account: alice.id, asset: FEE_ASSET }, { nonces: 0 })).value.nonces);
+  }
+  t.ok(waiting[63] - waiting[0] < 64 + 16, `they span ${waiting[63] - waiting[0] + 1} nonces`);
 });
