@@ -2,6 +2,7 @@
  *  A failure is reported once the events of its block are, so that it comes with the order's true state. */
 
 import { pause } from "../../client/events.ts";
+import { MAY_BE_PUBLIC } from "../../client/exposure.ts";
 import { cancelAfter } from "../../client/market_operations.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import type { ClientError } from "../../client/modules/errors.ts";
@@ -373,8 +374,11 @@ export class OrderManager<Data> {
 }
 
 function refusalOf(outcome: Outcome): Refusal | undefined {
-  if (outcome.type === "lost") return { reason: "other", text: "The transaction has expired, and no event shows that it has succeeded." };
-  return outcome.type === "executed" ? undefined : { reason: outcome.error.reason, text: outcome.error.message };
+  if (outcome.type === "executed") return undefined;
+  const { reason, message, mayBePublic } = outcome.error;
+  if (outcome.type !== "lost") return { reason, text: message };
+  const warning = mayBePublic ? ` ${MAY_BE_PUBLIC}` : "";
+  return { reason: "other", text: `The transaction has expired, and no event shows that it has succeeded.${warning}` };
 }
 
 /** OM7. Throws ClientError "notSent". */

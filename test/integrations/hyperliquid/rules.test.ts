@@ -5,6 +5,7 @@ import { secp256k1 } from "@noble/curves/secp256k1.js";
 import fc from "fast-check";
 import t, { type Test } from "tap";
 import { catalogOf } from "../../../client/catalog.ts";
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import { addressOf, createSecp256k1Verifier, secp256k1PublicKeyOf } from "../../../crypto/secp256k1.ts";
 import { parseAction } from "../../../integrations/hyperliquid/actions.ts";
 import { readCandles } from "../../../integrations/hyperliquid/candles.ts";
@@ -14,6 +15,7 @@ import { Listing } from "../../../integrations/hyperliquid/listing.ts";
 import { fundingHistory } from "../../../integrations/hyperliquid/market_info.ts";
 import { Nonces } from "../../../integrations/hyperliquid/nonces.ts";
 import { paddedPrice } from "../../../integrations/hyperliquid/numbers.ts";
+import { errorTextOf } from "../../../integrations/hyperliquid/order_errors.ts";
 import { termsOfWire } from "../../../integrations/hyperliquid/order_terms.ts";
 import { statusViewsOf } from "../../../integrations/hyperliquid/order_views.ts";
 import { LIMITS } from "../../../integrations/hyperliquid/requests.ts";
@@ -213,6 +215,11 @@ t.test("HG12: only an order that needs margin is shown as cancelled for lack of 
     statusViewsOf(listing, [ended(1, false), ended(1, true), ended(2, false)]).map(({ status }) => status),
     ["marginCanceled", "canceled", "canceled"],
   );
+});
+
+t.test("CL49: a refusal of an order that may be public says so, whatever code the node gives", async (t) => {
+  for (const reason of ["freeTooLow", "orderNotFound", "duplicate", "feeTooLow"])
+    t.match(errorTextOf({ asset: 3 }, { reason, text: `It was refused. ${MAY_BE_PUBLIC}` }), /may be public.* asset=3$/, reason);
 });
 
 t.test("HG11: `userFills` ends if it cannot read back to the last fill that it has sent", async (t) => {

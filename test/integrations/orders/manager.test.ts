@@ -129,6 +129,15 @@ t.test("OM1: an order and a trigger whose transactions the node has forgotten ar
   crash();
 });
 
+t.test("CL49: an encrypted order that has expired without a known result is said to be perhaps public", async (t) => {
+  const venue = new MarginVenue(t);
+  const lost = { type: "unfinished", reason: "resultLost", mayHappenUntil: 0, mayBePublic: true };
+  venue.resume = () => Promise.reject(new ClientError("", lost));
+  const { orders, crash } = await startManager(t, venue);
+  t.match(await orders.place({ terms: BUY, data: "" }).result, { text: /has expired.*may be public/ });
+  crash();
+});
+
 t.test("OM7, OM8: the orders of one turn share a commit, a stale one is not sent, and ended ones are forgotten", async (t) => {
   const venue = Object.assign(new MarginVenue(t), { isPaused: true });
   const { orders, store, crash } = await startManager(t, venue, { keptMax: 10 });
