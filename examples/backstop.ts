@@ -11,6 +11,8 @@ const LEVERAGE = 3;
 const VALUE_MIN = 1_000;
 
 const { perps, endMs } = await startBot();
+/** The markets whose present position has had a close. */
+const closing = new Set<string>();
 const capacityOf = ({ equity, value }: HealthView): number => Math.floor(LEVERAGE * Number(equity) - Number(value));
 
 /** An offer is used in the block in which an account fails, before any takeover that is sent afterwards. */
@@ -33,11 +35,15 @@ async function takeOver(account: HealthView): Promise<boolean> {
   return true;
 }
 
+/** Only the first close of a position is encrypted. It may be public afterwards, so a second envelope would hide nothing (CL49). The bot
+ *  goes on closing, since holding the position is the greater risk. */
 async function unwind({ positions }: HealthView): Promise<void> {
+  for (const market of closing) if (!positions.some(({ symbol }) => symbol === market)) closing.delete(market);
   for (const { symbol, side, size } of positions) {
     console.log(`holding ${side} ${size} ${symbol}`);
+    const secrecy = closing.has(symbol) ? { sealed: false } : { onSigned: () => void closing.add(symbol) };
     await perps
-      .close({ market: symbol, slippage: "0.5%", prove: false })
+      .close({ market: symbol, slippage: "0.5%", prove: false, ...secrecy })
       .then(({ filled = "0", averagePrice = "no price" }) => console.log(`closed ${filled} ${symbol} at ${averagePrice}`), logFailure);
   }
 }

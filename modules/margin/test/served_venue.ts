@@ -49,10 +49,10 @@ export async function serveVenue(module = "margin") {
   const reporting = report();
 
   /** Starts a script of the project. `output` rejects if it fails. */
-  function start(script: string, line: string) {
+  function start(script: string, line: string, url = net.url) {
     const { command, args, env } = commandLineOf(OWN_RUNTIME, script, line.split(" "));
     const { promise: output, resolve, reject } = Promise.withResolvers<string>();
-    const options = { cwd: PROJECT_ROOT, env: { ...process.env, ...env, SEALSTONE_NODE: net.url }, signal: ending.signal };
+    const options = { cwd: PROJECT_ROOT, env: { ...process.env, ...env, SEALSTONE_NODE: url }, signal: ending.signal };
     const child = execFile(command, args, options, (error, stdout, stderr) =>
       error === null ? resolve(stdout) : reject(Object.assign(new Error(stdout + stderr), { code: error.code })),
     );
