@@ -37,13 +37,15 @@ export function findExtra(own: readonly Seen[], other: readonly Seen[], window: 
 
 /** `keys` are those of the sender's account and its agents. Each is told from the others by its position. */
 export function describeSent({ method, url, headers, body }: Sent, keys: readonly string[]): string {
-  const parts = body === undefined ? [] : method === "frame" ? recordsOf(body) : transactionsOf(body);
-  const text = [method, url.slice(url.indexOf("/", 8)), ...new Headers(headers), ...parts.map(describeBytes)].join(" ");
+  const text = [method, url.slice(url.indexOf("/", 8)), ...new Headers(headers), ...partsOf({ method, body }).map(describeBytes)].join(" ");
   return keys
     .reduce((rest, key, at) => rest.replaceAll(key, `KEY${at}`), text)
     .replace(/\b[0-9a-f]{64}\b/g, "HASH")
     .replace(/\b\d{13,16}\b/g, "ID");
 }
+
+export const partsOf = ({ method, body }: Pick<Sent, "method" | "body">): readonly Uint8Array[] =>
+  body === undefined ? [] : method === "frame" ? recordsOf(body) : transactionsOf(body);
 
 function recordsOf(frame: Uint8Array): readonly Uint8Array[] {
   const records = recordsIn(new DataView(frame.buffer, frame.byteOffset, frame.length), frame.length);
@@ -52,7 +54,7 @@ function recordsOf(frame: Uint8Array): readonly Uint8Array[] {
     : [frame];
 }
 
-export function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
+function transactionsOf(body: Uint8Array): readonly Uint8Array[] {
   const batch = transactionBatchCodec.decode(body);
   return batch.ok ? batch.value : [body];
 }

@@ -51,12 +51,13 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   const main = await runWorld(plan, play);
   const twinPlan = twinPlanOf(plan);
   const twins = twinPlan && (await runWorld(twinPlan, playTwins, twinsOf(twinPlan)));
-  const hostile = twinPlan && (await runWorld(twinPlan, playHostile, victimsOf(twinPlan)));
+  const hostile = twinPlan && (await runWorld({ ...twinPlan, orderLinks: true }, playHostile, victimsOf(twinPlan)));
   const further = [twins, hostile].flatMap((each) => each ?? []);
+  const { findings: attacked = [], lies = [] } = hostile?.played ?? {};
   const { bots = [], faults = [], findings: found = [] } = main.played ?? {};
   const failures = [...main.world.failures, ...further.flatMap(({ world }) => world.failures)];
   const crashes = [...main.world.nodes, ...bots].map((_, at): Finding => ({ check: "noCrash", error: failures[at] }));
-  const findings: readonly BotFinding[] = [...crashes, ...found, ...further.flatMap(({ played = [] }) => played)];
+  const findings: readonly BotFinding[] = [...crashes, ...found, ...(twins?.played ?? []), ...attacked];
   const used = [...new Map([...main.openers, ...(twins?.openers ?? [])])].flatMap(([name, opener]) => {
     const count = bots.find(({ options }) => options.record.name === name)?.calls.length ?? 0;
     const incomplete = typeof opener === "string" ? opener : undefined;
@@ -64,7 +65,7 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   });
   const trace = [...main.trace, ...further.flatMap((each) => each.trace)];
   return {
-    verdict: verdictOf({ checks: [...checksOf(findings), ...used], faults }),
+    verdict: verdictOf({ checks: [...checksOf(findings), ...used].concat(lies), faults }),
     explanation: explain(trace, findings),
     trace,
     traceHash: hash("sha256", trace.join("\n")).slice(0, 16),

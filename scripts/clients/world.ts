@@ -59,6 +59,7 @@ export class World implements Cluster {
   readonly gateways: { restart(): void; stop(): void }[] = [];
   onSent: Routing["onSent"] = () => undefined;
   respond: Routing["respond"] = () => undefined;
+  rewrite: Routing["rewrite"] = (_, frame) => frame;
   chainId = "" as ChainId;
   feeAsset = 0;
   readonly #hasTwins: boolean;
@@ -99,6 +100,7 @@ export class World implements Cluster {
       },
       onSent: (from, sent) => this.onSent(from, sent),
       respond: (from, exchange) => this.respond(from, exchange),
+      rewrite: (to, frame) => this.rewrite(to, frame),
       serverOf: (host) => (host === "edge" ? edge : this.#serverOf(host, random)),
       faultOf: (server, message) =>
         [...this.wireFaults].reduce<ReturnType<Routing["faultOf"]>>((found, next) => found ?? next(server, message), undefined),

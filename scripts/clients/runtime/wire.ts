@@ -27,12 +27,17 @@ export interface Exchange extends Pick<Sent, "url" | "body"> {
   serve(): Promise<Response>;
 }
 
+/** What a server sends on a socket. */
+export type Frame = ArrayBuffer | string;
+
 export interface Routing {
   delayMs(how: { readonly isLate: boolean }): number;
   /** All that an exposed program sends, at the moment when it does. */
   onSent(from: Program, sent: Sent): void;
   /** Responds to an exposed program in place of its server. Undefined: the server does. */
   respond(from: Program, exchange: Exchange): Promise<Response> | undefined;
+  /** What an exposed program gets in place of a frame. */
+  rewrite(to: Program, frame: Frame): Frame;
   serverOf(host: string): Program;
   /** Asked for each request and frame of an exposed program. */
   faultOf(server: Program, message: Message): WireFault | undefined;
@@ -85,6 +90,10 @@ class Path {
   respond(body: Uint8Array | undefined, serve: () => Response | Promise<Response>): Response | Promise<Response> {
     const exchange = { url: this.url, body, serve: async () => await serve() };
     return (this.from?.isExposed === true ? this.#routing.respond(this.from, exchange) : undefined) ?? serve();
+  }
+
+  rewrite(frame: Frame): Frame {
+    return this.from?.isExposed === true ? this.#routing.rewrite(this.from, frame) : frame;
   }
 
   fault({ isWrite }: Pick<Message, "isWrite">): WireFault | undefined {
@@ -167,7 +176,7 @@ class MemorySocket {
       resume: ignore,
       ping: () => this.#pass(from, () => this.#pass(to, () => this.#far.emit("pong"))),
       send: (bytes: Uint8Array, { binary }: { readonly binary: boolean }, done = ignore) => {
-        const data = binary ? new Uint8Array(bytes).buffer : Buffer.from(bytes).toString();
+        const data = path.rewrite(binary ? new Uint8Array(bytes).buffer : Buffer.from(bytes).toString());
         this.#carry(from, () => this.readyState === OPEN && this.onmessage?.({ data }));
         later(to, TURN_MS, done);
       },
