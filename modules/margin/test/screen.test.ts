@@ -118,6 +118,24 @@ t.test("planOf: says why an order cannot be sent", async (t) => {
   for (const [entry, setting, warning] of cases) t.match(plan(entry, setting), { steps: undefined, warning });
 });
 
+t.test("planOf: a market order trades at once, at most 1 % beyond the best price, rounded outwards to a tick", async (t) => {
+  const thin = { bids: [9_999, 5_000].map((price) => ({ price, size: 10 })), asks: [10_099, 20_000].map((price) => ({ price, size: 10 })) };
+  const orderOf = (side, setting) => plan({ side, size: "1" }, { ...setting, book: thin }).steps[0].order;
+  t.match(orderOf("sell"), { mode: "immediateOrCancel", price: 9_899 });
+  for (const setting of [{}, ON_SPOT]) t.match(orderOf("buy", setting), { mode: "immediateOrCancel", price: 10_200 });
+});
+
+t.test("planOf: at 5×, 1,000 USD of equity allow no order that takes the positions above 5,000 USD", async (t) => {
+  const isSent = (entry, value = 0) => {
+    const own = { ...FUNDED, health: { ...FUNDED.health, value: value * USD } };
+    return plan(entry, { own, leverage: 5 }).steps !== undefined;
+  };
+  for (const type of ["Market", "Limit"]) {
+    const [fits, exceeds] = ["49", "50.001"].map((size) => ({ type, size, price: "100" }));
+    t.same([isSent(fits), isSent(exceeds), isSent(fits, 200)], [true, false, false], type);
+  }
+});
+
 t.test("planOf: the deposit that an order asks for is enough for it", async (t) => {
   for (const leverage of [1, 3, 10])
     for (const entry of [{ size: "0.1" }, { size: "77", side: "sell" }, { size: "40", type: "Limit", price: "100.5" }]) {
