@@ -1,5 +1,5 @@
 /** I5: Bloom filters that rule out hashes in a run. A chain without senders looks up every new transaction, and reading pages would cost
- *  as much as all its other processing. Each page gets a filter with four hash functions when it is first read. It takes one or two bytes
+ *  as much as all its other processing. Each page gets a filter with four hash functions when it is first read. It takes two to four bytes
  *  per entry, and is freed with its run. */
 
 import { type HashStart, pageCountFor, pageOf, readEntries } from "./run_pages.ts";
@@ -10,9 +10,10 @@ interface Run {
   readonly entries: number;
 }
 
-/** Longer runs would take more than 8 MiB each, and their entries lack bits that are used here. */
+/** Longer runs would take more than 16 MiB each, and their entries lack bits that are used here. */
 const LEVEL_MAX = 4;
-const FILTER_BITS = 2_048;
+/** A hash meets about eight runs, and each false match costs a query. So a filter lets through one hash in 400 at most. */
+const FILTER_BITS = 4_096;
 const PROBES = 4;
 /** The first byte says whether the page was read. */
 const FILTER_BYTES = 1 + FILTER_BITS / 8;
@@ -20,12 +21,18 @@ const FILTER_BYTES = 1 + FILTER_BITS / 8;
 export class PageFilters {
   readonly #byRun = new WeakMap<Run, Uint8Array>();
 
-  /** `page` is the page that would hold this hash. */
-  note(run: Run, start: HashStart, page: Uint8Array): void {
+  /** True if the page that would hold this hash can have a filter, and has none yet. */
+  wants(run: Run, start: HashStart): boolean {
+    const bytes = this.#byRun.get(run);
+    return bytes === undefined ? run.level <= LEVEL_MAX : bytes[filterAt(bytes, start)] !== 1;
+  }
+
+  /** `number` counts the run's pages from 0. */
+  note(run: Run, number: number, page: Uint8Array): void {
     if (run.level > LEVEL_MAX) return;
     const bytes = this.#byRun.get(run) ?? new Uint8Array(FILTER_BYTES * pageCountFor(run.entries));
     this.#byRun.set(run, bytes);
-    const at = filterAt(bytes, start);
+    const at = FILTER_BYTES * number;
     if (bytes[at] === 1) return;
     bytes[at] = 1;
     readEntries(page, run.level, (entry) => {
@@ -46,7 +53,7 @@ export class PageFilters {
 
 const filterAt = (bytes: Uint8Array, start: HashStart): number => FILTER_BYTES * pageOf(start, bytes.length / FILTER_BYTES);
 
-/** The filters use bits 18 to 39 of the hash. Earlier bits select the page, and later ones are replaced by the position. */
+/** The filters use bits 17 to 39 of the hash. Earlier bits select the page, and later ones are replaced by the position. */
 const bitOf = ({ high, low }: HashStart, probe: number): number =>
   ((high >>> 3) + probe * (((high & 7) << 8) | (low >>> 24) | 1)) & (FILTER_BITS - 1);
 

@@ -15,7 +15,7 @@ export const RUNS_SCHEMA = `
   CREATE TABLE run_starts (ordinal INTEGER PRIMARY KEY, height INTEGER NOT NULL);
   CREATE TABLE runs_end (height INTEGER NOT NULL, ordinal INTEGER NOT NULL);`;
 
-/** One piece of a merge takes so many pages of its shortest run, because a query and a commit cost more than a page. */
+/** So many pages are read at once, for filters and of the shortest run of a merge, because a query and a commit cost more than a page. */
 const CHUNK_PAGES = 8;
 const NO_ENTRIES = new Uint8Array(0);
 
@@ -99,8 +99,9 @@ export class TransactionRuns {
     );
     for (const [index, run] of runs.entries()) {
       const { first, level } = run;
-      const page = pages.get(ids[index] as number) ?? NO_ENTRIES;
-      filters?.note(run, start, page);
+      const id = ids[index] as number;
+      const page = pages.get(id) ?? NO_ENTRIES;
+      filters?.note(run, id - run.page, page);
       for (const place of positionsIn(page, start, level)) {
         const found = this.#statements.findStart.get(first + place);
         if (found !== undefined) yield { height: Height.of(Number(found.height)), index: first + place - Number(found.ordinal) };
@@ -108,8 +109,22 @@ export class TransactionRuns {
     }
   }
 
+  /** I5: for lookups that come in bulk. They soon need every filter, so a page is read together with its neighbours. */
   mayHold(start: HashStart, filters: PageFilters): boolean {
-    return this.#runs.some((run) => !filters.lacks(run, start));
+    for (const run of this.#runs) {
+      if (filters.lacks(run, start)) continue;
+      if (filters.wants(run, start)) this.#readFilters(run, start, filters);
+      if (!filters.lacks(run, start)) return true;
+    }
+    return false;
+  }
+
+  #readFilters(run: Run, start: HashStart, filters: PageFilters): void {
+    const total = pageCountFor(run.entries);
+    const count = Math.min(total, CHUNK_PAGES);
+    const from = run.page + count * pageOf(start, total / count);
+    for (const { id, entries } of this.#statements.findPages.all(from, from + count))
+      filters.note(run, Number(id) - run.page, entries as Uint8Array);
   }
 
   /** One query fetches all pages, because a query costs more than a page. */
@@ -204,7 +219,7 @@ function prepare(
     insertEnd: database.prepare("INSERT INTO runs_end VALUES (?, ?)"),
     deleteRun: database.prepare("DELETE FROM runs WHERE first = ?"),
     deletePages: database.prepare("DELETE FROM run_pages WHERE id >= ? AND id < ?"),
-    findPages: database.prepare("SELECT entries FROM run_pages WHERE id >= ? AND id < ? ORDER BY id"),
+    findPages: database.prepare("SELECT id, entries FROM run_pages WHERE id >= ? AND id < ? ORDER BY id"),
     findStart: database.prepare("SELECT ordinal, height FROM run_starts WHERE ordinal <= ? ORDER BY ordinal DESC LIMIT 1"),
   };
 }

@@ -7,6 +7,7 @@ import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { PageFilters } from "../../storage/indexes/page_filters.ts";
 import { PendingRun } from "../../storage/indexes/pending_run.ts";
+import { hashStartOf } from "../../storage/indexes/run_pages.ts";
 import { StoreIndex } from "../../storage/indexes/store_index.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "../../storage/indexes/transaction_runs.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
@@ -185,6 +186,18 @@ t.test("I5: with filters, through merges up to the level that has none, every tr
   }
   t.strictSame(missed, []);
   t.equal(database.prepare("SELECT max(level) AS level FROM runs").get()?.level, 5);
+});
+
+t.test("I5: mayHold makes its own filters, which pass all entries and hardly any other hash", async (t) => {
+  const { runs } = emptyRuns();
+  // These are runs of one page, and of two chunks of full pages.
+  writeHeight(runs, 3);
+  writeHeight(runs, 4_096);
+  const filters = new PageFilters();
+  const passed = (first: number, length: number): number =>
+    Array.from({ length }, (_, index) => hashStartOf(realHashOf(first + index))).filter((start) => runs.mayHold(start, filters)).length;
+  t.ok(passed(1_000_000, 4_000) < 30);
+  t.strictSame([passed(1_000, 3), passed(2_000, 4_096)], [3, 4_096]);
 });
 
 t.test("I5: of new transactions fewer than one in ten costs a page", async (t) => {
