@@ -1,6 +1,6 @@
 /** MK70: what each version has appended to a declaration. The earlier versions are derived from that, so a module is declared once. */
 
-import type { CostDeclaration } from "./costs.ts";
+import { COST_KEYS, type CostDeclaration } from "./costs.ts";
 import { isRecord } from "./declaration_check.ts";
 
 const RECORD_SECTIONS = ["parameters", "tables", "operations", "events", "errors"] as const;
@@ -45,8 +45,8 @@ export function findAdditionMistakes(declaration: Versioned): string[] {
   if (version === 1 || !isRecord(addition))
     return ["added: expected an entry for each version after the first, up to the declared one, as in { 2: { operations: [name] } }"];
   return Object.entries(addition).flatMap(([key, names]) => {
-    if (key === "costsBefore") return [];
     const place = `added.${version}.${key}`;
+    if (key === "costsBefore") return Object.keys(names ?? {}).flatMap((cost) => (isCostKey(cost) ? [] : `${place}.${cost}: unknown key`));
     const section = SECTIONS.find((each) => each === key);
     if (section === undefined) return [`${place}: unknown key; the keys are ${SECTIONS.join(", ")}, costsBefore`];
     const all = section === "needs" ? (declaration.needs ?? []).map(({ name }) => name) : Object.keys(declaration[section] ?? {});
@@ -54,6 +54,8 @@ export function findAdditionMistakes(declaration: Versioned): string[] {
     return areLast ? [] : [`${place}: expected the names of the last ${section} of that version, since a version only appends`];
   });
 }
+
+const isCostKey = (key: string): boolean => COST_KEYS.some((each) => each === key);
 
 const without = (record: object = {}, names: readonly string[] = []): object =>
   Object.fromEntries(Object.entries(record).filter(([name]) => !names.includes(name)));

@@ -7,7 +7,7 @@ import { encodeUtf8 } from "../schema/utf8.ts";
 import { acceptingEarlier } from "./added_parameters.ts";
 import { type Addition, findAdditionMistakes, previousDeclarationOf } from "./additions.ts";
 import { type CostDeclaration, type Costs, costsOf } from "./costs.ts";
-import { DeclarationError, findMistakes } from "./declaration_check.ts";
+import { DeclarationError, findCostMistakes, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
 import type { LegacyPlacement } from "./legacy.ts";
 import { ERROR_CODE_FIRST, FIRST_TABLES_MAX, TABLE_DEPTH_DEFAULT } from "./limits.ts";
@@ -137,12 +137,16 @@ export interface ApiOf<D extends ModuleDeclaration> {
 
 /** Checks a declaration and computes its numbers and layouts. Throws a `DeclarationError` that names every mistake. */
 export function defineModule<const D extends ModuleDeclaration>(declaration: D): ApiOf<D> {
-  const mistakes = findMistakes(declaration);
+  return apiOf(declaration, findMistakes(declaration)) as unknown as ApiOf<D>;
+}
+
+/** `mistakes`: those that were found outside `added`. */
+function apiOf(declaration: ModuleDeclaration, mistakes: string[]): ModuleApi {
   if (mistakes.length === 0) mistakes.push(...findAdditionMistakes(declaration));
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const { id, name, version, maturity, needs = [], legacy } = declaration;
-  const previous = previousDeclarationOf<ModuleDeclaration>(declaration);
-  const earlier = previous && declaredVersionsOf(defineModule(previous));
+  const previous = previousDeclarationOf(declaration);
+  const earlier = previous && declaredVersionsOf(apiOf(previous, findCostMistakes(previous)));
   const parameters = createLayout("parameters", 0, declaration.parameters ?? {});
   const api = {
     id,
@@ -160,7 +164,7 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
     costs: costsOf(declaration),
     ...(earlier && { earlier }),
   };
-  return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
+  return { ...api, bytes: canonicalBytes(api) };
 }
 
 /** All versions that the same code runs, ascending: those before the declared one (MK70), or with a legacy placement those after it (UP11). */

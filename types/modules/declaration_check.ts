@@ -82,11 +82,14 @@ export function findMistakes(
   for (const [place, advice] of section("errors", limits.ERRORS_MAX, RESULT_NAMES)) checkHint(advice, place, report);
   for (const [place, query] of section("queries", limits.QUERIES_MAX, MODULE_CLIENT_NAMES)) checkQuery(query, place, report);
   checkDistinct(declaration, ["tables", "operations", "queries"], "", report);
-  checkCosts(declaration, report);
-  return mistakes;
+  return [...mistakes, ...findCostMistakes(declaration)];
 }
 
-function checkCosts(declaration: Unchecked, report: Report): void {
+/** MK70: an earlier version needs only this check, since all but its costs is a part of the later declaration. */
+export function findCostMistakes(given: object): string[] {
+  const declaration = given as Unchecked;
+  const mistakes: string[] = [];
+  const report: Report = (place, message) => void mistakes.push(`${place}: ${message}`);
   const { hookWork, hasCache } = declaration;
   const entriesFor = (key: string, section: string): [string, unknown][] => {
     const legacy = key === "gas" && isRecord(declaration.legacy) ? declaration.legacy : {};
@@ -102,6 +105,7 @@ function checkCosts(declaration: Unchecked, report: Report): void {
   for (const [place, rule] of entriesFor("rows", "tables")) checkRowRule(rule, place, report);
   if (hookWork !== undefined) checkInteger(hookWork, 1, HOOK_WORK_MAX, "hookWork", report);
   if (hasCache !== undefined && typeof hasCache !== "boolean") report("hasCache", "expected true or false");
+  return mistakes;
 }
 
 function checkRowRule(rule: unknown, place: string, report: Report): void {

@@ -31,6 +31,8 @@ t.test("MK70: `added` that does not describe an appending is refused", async (t)
     [{ 2: { tables: ["lid"] } }, /added.2.tables/],
     [{ 2: { tables: "lids" } }, /added.2.tables/],
     [{ 2: { table: ["lids"] } }, /added.2.table: unknown key/],
+    [{ 2: { costsBefore: { tables: {} } } }, /added.2.costsBefore.tables: unknown key/],
+    [{ 2: { costsBefore: { gas: { fill: 0 } } } }, /gas.fill: expected a whole number/],
     [{ 3: {} }, /an entry for each version/],
     [{ 1: {}, 2: {} }, /an entry for each version/],
     [null, /an entry for each version/],
