@@ -11,7 +11,7 @@ import type { Shape } from "../../types/schema/index.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
 import type { OrderEvents, TriggersAt } from "../orders/interface.ts";
 import type { NodeCore } from "../rpc/core.ts";
-import type { ServedRoute } from "../rpc/http/serve.ts";
+import type { MountedRoutes } from "../rpc/http/serve.ts";
 import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
 import type { ModuleService, ServiceContext } from "./service.ts";
 
@@ -41,7 +41,7 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
     readonly indexes?: readonly string[];
   };
   /** Routes are served on every chain. While there is no service they should respond with "notFound". */
-  routes?(view: ModuleView<Service>): readonly ServedRoute[];
+  routes?(view: ModuleView<Service>): MountedRoutes;
   /** Adds to `GET /v1/status`. `fields` declares what the route itself does not; a field that neither declares is dropped. */
   readonly status?: { readonly fields?: Shape; read(view: ModuleView<Service>): object };
   /** Adds to `GET /v1/accounts/:id`, in the same way. */

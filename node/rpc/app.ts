@@ -8,7 +8,7 @@ import { type HostedModule, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
 import { viewRoutes } from "./diagnostics/why_height.ts";
 import { busy, failureResponse, notFound } from "./http/errors.ts";
-import { mountRoutes, type ServedRoute } from "./http/serve.ts";
+import { allRoutesOf, type MountedRoutes, mountRoutes } from "./http/serve.ts";
 import { serveAccount } from "./routes/accounts.ts";
 import { serveBeaten } from "./routes/beaten.ts";
 import { builderRoutes } from "./routes/bundles.ts";
@@ -42,9 +42,11 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   const app = new Hono();
   app.fetch = withProgress(bounded(app.fetch, requestsMax), core);
   const routes = servedRoutes(options);
-  const declarations = routes.map(({ route }) => route);
+  const declarations = () => allRoutesOf(routes).map(({ route }) => route);
   mountRoutes(app, [serveOpenApi(declarations, core.identity.version), ...routes]);
-  const ofModules = modules.map(({ name }) => `/v1/${name}`).filter((path) => declarations.some((route) => route.path === path));
+  const ofModules = modules
+    .map(({ name }) => `/v1/${name}`)
+    .filter((path) => routes.some((each) => "route" in each && each.route.path === path));
   const served = [...FIRST_PATHS, ...ofModules, ...LAST_PATHS, ...(core.builder === undefined ? [] : BUILDER_PATHS)];
   app.notFound((context) => {
     const { method, path } = context.req;
@@ -59,7 +61,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
 }
 
 /** Every route of the node except its OpenAPI document. Of two routes that match a request, the earlier one handles it. */
-export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "connectionsMax">): readonly ServedRoute[] {
+export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "connectionsMax">): MountedRoutes {
   const { core, modules, connectionsMax = Number.POSITIVE_INFINITY } = options;
   return [
     ...transactionRoutes(core),

@@ -10,6 +10,14 @@ export interface ServedRoute {
   readonly handle: (context: Context, next: Next) => Response | Promise<Response>;
 }
 
+/** NM2: GET routes without path parameters, all below `prefix`. They are created when a request first needs them. */
+export interface DeferredRoutes {
+  readonly prefix: string;
+  readonly create: () => readonly ServedRoute[];
+}
+
+export type MountedRoutes = readonly (ServedRoute | DeferredRoutes)[];
+
 /** The value of a success, or a finished response such as `failureResponse(notFound(...))`. */
 export type HandlerResult<R extends Route> = ResponseOf<R> | Response;
 
@@ -32,8 +40,32 @@ export function serve<R extends Route>(route: R, handler: Handler<R>): ServedRou
 }
 
 /** Of two routes that match a request, the earlier one handles it. */
-export function mountRoutes(app: Hono, routes: readonly ServedRoute[]): void {
-  for (const { route, handle } of routes) app.on(route.method, route.path, handle);
+export function mountRoutes(app: Hono, routes: MountedRoutes): void {
+  for (const each of routes) {
+    if ("route" in each) app.on(each.route.method, each.route.path, each.handle);
+    else app.get(`${each.prefix}/*`, handlerOf(each));
+  }
+}
+
+/** Creates the deferred routes too. */
+export const allRoutesOf = (routes: MountedRoutes): readonly ServedRoute[] =>
+  routes.flatMap((each) => ("route" in each ? each : each.create()));
+
+function handlerOf({ create }: DeferredRoutes): ServedRoute["handle"] {
+  let byPath: ReadonlyMap<string, readonly ServedRoute[]> | undefined;
+  return (context, next) => {
+    byPath ??= Map.groupBy(create(), ({ route }) => route.path);
+    return handleInTurn(byPath.get(context.req.path) ?? [], context, next);
+  };
+}
+
+/** As in Hono, a route's `next` runs the following routes, and leaves their response in the context. */
+function handleInTurn([first, ...later]: readonly ServedRoute[], context: Context, next: Next): Response | Promise<Response> {
+  if (first === undefined) return next().then(() => context.res);
+  return first.handle(context, async () => {
+    const response = await handleInTurn(later, context, next);
+    if (!context.finalized) context.res = response;
+  });
 }
 
 /** The reader returns all parameters, or the response that names the first invalid one. */

@@ -7,7 +7,7 @@ import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf, takesFast } 
 import { keyOfEvents } from "../../history/module_events.ts";
 import { findOutputError } from "../../modules/query_output.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { serveDeposits } from "./deposits.ts";
 import { serveGas } from "./gas.ts";
@@ -20,24 +20,30 @@ interface Served extends ModulesCore {
 }
 
 /** Mount these last: a query's own path must not hide a route of the node. */
-export function moduleRoutes(core: ModulesCore): ServedRoute[] {
+export function moduleRoutes(core: ModulesCore): MountedRoutes {
   // Legacy modules have routes of their own.
   const declared = core.ledger.modules.known.filter(({ legacy }) => legacy === undefined);
-  const ownPaths = new Set(declared.flatMap(({ queries }) => Object.values(queries).map(({ path }) => path)));
-  const routes = declared.flatMap((api) => routesOfVersion(api, core));
-  const isOwn = ({ route }: ServedRoute): boolean => ownPaths.has(route.path);
+  const derived = [...Map.groupBy(declared, ({ name }) => name)].map(([name, versions]) => ({
+    prefix: `/v1/modules/${name}`,
+    create: () => versions.flatMap((api) => routesOfVersion(api, core, derivedRoutes)),
+  }));
+  const withOwnPaths = declared.flatMap((api) => routesOfVersion(api, core, routesWithOwnPaths));
   // An application may have had the path of the deposits before the node did.
-  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn), serveDeposits(core), serveGas(core)];
+  return [...upgradeRoutes(core), ...derived, ...withOwnPaths, serveDeposits(core), serveGas(core)];
 }
 
-function routesOfVersion(api: ModuleApi, core: ModulesCore): ServedRoute[] {
+const derivedRoutes = (served: Served): ServedRoute[] => [
+  ...Object.values(served.api.tables).flatMap((table) => tableRoutes(served, table)),
+  ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
+  ...[undefined, ...Object.values(served.api.events)].map((event) => eventsRoute(served, event)),
+];
+
+const routesWithOwnPaths = (served: Served): ServedRoute[] =>
+  Object.values(served.api.queries).flatMap((query) => (query.path === undefined ? [] : queryRoute(served, query, query.path)));
+
+function routesOfVersion(api: ModuleApi, core: ModulesCore, routesOf: (served: Served) => ServedRoute[]): ServedRoute[] {
   const findActive = () => core.ledger.modules.active.find((each) => each.api.id === api.id);
-  const served: Served = { ...core, api, active: () => findActive() as ActiveModule };
-  const routes = [
-    ...Object.values(api.tables).flatMap((table) => tableRoutes(served, table)),
-    ...Object.values(api.queries).flatMap((query) => queryRoutes(served, query)),
-    ...[undefined, ...Object.values(api.events)].map((event) => eventsRoute(served, event)),
-  ];
+  const routes = routesOf({ ...core, api, active: () => findActive() as ActiveModule });
   return routes.map(({ route, handle }) => ({
     route,
     handle(context, next) {
@@ -88,25 +94,22 @@ function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi
   ];
 }
 
-function queryRoutes({ api, ledger, active, queryTime, onQueryFailure }: Served, query: QueryApi): ServedRoute[] {
-  const routes = [queryRouteOf(api, query), ...(query.path === undefined ? [] : [queryRouteOf(api, query, query.path)])];
+function queryRoute({ api, ledger, active, queryTime, onQueryFailure }: Served, query: QueryApi, ownPath: string | undefined): ServedRoute {
   const name = `${api.name}.${query.name}`;
-  return routes.map((route) =>
-    serve(route, (input) => {
-      const startMs = performance.now();
-      const retryAfterMs = queryTime.waitMs(startMs);
-      if (retryAfterMs > 0)
-        return failureResponse({ ...busy("queries of modules have used up their share of this node's time"), retryAfterMs });
-      const result = active().query(query.name, input);
-      const message = result.ok ? findOutputError(query, result.output) : result.message;
-      const endMs = performance.now();
-      queryTime.spend(endMs - startMs, endMs);
-      if (message === undefined) return { height: ledger.height, output: (result.ok && result.output) || null };
-      onQueryFailure({ query: name, message });
-      const advice = "report it to the module's author; the node's log has the reason";
-      return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
-    }),
-  );
+  return serve(queryRouteOf(api, query, ownPath), (input) => {
+    const startMs = performance.now();
+    const retryAfterMs = queryTime.waitMs(startMs);
+    if (retryAfterMs > 0)
+      return failureResponse({ ...busy("queries of modules have used up their share of this node's time"), retryAfterMs });
+    const result = active().query(query.name, input);
+    const message = result.ok ? findOutputError(query, result.output) : result.message;
+    const endMs = performance.now();
+    queryTime.spend(endMs - startMs, endMs);
+    if (message === undefined) return { height: ledger.height, output: (result.ok && result.output) || null };
+    onQueryFailure({ query: name, message });
+    const advice = "report it to the module's author; the node's log has the reason";
+    return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
+  });
 }
 
 function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {

@@ -13,10 +13,10 @@ import { signedTransaction } from "./transaction_json.ts";
 /** JSON that people write. It is validated by zod, which refuses unknown fields and reports all mistakes at once. Routes refer to it by `component`. */
 const WRITTEN_BY_USERS = { Genesis: genesisSchema, SignedTransaction: signedTransaction, BundleRequest: bundleSchema };
 
-export function serveOpenApi(routes: readonly Route[], version: string): ServedRoute {
+export function serveOpenApi(routesOf: () => readonly Route[], version: string): ServedRoute {
   let text: string | undefined;
   return serve(openApiRoute, (_, context) => {
-    text ??= JSON.stringify(describeRoutes([...routes, openApiRoute], version));
+    text ??= JSON.stringify(describeRoutes([...routesOf(), openApiRoute], version));
     return context.body(text, 200, { "content-type": "application/json" });
   });
 }

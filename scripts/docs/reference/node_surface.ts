@@ -6,6 +6,7 @@ import type { HostedModule } from "../../../node/modules/interface.ts";
 import type { ModuleService } from "../../../node/modules/service.ts";
 import { servedRoutes } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
+import { allRoutesOf } from "../../../node/rpc/http/serve.ts";
 import { createRegistry } from "../../../node/rpc/metrics/metrics.ts";
 import type { Route } from "../../../types/rpc/route.ts";
 
@@ -32,7 +33,7 @@ async function hostedModules(): Promise<HostedModule[]> {
 }
 
 export async function declaredRoutes(): Promise<Route[]> {
-  return servedRoutes({ core: PRESENT as NodeCore, modules: await hostedModules() }).map(({ route }) => route);
+  return allRoutesOf(servedRoutes({ core: PRESENT as NodeCore, modules: await hostedModules() })).map(({ route }) => route);
 }
 
 export async function declaredMetrics(): Promise<readonly Metric[]> {

@@ -62,6 +62,14 @@ t.test("MK8: a handler or hook that returns a rejected promise fails, and the pr
   await nextTurn();
 });
 
+t.test("NM2: a module's derived routes, which are created late, hide no other route and are in the OpenAPI document", async (t) => {
+  const { app } = await start(t);
+  t.equal((await call(app, "/v1/modules/faulty/other")).status, 200, "a query's own path below the prefix");
+  t.match(await call(app, "/v1/modules/faulty/queries/other"), { status: 404, body: { error: { code: "notFound" } } });
+  const { paths } = (await call((await start(t)).app, "/v1/openapi.json")).body;
+  t.hasProps(paths, ["/v1/modules/faulty/queries/answer", "/v1/modules/faulty/events/noted", "/v1/{a}"]);
+});
+
 t.test("a query whose output is not the declared one gives queryFailed, and repeating it does not fill the log", async (t) => {
   const { app, warnings } = await start(t);
   const ask = (which: number) => call(app, `/v1/modules/faulty/queries/answer?which=${which}`);
