@@ -115,6 +115,8 @@ class BoundedBundlePool implements BundlePool {
   readonly #searcherCounts = new Map<string, number>();
   /** Nonce keys of public transactions that conflict with a bundle. */
   readonly #conflicts: BoundedMap<TransactionHash, string>;
+  /** The highest height with a bid that holds the bundle, until that height is final. */
+  readonly #offeredUpTo = new Map<BundleId, number>();
   #arrivals = 0;
   #bytes = 0;
   #finalHeight = 0;
@@ -147,7 +149,9 @@ class BoundedBundlePool implements BundlePool {
   }
 
   statusOf(id: BundleId): BundleStatus | undefined {
-    return this.#entries.get(id)?.status ?? this.#finished.get(id);
+    const status = this.#entries.get(id)?.status ?? this.#finished.get(id);
+    // A bid can still include an evicted bundle, and a searcher that took `notIncluded` as final would pay twice (P4).
+    return isEvicted(status) && this.#offeredUpTo.has(id) ? { type: "pending", last: { type: "evicted" } } : status;
   }
 
   get(id: BundleId): Bundle | undefined {
@@ -195,6 +199,7 @@ class BoundedBundlePool implements BundlePool {
   ): void {
     const entry = this.#entries.get(id);
     if (entry !== undefined) entry.status = { type: "offered", height, sequence, value };
+    this.#offeredUpTo.set(id, Math.max(height, this.#offeredUpTo.get(id) ?? 0));
   }
 
   noteFailed(id: BundleId, reason: NotIncludedReason): void {
@@ -245,6 +250,7 @@ class BoundedBundlePool implements BundlePool {
   advance({ height }: { readonly height: Height }): void {
     if (height <= this.#finalHeight) return;
     this.#finalHeight = height;
+    for (const [id, offeredHeight] of this.#offeredUpTo) if (offeredHeight <= height) this.#offeredUpTo.delete(id);
     for (const entry of [...this.#entries.values()]) {
       const { status, bundle } = entry;
       if (status.type === "offered" && status.height <= height) {
@@ -296,7 +302,7 @@ class BoundedBundlePool implements BundlePool {
 
   #mayComeAgain(id: BundleId): boolean {
     const end = this.#finished.get(id);
-    return end === undefined || (end.type === "notIncluded" && end.reason.type === "evicted");
+    return end === undefined || isEvicted(end);
   }
 
   #insert(bundle: Bundle): void {
@@ -322,6 +328,10 @@ class BoundedBundlePool implements BundlePool {
     }
     this.#finished.set(id, status);
   }
+}
+
+function isEvicted(status: BundleStatus | undefined): boolean {
+  return status?.type === "notIncluded" && status.reason.type === "evicted";
 }
 
 /** True for reasons that lie in the bundle itself, not in its competition. */

@@ -303,15 +303,18 @@ t.test(
   },
 );
 
-t.test("onFinal: a bundle that was pushed out of the pool while our bid held it is included all the same", async (t) => {
-  const fixture = createFixture({ limits: { bundles: { ...BUILDER_LIMITS.bundles, countMax: 1 } } });
-  const low = fixture.tx({ sender: "a" });
-  const id = fixture.submit([low], { tip: 1 });
-  const { bid } = must(fixture.consider());
-  fixture.submit([fixture.tx({ sender: "b" }, { pays: 50n })], { tip: 50 });
-  t.same(reasonOf(fixture.builder, id), { type: "evicted" });
-  fixture.builder.onFinal(finalOf({ bidHash: bidHashOf(bid), bundle: [ran([low])] }));
-  t.equal(typeOf(fixture.builder, id), "included");
+t.test("P4: an evicted bundle is not reported as notIncluded while a bid can still include it", async (t) => {
+  for (const hasWon of [true, false]) {
+    const fixture = createFixture({ limits: { bundles: { ...BUILDER_LIMITS.bundles, countMax: 1 } } });
+    const low = fixture.tx({ sender: "a" });
+    const id = fixture.submit([low], { tip: 1 });
+    const { bid } = must(fixture.consider({ height: 2 }));
+    fixture.submit([fixture.tx({ sender: "b" }, { pays: 50n })], { tip: 50 });
+    fixture.builder.onFinal(finalOf({ height: 1 }));
+    t.same(fixture.builder.statusOf(id), { type: "pending", last: { type: "evicted" } });
+    fixture.builder.onFinal(finalOf({ height: 2, ...(hasWon && { bidHash: bidHashOf(bid), bundle: [ran([low])] }) }));
+    t.match(fixture.builder.statusOf(id), hasWon ? { type: "included" } : { type: "notIncluded", reason: { type: "evicted" } });
+  }
 });
 
 t.test("onFinal: a bundle in an earlier bid of ours, where a later one was taken without it, found no room", async (t) => {
