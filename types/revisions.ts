@@ -306,6 +306,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "The venue's keys can take three quarters of an insurance fund at once, by two repayments around the end of a week.",
   },
+  lastingExpulsions: {
+    revision: 4,
+    modules: ["members"],
+    without: "An expelled validator stays, or returns after a slashing, if the votes against it expire while it waits for a successor.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

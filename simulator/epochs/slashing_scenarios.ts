@@ -67,6 +67,27 @@ const slashedRotates: Script = function* (stage, seen) {
   );
 };
 
+const VOTE_LIFETIME_MS = 800;
+
+const slashedAndExpelled: Script = function* (stage, seen) {
+  reportViolation(stage, { evidence: doubleVoteOf(stage, seen, 1), set: seen.sets[0] as ValidatorSet, by: 0, to: 0 });
+  stage.expel(1);
+  yield () => memberOf(stage, 1)?.isAdmitted === false;
+  yield VOTE_LIFETIME_MS;
+  // A new vote drops the expired ones from the table.
+  stage.ask(1, { type: "approve", member: stage.accountOf(1), isExpulsion: true });
+  rotate(stage, { member: 1, node: 5 });
+  yield () => memberOf(stage, 1)?.keys.ed25519PublicKey === stage.accountOf(5);
+  yield 1_000;
+  demand(stage, "an expelled member gets no new keys into the set.", stage.epochOf(0) === 0);
+  stage.join(4);
+  yield signsIn(seen, 4, 1);
+  yield 1_000;
+  demand(stage, "an expelled member needs new admission votes.", memberOf(stage, 1)?.isAdmitted === false);
+  for (const voter of [0, 2, 3]) stage.ask(voter, { type: "approve", member: stage.accountOf(1), isExpulsion: false });
+  yield signsIn(seen, 5, 2);
+};
+
 const oneViewTwice: Script = function* (stage, seen) {
   let closingHeight: number | undefined;
   stage.hooks.filter = ({ message }) => {
@@ -211,6 +232,16 @@ export const SLASHING_SCENARIOS: readonly EpochScenario[] = [
     epochs: 2,
     parameters: { bondMin: BOND },
     play: scripted(slashedRotates, [1]),
+  },
+  {
+    name: "expelled-for-good",
+    about: "One of four is slashed and expelled, and the votes expire before a successor comes. Only new votes bring it back.",
+    seats: 4,
+    nodes: 6,
+    epochs: 2,
+    transferMs: 200,
+    parameters: { voiceMs: VOTE_LIFETIME_MS, jailMs: 300 },
+    play: scripted(slashedAndExpelled, [1]),
   },
   {
     name: "framed-by-epochs",

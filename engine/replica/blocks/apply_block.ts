@@ -200,8 +200,8 @@ export function applyToEpochs(
 }
 
 function epochBlockOf(application: ApplicationView, header: BlockHeader, answers: readonly SignedReadinessProof[]): EpochBlock {
-  const isAnswerAwaited = application.query("changesAt", application.height).answeredAbsence;
-  return { header, answers, members: application.query("candidates").all, isAnswerAwaited };
+  const { answeredAbsence: isAnswerAwaited, lastingExpulsions: isExpulsionLasting } = application.query("changesAt", application.height);
+  return { header, answers, members: application.query("candidates").all, isAnswerAwaited, isExpulsionLasting };
 }
 
 /** Positions of the sealed lane in execution order; under rules 1 that is block order. */

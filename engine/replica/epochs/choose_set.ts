@@ -29,6 +29,8 @@ export interface Choice {
   readonly isEndDue?: boolean;
   /** E23: an absent member gets time to report back before it is removed. `height` is the current block's. */
   readonly answerWait?: { readonly height: number } | undefined;
+  /** E14: an expulsion that the table has recorded holds after its votes have expired. */
+  readonly isExpulsionLasting?: boolean | undefined;
   /** E43: only removes slashed members. */
   readonly isSlashedOnly?: boolean;
 }
@@ -108,7 +110,8 @@ interface Change {
   readonly apply: (chosen: readonly Validator[]) => readonly Validator[];
 }
 
-function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed, answerWait }: Choice): readonly Change[] {
+function changesOf(choice: Choice): readonly Change[] {
+  const { present, members, nowMs, absent, parameters, isRequeuing, observed, answerWait, isExpulsionLasting } = choice;
   const byMember = new Map(present.map((validator) => [memberBindingOf(validator).member, validator]));
   const quorum = (votes: readonly AdmissionVote[]): number | undefined => {
     const counted = votes.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
@@ -120,7 +123,8 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
     const active = byMember.get(id);
     const seat = validatorFor(member);
     const expelledMs = quorum(member.expelling);
-    const isGoing = leavingMs > 0 || expelledMs !== undefined || weight === 0;
+    const wasExpelled = isExpulsionLasting === true && member.isSeated && !member.isAdmitted;
+    const isGoing = leavingMs > 0 || expelledMs !== undefined || wasExpelled || weight === 0;
     const untilMs = absent.get(id) ?? 0;
     const mayCome = !isGoing && !isBarred(member) && untilMs <= nowMs && observed?.ready.has(seat.ed25519PublicKey) !== false;
     const coming = { rank: 2, atMs: isRequeuing === true ? Math.max(requestedMs, untilMs) : requestedMs };

@@ -32,6 +32,8 @@ export interface EpochBlock {
   readonly members: readonly Member[];
   /** E23: whether `answeredAbsence` was in force in the block before. */
   readonly isAnswerAwaited?: boolean;
+  /** E14: the same for `lastingExpulsions`. */
+  readonly isExpulsionLasting?: boolean;
 }
 
 export interface EpochMachine {
@@ -194,7 +196,9 @@ export function createEpochMachine(options: {
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
-  function selectSetIfDue({ header: { height, timeMs }, members, isAnswerAwaited }: EpochBlock, observed: Readiness | undefined): void {
+  function selectSetIfDue(block: EpochBlock, observed: Readiness | undefined): void {
+    const { header, members, isAnswerAwaited, isExpulsionLasting } = block;
+    const { height, timeMs } = header;
     if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
@@ -207,6 +211,7 @@ export function createEpochMachine(options: {
       isRequeuing: rules2 !== undefined,
       observed,
       answerWait: isAnswerAwaited === true ? { height } : undefined,
+      isExpulsionLasting,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
     if (chosen === undefined) return;
@@ -283,7 +288,7 @@ export function createEpochMachine(options: {
  *  shields a slashed member by withholding a proof. Undefined if nobody can be removed, or if those validators are no quorum. */
 function removalOfSlashed(
   set: ValidatorSet,
-  { header: { timeMs }, members }: EpochBlock,
+  { header: { timeMs }, members, isExpulsionLasting }: EpochBlock,
   parameters: MembersParameters,
 ): SetSelection | undefined {
   const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
@@ -299,6 +304,7 @@ function removalOfSlashed(
     absent: new Map(),
     parameters,
     observed,
+    isExpulsionLasting,
     isSlashedOnly: true,
   });
   if (validators === undefined) return undefined;

@@ -47,6 +47,8 @@ export class EpochModel {
   #height = 0;
   /** E23: set from the block after the one that brought `answeredAbsence`. */
   awaitsAnswers = false;
+  /** E14: the same for `lastingExpulsions`. */
+  keepsExpulsions = false;
   readonly #parameters: MembersParameters;
   readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
@@ -238,7 +240,8 @@ export class EpochModel {
         .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
         .sort((left, right) => left.timeMs - right.timeMs)
         .find((_, before) => 3 * (before + 1) > 2 * present.length)?.timeMs;
-    const goingMs = leavingMs || decidedMs(row.expelling);
+    const wasExpelled = this.keepsExpulsions && row.isSeated && !row.isAdmitted;
+    const goingMs = leavingMs || (decidedMs(row.expelling) ?? (wasExpelled ? row.requestedMs : undefined));
     const isSeated = isActiveValidator(present, member);
     const seat = { ...row.keys, weight: 1, seat: { member, store: row.store } };
     const isWelcome = isSeated || (absentMs === 0 && (row.isAdmitted || decidedMs(row.admitting) !== undefined));

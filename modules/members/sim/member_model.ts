@@ -17,6 +17,7 @@ import {
   type MembersParameters,
   sharesKey,
 } from "../../../types/members/members.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { memberBindingOf, type Validator, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
@@ -123,11 +124,11 @@ export class MemberModel {
     return isBack;
   }
 
-  end({ before, after }: ModelValidators): void {
+  end({ before, after }: ModelValidators, { lastingExpulsions }: Changes): void {
     const indexOfRow = ({ id }: Row): Validator | undefined =>
       after.set.validators.find((validatorIndex) => memberBindingOf(validatorIndex).member === id);
     const moved = this.#rows.filter((row) => row.isSeated !== (indexOfRow(row) !== undefined));
-    const expelled = moved.filter((row) => row.isSeated && this.#areQuorum(row.expelling));
+    const expelled = moved.filter((row) => row.isSeated && (this.#areQuorum(row.expelling) || (lastingExpulsions && !row.isAdmitted)));
     for (const row of moved)
       Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [], expelling: [] });
     for (const row of this.#rows) {

@@ -57,6 +57,7 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
       const seats = { before, after: epochs.present, waiting: epochs.waiting };
       members.begin(header, seats);
       epochs.awaitsAnswers = kernel().changes().answeredAbsence;
+      epochs.keepsExpulsions = kernel().changes().lastingExpulsions;
       const answering = epochs.awaitsAnswers ? before.set.validators : [];
       for (const [at, { bytes }] of transactions.entries()) {
         const report = bytes[0] === TRANSACTION_KINDS.report ? reportCodec.decode(bytes) : undefined;
@@ -66,7 +67,7 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
         const code = members.request(signed.value.request);
         receipts[at] = { code: TRANSACTION_CODES[code === OPERATION_CODES.ok ? "ok" : "operationsFailed"], operationCodes: [code] };
       }
-      members.end(seats);
+      members.end(seats, kernel().changes());
       return receipts;
     },
     validators: () => epochs.present.set.validators,

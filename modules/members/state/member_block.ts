@@ -37,7 +37,8 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
     const changed = store.all.flatMap((member): Member[] => {
       const isSeated = seated.includes(member.id);
       if (isSeated === member.isSeated) return [];
-      const isAdmitted = isSeated || !executor.areQuorum(member.expelling);
+      const wasExpelled = ledger.changes.lastingExpulsions && !member.isAdmitted;
+      const isAdmitted = isSeated || !(wasExpelled || executor.areQuorum(member.expelling));
       return [{ ...member, isSeated, isAdmitted, admitting: [], expelling: [] }];
     });
     for (const member of changed) store.put(member);

@@ -62,6 +62,7 @@ const admitted = (number: number, by = all(4)): Member => memberOf(number, { adm
 
 const convicted = { convictedMs: 100, isAdmitted: true };
 const absent = { absentMs: 100, isAdmitted: true };
+const expelled = memberOf(2, { isSeated: true, isAdmitted: false, expelling: admissionVotesOf([1, 3, 4], NOW_MS - 1_000) });
 const byBonds = { parameters: { ...PARAMETERS, bondMin: 10n } };
 
 const CASES: readonly (readonly [string, readonly number[] | undefined, readonly number[] | undefined])[] = [
@@ -100,6 +101,8 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E16: unless fewer could fail then", choose(7, [memberOf(2, absent)]), undefined],
   ["E23: an absent member may move to another machine", choose(4, [memberOf(2, { ...absent, keys: keysOf(7) })]), all(4)],
   ["E23: who is back needs no voices", choose(4, [memberOf(8, absent), memberOf(9, { isAdmitted: true })]), [1, 2, 3, 4, 9]],
+  ["E14: an expulsion outlasts its votes", choose(4, [expelled, admitted(9)], { isExpulsionLasting: true }), [1, 3, 4, 9]],
+  ["E14: before revision 4 it does not", choose(4, [expelled, admitted(9)]), [1, 2, 3, 4, 9]],
   ["E14: with bonds, who has one comes", choose(4, [memberOf(8, { weight: 0 }), memberOf(9)], byBonds), [1, 2, 3, 4, 9]],
   ["E14: and who has none goes", choose(5, [memberOf(2, { weight: 0 })], byBonds), [1, 3, 4, 5]],
   ["E15: newcomers are counted by weight", choose(7, [memberOf(8, { weight: 3 }), memberOf(9, { weight: 3 })], byBonds), all(8)],
