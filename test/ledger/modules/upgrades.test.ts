@@ -14,6 +14,7 @@ import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { MissingModulesError } from "../../../types/modules/missing_modules.ts";
+import { REVISION_MODULES } from "../../../types/modules/revision.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { findPlanError, planOperations, type SignedPlan, signedPlanCodec } from "../../../types/modules/upgrade_plan.ts";
 import { t as field } from "../../../types/schema/index.ts";
@@ -215,6 +216,19 @@ t.test("UP6: version 2 keeps the table that is declared alike, and migrates the 
   }
   t.same(fixture.send([...call(notes2, "write"), ...call(notes, "erase", { number: 1 })]), ["ok", "unknownOperation"]);
   t.equal(before.modules.prove("notes", "pages", { number: 1 }).value.text, "four", "a frozen height keeps its version");
+  t.end();
+});
+
+t.test("UP2, RV4: no plan lowers a version or the revision, and none removes a module", (t) => {
+  const fixture = fixtureAtVersion1();
+  const [first, second] = [0, 1].map((index) => plannedModuleOf(REVISION_MODULES[index]));
+  t.equal(fixture.upgrade(plannedModuleOf(notes2, { shouldFail: false }), first), true);
+  t.equal(submit(fixture, fixture.sign(fixture.plan([PLANNED_NOTES]))), "planVersion");
+  fixture.advanceTo(fixture.ledger.height + 4_096);
+  t.equal(fixture.upgrade(second), true);
+  t.equal(submit(fixture, fixture.sign(fixture.plan([first], { height: 20_000 }))), "planVersion");
+  t.equal(fixture.upgrade(), true);
+  t.same([fixture.ledger.modules.revision, fixture.module().api.version], [2, 2]);
   t.end();
 });
 
