@@ -311,6 +311,11 @@ export const CHANGES = {
     modules: ["members"],
     without: "An expelled validator stays, or returns after a slashing, if the votes against it expire while it waits for a successor.",
   },
+  loweredCapOutlastsTick: {
+    revision: 4,
+    modules: ["margin"],
+    without: "Signers who announce a new tick, and terms for the market that it will open, undo a cap that the guardian lowers later.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

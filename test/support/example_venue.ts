@@ -52,6 +52,8 @@ class ExampleVenue {
   timeMs = START_MS;
   /** What the reporters send, in cents by feed. */
   prices = { 1: 6_000_000 };
+  /** The key that signs for a name after `rekey`. */
+  readonly changedKeys = new Map<string, string>();
   readonly #nonces = new Map<string, number>();
   readonly genesis;
   readonly ledger;
@@ -117,7 +119,8 @@ class ExampleVenue {
   #parse(name: string, operations) {
     const nonce = this.nextNonce(name);
     this.#nonces.set(name, nonce + 1);
-    const payload = { chainId: this.ledger.chainId, sender: idOf(name), nonce, expiryHeight: 2 ** 40, feeMax: 2n * DOLLAR, operations };
+    const sender = this.changedKeys.get(name) ?? idOf(name);
+    const payload = { chainId: this.ledger.chainId, sender, nonce, expiryHeight: 2 ** 40, feeMax: 2n * DOLLAR, operations };
     return this.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
   }
 }

@@ -98,11 +98,12 @@ export function lowerCap(store: Store, contract: Contract, capUnits: number): Ou
   if (capUnits >= listing.capUnits) return "badTerms";
   const { venue, api, changes } = store.context;
   const layout = api.operations.setTerms;
-  // X64: terms that wait carry a cap too.
+  // X64: terms that wait carry a cap too. A change of tick can move this contract to a market that has no contract yet.
+  const mayBeOwn = (named: number): boolean => named === market || (changes.loweredCapOutlastsTick && store.contract(named) === undefined);
   if (venue.isGuardian()) {
     venue.overtake(({ module, operation, payload }) => {
       const terms = module === api.id && operation === layout.number ? layout.decode(payload, 0) : undefined;
-      return terms?.market === market && terms.capUnits > capUnits;
+      return terms !== undefined && mayBeOwn(terms.market) && terms.capUnits > capUnits;
     });
   }
   if (changes.loweredCapKeepsRate) store.changeState(contract, { rateCapUnits: rateCapUnitsOf(contract) });

@@ -68,6 +68,16 @@ export const CASES = {
     t.same([waits.length, await dumpOf(database)], [2, expected]);
   },
 
+  async "IX6: without its old orders, the index goes on and equals the chain"(t, database) {
+    for (const untilHeight of [day.blocks.length >> 1, day.blocks.length - 1]) {
+      await day.index(database, { untilHeight });
+      await database.query("DELETE FROM orders");
+    }
+    await day.index(database);
+    t.same({ ...(await dumpOf(database)), orders: expected.orders }, expected);
+    t.match(await day.check(database), { differenceCount: 0 });
+  },
+
   async "IX2: an indexer stops if another one has moved the cursor"(t, database) {
     const rpc = day.rpcWith();
     const call = (...request) => day.index(database, { untilHeight: 9 }).then(() => rpc.call(...request));

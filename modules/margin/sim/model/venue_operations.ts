@@ -174,7 +174,8 @@ export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">):
   venue.overtake(({ module, operation, payload }) => {
     if (!venue.isGuardian() || module !== api.id || operation !== api.operations.setTerms.number) return false;
     const waiting = api.operations.setTerms.decode(payload, 0) as Input<"setTerms">;
-    return waiting.market === market && waiting.capUnits > capUnits;
+    const isFuture = model.context.changes.loweredCapOutlastsTick && model.store.contractOf(waiting.market) === undefined;
+    return (waiting.market === market || isFuture) && waiting.capUnits > capUnits;
   });
   if (model.context.changes.loweredCapKeepsRate && !contract.state?.rateCapUnits)
     setState(model, contract, { rateCapUnits: contract.terms.capUnits });
