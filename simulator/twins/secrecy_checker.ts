@@ -3,8 +3,9 @@
 
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
-import type { FinalBlock } from "./checker.ts";
 import { instanceName, type TwinsScenario } from "./scenario.ts";
+
+type FinalBlock = Extract<ConsensusEffect, { type: "finalize" }>["blocks"][number];
 
 /** It is given only what honest instances do. */
 export interface TwinsSecrecyChecker {

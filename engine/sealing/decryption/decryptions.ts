@@ -161,7 +161,7 @@ class BoundedDecryptions implements Decryptions {
     const shared = this.#shared;
     switch (message.type) {
       case "shares":
-        noteCombining(shared, state, from, message.shares.length);
+        noteCombining(shared, from, { shares: message.shares.length, positions: state.positions.length });
         return takeShares(shared, state, from, message.shares);
       case "seeds":
         return takeClaims(shared, state, from, message.openings);
@@ -203,8 +203,11 @@ class BoundedDecryptions implements Decryptions {
   #answerRecent(given: Parameters<Decryptions["receive"]>[0]): void {
     const { from, message } = given;
     const recent = this.#recent.get(message.blockHash);
-    if (recent === undefined || (message.type !== "openingRequest" && message.type !== "proofRequest")) return;
+    if (recent === undefined) return;
     const positionCount = recent.openings.length;
+    // The slowest validator's shares usually arrive after the execution (O7).
+    if (message.type === "shares") noteCombining(this.#shared, from, { shares: message.shares.length, positions: positionCount });
+    if (message.type !== "openingRequest" && message.type !== "proofRequest") return;
     const last = lastPositionOf(message);
     if (last !== undefined && last >= positionCount) {
       penalize(this.#shared, from, "wrongPosition");

@@ -162,7 +162,7 @@ export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
   return {
     block,
     positions,
-    isFew: positions.length < shared.config.fewSealed * (shared.validatorCount <= SMALL_SET_MAX ? SMALL_SET_FACTOR : 1),
+    isFew: isFew(shared, positions.length),
     openedCount: 0,
     isReleased: false,
     secretShare: undefined,
@@ -196,10 +196,14 @@ export const claimKeyOf = (from: ValidatorIndex, position: number): number => po
 export const missingOf = (state: BlockState): readonly PositionState[] => state.positions.filter(({ opening }) => opening === undefined);
 
 /** O7: up to release 0.6.0, validators send each opener only its positions of such a block, and wait for the seeds. */
-export function noteCombining(shared: Shared, state: BlockState, from: ValidatorIndex, shareCount: number): void {
-  if (!state.isFew || state.positions.length < shared.config.fewSealed) return;
-  if (shareCount === state.positions.length) shared.combining.add(from);
+export function noteCombining(shared: Shared, from: ValidatorIndex, counts: { readonly shares: number; readonly positions: number }): void {
+  if (!isFew(shared, counts.positions) || counts.positions < shared.config.fewSealed) return;
+  if (counts.shares === counts.positions) shared.combining.add(from);
   else shared.combining.delete(from);
+}
+
+function isFew({ config, validatorCount }: Shared, positionCount: number): boolean {
+  return positionCount < config.fewSealed * (validatorCount <= SMALL_SET_MAX ? SMALL_SET_FACTOR : 1);
 }
 
 /** Whether some validator may wait for the openers' seeds, instead of combining. */

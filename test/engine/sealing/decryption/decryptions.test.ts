@@ -129,6 +129,14 @@ t.test("O7: among four everybody combines, and seeds are sent only while a valid
   t.same(open(3, all), silent);
   t.same(open(4, []), silent, "it is remembered");
   t.same(open(5, [SELF]), ["*<seeds 1", ...silent], "it sends as release 0.6.0 does");
+  for (const [number, ofLast, expected] of [
+    [5, all, silent],
+    [6, [SELF], ["*<seeds 1", ...silent]],
+  ] as const) {
+    of.openings.forget(blockHashOf(number));
+    of.receive(3, { ...of.shares(3, ofLast), blockHash: blockHashOf(number) });
+    t.same(open(number + 1, []), expected, "shares that come after the execution count too");
+  }
   t.same(
     [31, 32].map((count) => heldOfFour(lane(count), config).release().length),
     [1, 3],
