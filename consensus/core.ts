@@ -103,8 +103,8 @@ function accept(machine: Machine, input: ConsensusInput): void {
       return input.height === undefined ? proveAll(machine) : proveHeight(machine, input.height);
     case "signatures":
       return onHeldSignatures(machine, input.from, input.held);
-    case "signaturesAsked":
-      return emit(machine, { type: "tellSignatures", to: input.by, held: heldSignaturesOf(machine, input.by) });
+    case "signaturesRequest":
+      return emit(machine, { type: "sendSignatures", to: input.by, held: heldSignaturesOf(machine, input.by) });
     case "fetchedBlock":
       return onFetchedBlock(machine, input.from, input.proposal);
     case "votedBlock":

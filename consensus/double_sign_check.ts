@@ -88,7 +88,7 @@ export function askForSignatures(machine: Machine): void {
   const isComingBack = stop !== undefined && resumption !== undefined && resumption.aboveView === undefined;
   if (!isComingBack && (doubleSignCheck.isOver || doubleSignCheck.finalView !== undefined)) return;
   doubleSignCheck.askedAtMs = machine.nowMs;
-  emit(machine, { type: "askSignatures" });
+  emit(machine, { type: "broadcastSignaturesRequest" });
 }
 
 /** Repeats the request on its own schedule: a chain that progresses without us keeps postponing the resend timer, and a response may have

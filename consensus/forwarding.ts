@@ -16,11 +16,11 @@ export function forwardCertificate(machine: Machine, certificate: Certificate): 
   if (self === undefined) return;
   const { length: count } = options.validators.set.validators;
   const payload = count - 1 > FORWARD_FAN_OUT ? sufficientPayloadOf(machine, certificate) : undefined;
-  if (payload === undefined || !machine.records.hasSigned(payload)) return emit(machine, { type: "forwardCertificate", certificate });
+  if (payload === undefined || !machine.records.hasSigned(payload)) return emit(machine, { type: "broadcastCertificate", certificate });
   const except = new Set(options.validators.set.validators.map((_, index) => ValidatorIndex.of(index)));
   const nextLeader = leaderUnder(machine, bestParentOf(machine).facts, View.next(payload.view));
   for (const validator of [self, nextLeader, ...fanOutOf({ self, count, view: payload.view })]) except.delete(validator);
-  emit(machine, { type: "forwardCertificate", certificate, except });
+  emit(machine, { type: "broadcastCertificate", certificate, except });
   const silent = new Set(except);
   for (const { vote } of machine.votes.slotsFor(payload)) silent.delete(vote.validator);
   machine.owed.push({ certificate, payload, silent, dueMs: nowMs + pacemaker.turn.usualMs / 2 });

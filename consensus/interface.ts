@@ -30,7 +30,7 @@ export type ConsensusInput =
   /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
   | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
   /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
-  | { readonly type: "signaturesAsked"; readonly by: ValidatorIndex }
+  | { readonly type: "signaturesRequest"; readonly by: ValidatorIndex }
   /** A certified or final block's header that we had asked for with `fetchBlock`, at any view; never makes us vote for a view we left. */
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** Answer to `fetchVotedBlock`. It is checked like a proposal. */
@@ -69,8 +69,8 @@ export type ConsensusEffect =
   /** R17: before any later effect of this step. */
   | { readonly type: "persistStop"; readonly change: StopChange }
   /** R16: ask all validators what they hold of our signatures. */
-  | { readonly type: "askSignatures" }
-  | { readonly type: "tellSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
+  | { readonly type: "broadcastSignaturesRequest" }
+  | { readonly type: "sendSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
   /** Sign with the BLS key, send to all validators, feed back as `vote` from self. `isResend`: a repetition. */
   | { readonly type: "castVote"; readonly ballot: VotePayload; readonly isResend: boolean }
   /** Sign with the Ed25519 key, send to all validators, feed back as `proposal` from self. */
@@ -81,7 +81,7 @@ export type ConsensusEffect =
       readonly justification: Justification;
     } & ProposalContents)
   /** R3: forward a certificate, once, to all peers but the validators in `except`. */
-  | { readonly type: "forwardCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
+  | { readonly type: "broadcastCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
   /** R3: send a certificate to a validator that was left out, and may lack it. */
   | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }
   /** Build a block on `parentHash` for `view`; answer with `built` (in the same or a later step). `timeMsMin` is R14's bound. */

@@ -70,9 +70,9 @@ function forwardAgain(machine: Machine): void {
   if (machine.self === undefined) return;
   const { admittedBy } = machine;
   const { highestQuorum } = machine.certificates;
-  if (admittedBy !== undefined) emit(machine, { type: "forwardCertificate", certificate: admittedBy });
+  if (admittedBy !== undefined) emit(machine, { type: "broadcastCertificate", certificate: admittedBy });
   if (highestQuorum !== undefined && highestQuorum !== admittedBy) {
-    emit(machine, { type: "forwardCertificate", certificate: highestQuorum });
+    emit(machine, { type: "broadcastCertificate", certificate: highestQuorum });
   }
 }
 

@@ -193,5 +193,5 @@ function helpLaggard(machine: Machine, { ballot }: SignedVote): void {
   const idleSinceMs = Math.max(pacemaker.enteredAtMs, machine.helpedAtMs);
   if (nowMs - idleSinceMs < options.config.resendMs) return;
   machine.helpedAtMs = nowMs;
-  emit(machine, { type: "forwardCertificate", certificate: admittedBy });
+  emit(machine, { type: "broadcastCertificate", certificate: admittedBy });
 }

@@ -54,7 +54,7 @@ function accept(context: Context, input: ReplicaInput): void {
       if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
         context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
       return;
-    case "signaturesAsked":
+    case "signaturesRequest":
       sendListAgain(context, input.by);
       return context.feed(input);
     case "prove":

@@ -71,7 +71,7 @@ export type ReplicaInput =
   /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
   | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
   /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
-  | { readonly type: "signaturesAsked"; readonly by: ValidatorIndex }
+  | { readonly type: "signaturesRequest"; readonly by: ValidatorIndex }
   /** E10: how an epoch has ended. */
   | { readonly type: "boundary"; readonly from: Sender; readonly proof: BoundaryProof }
   /** Inclusion lists, shares, seeds, disputes. */
@@ -196,9 +196,9 @@ export type ReplicaEffect =
   /** R17: signing stopped or resumed; for the operator's log. */
   | { readonly type: "signingStop"; readonly change: StopChange }
   /** R16: over the direct links, to all validators. Old releases do not know the question. */
-  | { readonly type: "askSignatures" }
+  | { readonly type: "broadcastSignaturesRequest" }
   /** R16: over the direct link to validator `to`. */
-  | { readonly type: "tellSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
+  | { readonly type: "sendSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
   /** E8: everything signed from here on is for this epoch and set. `self`: our validator index; undefined outside the set. */
   | {
       readonly type: "epochBegan";
@@ -207,9 +207,9 @@ export type ReplicaEffect =
       readonly self: ValidatorIndex | undefined;
     }
   /** E10: to all validators of the epoch that ended and of the one that begins. */
-  | { readonly type: "spreadBoundary"; readonly proof: BoundaryProof }
+  | { readonly type: "broadcastBoundary"; readonly proof: BoundaryProof }
   /** E10: sends this epoch's boundary proof, from the driver's store, to validator `to`. */
-  | { readonly type: "notifyBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
+  | { readonly type: "sendBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
   /** The order of these blocks is final, and what is open in them. Each once, before `finalized`, which follows at once unless a body, a
    *  decryption result or, with `isUnproven`, a checked CC is awaited. */
   | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[]; readonly isUnproven?: true }

@@ -260,9 +260,6 @@ function perform(context: Context, effect: ConsensusEffect): void {
       if (context.lease === undefined) effects.push({ ...effect, type: "signProposal" });
       else requestProposal(context, context.lease, effect);
       return;
-    case "forwardCertificate":
-      effects.push({ ...effect, type: "broadcastCertificate" });
-      return;
     case "build": {
       const { domain, self } = context.epochContext;
       assert(self !== undefined, "an observer never builds");
@@ -293,9 +290,10 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return onCertified(context, effect);
     case "enteredView":
       return onEnteredView(context, effect);
+    case "broadcastCertificate":
     case "sendCertificate":
-    case "askSignatures":
-    case "tellSignatures":
+    case "broadcastSignaturesRequest":
+    case "sendSignatures":
     case "penalize":
     case "setTimer":
     case "cancelTimer":

@@ -202,9 +202,9 @@ function inFollowersOrder(waiting: ReadonlySet<QueuedInput>): readonly QueuedInp
 function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "peerStatus") return `status ${input.peer}`;
   if (input.type === "validatorLinks") return "links";
-  if (input.type === "signaturesAsked") return `asked ${input.by}`;
+  if (input.type === "signaturesRequest") return `signaturesRequest ${input.by}`;
   if (input.type === "headerRequest") return `header ${input.from.type === "self" ? "" : input.from.peer}`;
-  return input.type === "signatures" && input.from.type !== "self" ? `told ${input.from.peer}` : undefined;
+  return input.type === "signatures" && input.from.type !== "self" ? `signatures ${input.from.peer}` : undefined;
 }
 
 /** The peer that an input is charged to; undefined if the input is never dropped. */

@@ -3,9 +3,9 @@
 
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import { inputOfMessage, type ReplicaMessage } from "../../engine/replica/message_input.ts";
 import type { DuplicateNode } from "../../p2p/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
-import { unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -59,45 +59,18 @@ export function createNetworkHandlers(parts: {
     }
   };
 
+  function toReplica(from: Sender, message: ReplicaMessage): void {
+    const input = inputOfMessage(from, message);
+    if (input !== undefined) submit(input);
+  }
+
   function onMessage(from: Sender, message: Message): void {
-    switch (message.type) {
-      case "proposal":
-        parts.onProposal(message.proposal);
-        return submit({ type: "proposal", from, proposal: message.proposal });
-      case "vote":
-        return submit({ type: "vote", from, vote: message.vote });
-      case "certificate":
-        return submit({ type: "certificate", from, certificate: message.certificate });
-      case "transactions":
-        void fromPeer(from, message.transactions);
-        return;
-      case "bid": {
-        const { bid, tailHashes } = message;
-        parts.onBid(bid);
-        return submit({ type: "bid", from, offered: { bid, tailHashes } });
-      }
-      case "signatures":
-        return submit({ type: "signatures", from, held: message.held });
-      case "boundary":
-        return submit({ type: "boundary", from, proof: message.proof });
-      case "headerRequest":
-        return submit({ type: "headerRequest", from, height: message.height });
-      case "attestation":
-        return parts.sharedChecks?.onAttestation(from, message);
-      case "signaturesRequest":
-        if (from.type === "validator") submit({ type: "signaturesAsked", by: from.validator });
-        return;
-      case "list":
-        return budgets.paceList(from, message.list, () => submit({ type: "sealing", from, message }));
-      case "shares":
-      case "seeds":
-      case "openingRequest":
-      case "proofRequest":
-      case "proofs":
-        return submit({ type: "sealing", from, message });
-      default:
-        return unreachable(message);
-    }
+    if (message.type === "transactions") return void fromPeer(from, message.transactions);
+    if (message.type === "attestation") return parts.sharedChecks?.onAttestation(from, message);
+    if (message.type === "list") return budgets.paceList(from, message.list, () => toReplica(from, message));
+    if (message.type === "proposal") parts.onProposal(message.proposal);
+    if (message.type === "bid") parts.onBid(message.bid);
+    toReplica(from, message);
   }
 
   return {

@@ -296,17 +296,17 @@ export function createEffects(parts: EffectsParts): Effects {
         }
         case "epochBegan":
           return onEpoch(effect);
-        case "spreadBoundary":
+        case "broadcastBoundary":
           return broadcast({ type: "boundary", proof: effect.proof });
-        case "notifyBoundary": {
+        case "sendBoundary": {
           const proof = parts.store.boundary(effect.epoch);
           if (proof !== undefined) parts.send(effect.to, { type: "boundary", proof });
           return;
         }
-        case "askSignatures":
+        case "broadcastSignaturesRequest":
           for (let to = 0; to < validatorCount; to++) if (to !== validator) parts.send(to, { type: "signaturesRequest" });
           return;
-        case "tellSignatures":
+        case "sendSignatures":
           return parts.send(effect.to, { type: "signatures", held: effect.held });
         case "gossipTransactions":
           runs.noteBatch("self", effect.transactions);

@@ -183,7 +183,7 @@ class Validator implements SimulatedValidator {
   greet(peer: number): void {
     this.#whenRunning(() => {
       const link = this.#host.linkOf(peer);
-      if (link !== undefined) this.input({ type: "signaturesAsked", by: ValidatorIndex.of(link) });
+      if (link !== undefined) this.input({ type: "signaturesRequest", by: ValidatorIndex.of(link) });
       for (const message of this.#latest.all()) if (link !== undefined || isForBuilders(message)) this.#send(peer, message);
       this.reportStatus(peer);
     });

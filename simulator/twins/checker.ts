@@ -150,7 +150,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
       if (effect.type === "castProposal" && effect.header.end?.closingHash === ZERO_HASH)
         closings.set(effect.blockHash, closings.get(effect.blockHash) ?? false);
       if (effect.type === "finalize") isEndedByTail ||= effect.tail !== undefined;
-      if (effect.type === "forwardCertificate") return certificate(effect.certificate);
+      if (effect.type === "broadcastCertificate") return certificate(effect.certificate);
       if (honest[instance] !== true) return;
       secrecy?.effect(instance, effect);
       if (effect.type === "castVote") signature(instance, effect.ballot);

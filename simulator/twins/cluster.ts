@@ -127,7 +127,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         for (const peer of by.peers) send(by, peer, input);
         return;
       }
-      case "forwardCertificate":
+      case "broadcastCertificate":
         return forward(by, effect.certificate);
       case "build":
         if (effect.view > gate) by.heldBuild = effect;

@@ -100,7 +100,7 @@ export function createFastChecker(
     reached,
     effect(instance, effect) {
       if (effect.type === "castVote") checkVotePayload(instance, effect.ballot);
-      if (effect.type === "forwardCertificate") checkCertificate(effect.certificate);
+      if (effect.type === "broadcastCertificate") checkCertificate(effect.certificate);
       if (effect.type === "finalize" && !isFinality(effect.certificate))
         unsafe("ancestry", `instance ${instanceName(scenario, instance)} finalized a block without a CC or FC`);
       if (effect.type !== "castProposal") return;

@@ -16,7 +16,7 @@ const recordsOf = ({ records }: CoreDriver): readonly SafetyRecord[] => [...reco
 /** Hands over what each of `peers` holds of the driver's signatures. */
 function observe(driver: CoreDriver, self: number, peers: readonly (readonly [number, CoreDriver])[]): readonly string[] {
   const effects = peers.flatMap(([index, peer]) => {
-    const [reported] = of(peer.step({ type: "signaturesAsked", by: self as never }), "tellSignatures");
+    const [reported] = of(peer.step({ type: "signaturesRequest", by: self as never }), "sendSignatures");
     return reported === undefined ? [] : driver.step({ type: "signatures", from: directly(index), held: reported.held });
   });
   return signed(effects);
@@ -25,14 +25,14 @@ function observe(driver: CoreDriver, self: number, peers: readonly (readonly [nu
 t.test("R16: nothing is signed before a quorum was heard, ourselves included, and then at once", async (t) => {
   const { fixture } = createDriver();
   const driver = createDriver({ fixture, mustObserve: true });
-  t.equal(of(driver.effects, "askSignatures").length, 1);
+  t.equal(of(driver.effects, "broadcastSignaturesRequest").length, 1);
   t.equal(driver.core.status.waitingFor, "start");
   driver.propose(first);
   driver.step({ type: "work", isAvailable: true });
   driver.advance(100_000);
   driver.timer("view");
   t.same(signed(driver.effects), []);
-  t.equal(of(driver.timer("resend"), "askSignatures").length, 1, "who did not answer is asked again");
+  t.equal(of(driver.timer("resend"), "broadcastSignaturesRequest").length, 1, "who did not answer is asked again");
   t.same(observe(driver, 0, [[1, createDriver({ fixture, self: 1 })]]), [], "two of four are no quorum");
   t.same(observe(driver, 0, [[2, createDriver({ fixture, self: 2 })]]), ["vote 1"], "three are: the fourth may be away for long");
   t.same(signed(driver.timer("view")), [], "and the time of waiting is not held against the leader");
@@ -44,7 +44,7 @@ t.test("R16: a response was lost, and the chain moves on without us, who did not
     driver.advance(CONFIG.resendMs / 3);
     driver.certify(timeoutOf(view));
   }
-  t.equal(of(driver.effects, "askSignatures").length, 1 + 4, "once in resendMs");
+  t.equal(of(driver.effects, "broadcastSignaturesRequest").length, 1 + 4, "once in resendMs");
 });
 
 t.test("R16: all that start together hear each other while none has signed yet", async (t) => {
@@ -62,11 +62,11 @@ t.test("R16: all that start together hear each other while none has signed yet",
 
 t.test("R16: a validator that is a quorum by itself, and an observer, wait for nobody", async (t) => {
   const alone = createDriver({ weights: [1], mustObserve: true });
-  t.equal(of(alone.effects, "askSignatures").length, 0);
+  t.equal(of(alone.effects, "broadcastSignaturesRequest").length, 0);
   alone.step({ type: "work", isAvailable: true });
   alone.advance(10_000);
   t.same(signed(alone.timer("view")), ["timeout 1"]);
-  t.equal(of(createDriver({ isObserver: true, mustObserve: true }).effects, "askSignatures").length, 0);
+  t.equal(of(createDriver({ isObserver: true, mustObserve: true }).effects, "broadcastSignaturesRequest").length, 0);
 });
 
 t.test("R16: validators of a release that cannot tell count as heard, so that a cluster is upgraded one by one", async (t) => {
@@ -165,7 +165,7 @@ t.test("R16: a proposal that catch-up brought with a spoilt signature is not rep
   t.same(of(driver.effects, "penalize"), []);
   const whole = createDriver({ fixture, self: 3, recovered: { proposals: [fixture.propose(first)] } });
   observe(createDriver({ fixture, self: first.proposer, mustObserve: true }), first.proposer, [[3, whole]]);
-  const [reported] = of(whole.effects, "tellSignatures");
+  const [reported] = of(whole.effects, "sendSignatures");
   t.equal(reported?.held.proposals.length, 1, "a good one is");
 });
 
@@ -247,12 +247,12 @@ t.test(
     driver.step({ type: "signatures", from: directly(3), held: undefined });
     observe(driver, 0, peers.slice(0, 2));
     driver.advance(CONFIG.resendMs);
-    t.equal(of(driver.certify(timeoutOf(1)), "askSignatures").length, 1);
+    t.equal(of(driver.certify(timeoutOf(1)), "broadcastSignaturesRequest").length, 1);
     t.equal(driver.core.status.resumesAbove, undefined);
     observe(driver, 0, peers.slice(2));
     t.equal(driver.core.status.resumesAbove, 3, "it was upgraded meanwhile, and can tell");
     driver.advance(CONFIG.resendMs);
-    t.equal(of(driver.certify(timeoutOf(2)), "askSignatures").length, 0);
+    t.equal(of(driver.certify(timeoutOf(2)), "broadcastSignaturesRequest").length, 0);
   },
 );
 

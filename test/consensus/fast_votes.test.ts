@@ -74,7 +74,7 @@ t.test("FF2, FF3, FF9: three fast votes of four, make the block final without a 
   t.equal(driver.core.view, 1);
   t.same(finalKinds(driver.vote(3, FAST_A)), ["fastVote"]);
   t.same(payloadsIn(driver.effects), ["fastVote A"]);
-  t.equal(of(driver.effects, "forwardCertificate").length, 1);
+  t.equal(of(driver.effects, "broadcastCertificate").length, 1);
   t.equal(driver.core.view, 2);
 });
 
@@ -95,7 +95,7 @@ t.test("FF3, FF9: with seven, a fast QC causes a commit vote, and the FC or the 
     driver.step({ type: "synced", headers: [A], certificate: driver.fixture.certificate(FAST_A, [1, 2, 3, 4, 5]) });
     t.same([payloadsIn(driver.effects), driver.core.status.finalHeight], [["fastVote A", "commit A"], 0], name);
     t.same(finalKinds(end(driver)), [kind], name);
-    t.equal(of(driver.effects, "forwardCertificate").length, 2, name);
+    t.equal(of(driver.effects, "broadcastCertificate").length, 2, name);
   }
 });
 
@@ -177,7 +177,7 @@ t.test("FF10, R16: the report for a validator, has its fast vote, its keep and a
   driver.vote(2, FAST_A);
   driver.vote(2, payloadOf("keep", A));
   driver.certify(payloadOf("keep", A));
-  const [{ held }] = of(driver.step({ type: "signaturesAsked", by: 2 }), "tellSignatures");
+  const [{ held }] = of(driver.step({ type: "signaturesRequest", by: 2 }), "sendSignatures");
   t.same(
     [...held.votes, ...held.certificates].map(({ ballot }) => ballot.kind),
     ["fastVote", "keep", "keep"],

@@ -14,7 +14,7 @@ const WAIT_MS = 100;
 const driverOf = (count: number) => createDriver({ weights: new Array(count).fill(1) });
 
 function recipientsOf(effects, count = COUNT): number[][] {
-  return of(effects, "forwardCertificate").map(({ except }) => range(1, count).filter((validator) => except?.has(validator) !== true));
+  return of(effects, "broadcastCertificate").map(({ except }) => range(1, count).filter((validator) => except?.has(validator) !== true));
 }
 
 /** Validators 0 to 10 vote. Returns the driver and the effects of the last vote. */
@@ -42,7 +42,7 @@ t.test("R3: a voter's QC goes to six at once, and after U/2 once to those that h
 t.test("R3: the next leader gets the QC at once, also if it is not among the six", async (t) => {
   const driver = createDriver({ self: 5, weights: new Array(COUNT).fill(1) });
   driver.propose(first);
-  const [{ except }] = of(driver.certify(VOTE, range(1, 12)), "forwardCertificate");
+  const [{ except }] = of(driver.certify(VOTE, range(1, 12)), "broadcastCertificate");
   t.same(
     range(0, COUNT).filter((validator) => !except.has(validator)),
     [1, 2, 3, 5, 7, 9, 12, 14],

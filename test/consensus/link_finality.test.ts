@@ -44,7 +44,7 @@ function startChain() {
 }
 
 const finalized = (effects) => of(effects, "finalize").flatMap(({ blocks }) => blocks.map(({ header }) => header.height));
-const shown = (effects) => of(effects, "forwardCertificate").filter(({ certificate }) => certificate.ballot.kind === "commit");
+const shown = (effects) => of(effects, "broadcastCertificate").filter(({ certificate }) => certificate.ballot.kind === "commit");
 
 t.test("SP14: commit votes over their own links make a block final, and are checked when the chain pauses", async (t) => {
   const { driver, certified, commit, pause } = startChain();

@@ -175,6 +175,6 @@ t.test("R9: our own vote coming back after a restart fills its slot again", asyn
   const again = restart(driver, 0, [first]);
   feedBack(again, again.effects, 0);
   again.vote(1, payloadOf("vote", first));
-  t.equal(of(again.vote(2, payloadOf("vote", first)), "forwardCertificate").length, 1);
+  t.equal(of(again.vote(2, payloadOf("vote", first)), "broadcastCertificate").length, 1);
   t.same(again.vote(0, payloadOf("vote", first), SELF), []);
 });

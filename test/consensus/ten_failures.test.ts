@@ -177,7 +177,7 @@ t.test("failure 6: one well-formed bad signature does not spoil the aggregate, a
   t.equal(driver.core.status.view, 1, "two good votes are no quorum");
   for (let copy = 0; copy < 5; copy++) driver.vote(1, payload);
   t.equal(driver.core.status.view, 1, "nor is one of them five times");
-  t.equal(of(driver.vote(0, payload, SELF), "forwardCertificate").length, 1, "the third good one is");
+  t.equal(of(driver.vote(0, payload, SELF), "broadcastCertificate").length, 1, "the third good one is");
 
   const weighty = createDriver({ fixture: createFixture([1, 1, 1, 5]) });
   const heavy = payloadOf("vote", first);
@@ -185,7 +185,7 @@ t.test("failure 6: one well-formed bad signature does not spoil the aggregate, a
   const light = { ...weighty.fixture.vote(1, heavy), signature: bad.signature };
   weighty.step({ type: "vote", from: directly(1), vote: light });
   weighty.vote(2, heavy);
-  const formed = of(weighty.vote(3, heavy), "forwardCertificate");
+  const formed = of(weighty.vote(3, heavy), "broadcastCertificate");
   t.equal(formed.length, 1, "7 of 8 with the bad one, still a quorum with 6: made anew at once, not at the next vote");
 });
 

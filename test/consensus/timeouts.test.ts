@@ -126,7 +126,7 @@ t.test("R5: while stuck, our signatures and the certificates that others may lac
     const effects = driver.timer("resend");
     t.same(signed(effects).toSorted(), ["commit 1 again", "timeout 3 again"]);
     t.same(
-      of(effects, "forwardCertificate").map(({ certificate }) => [certificate.ballot.kind, certificate.ballot.view]),
+      of(effects, "broadcastCertificate").map(({ certificate }) => [certificate.ballot.kind, certificate.ballot.view]),
       [
         ["timeout", 2],
         ["vote", 1],
@@ -165,12 +165,12 @@ t.test("resend: nothing is repeated, and no timer kept, when everything is final
 t.test("R6: a Timeout of a view that we left long ago is answered with the certificate, not more often than we repeat", async (t) => {
   const driver = createDriver();
   driver.certify(timeoutOf(1));
-  t.same(of(driver.vote(3, timeoutOf(1)), "forwardCertificate"), [], "a straggler of the view change itself");
+  t.same(of(driver.vote(3, timeoutOf(1)), "broadcastCertificate"), [], "a straggler of the view change itself");
   driver.advance(CONFIG.resendMs);
-  t.equal(of(driver.vote(3, timeoutOf(1)), "forwardCertificate").length, 1);
-  t.same(of(driver.vote(3, timeoutOf(1)), "forwardCertificate"), []);
+  t.equal(of(driver.vote(3, timeoutOf(1)), "broadcastCertificate").length, 1);
+  t.same(of(driver.vote(3, timeoutOf(1)), "broadcastCertificate"), []);
   driver.advance(CONFIG.resendMs);
-  t.equal(of(driver.vote(3, timeoutOf(1)), "forwardCertificate").length, 1);
+  t.equal(of(driver.vote(3, timeoutOf(1)), "broadcastCertificate").length, 1);
 });
 
 t.test("pacing: proposals keep proposeDelayMs from the view's start, late work goes out at once, without work the heartbeat", async (t) => {

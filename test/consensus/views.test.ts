@@ -70,7 +70,7 @@ t.test("R1: a leader that lacks a skipped view's TC asks for the range and build
   t.match(of(jumped, "fetchTimeoutCertificates"), [{ fromView: 2, toView: 3 }]);
   t.same(of(jumped, "build"), []);
   const answered = driver.certify(timeoutOf(2));
-  t.same(of(answered, "forwardCertificate"), [], "an answer is not news");
+  t.same(of(answered, "broadcastCertificate"), [], "an answer is not news");
   t.equal(of(answered, "build")[0]?.view, 4);
 });
 
@@ -116,7 +116,7 @@ t.test("R2: a proposal that only carries its parent's QC brings us to its view",
     [[2, "QC"]],
   );
   t.same(signed(effects), ["commit 1", "vote 2"]);
-  t.equal(of(effects, "forwardCertificate").length, 1, "R3: first sight inside a proposal counts");
+  t.equal(of(effects, "broadcastCertificate").length, 1, "R3: first sight inside a proposal counts");
 });
 
 t.test("R2: a proposal over an unknown parent waits for the parent, then is validated", async (t) => {
@@ -176,12 +176,12 @@ t.test("R2: a leader may skip views only with their TCs; missing older ones are 
 t.test("R3: votes of a quorum become the certificate, which is forwarded once", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  for (const validator of [1, 2]) t.same(of(driver.vote(validator, payloadOf("vote", first)), "forwardCertificate"), []);
+  for (const validator of [1, 2]) t.same(of(driver.vote(validator, payloadOf("vote", first)), "broadcastCertificate"), []);
   const effects = driver.vote(3, payloadOf("vote", first));
-  t.match(of(effects, "forwardCertificate"), [{ certificate: { ballot: { kind: "vote", view: 1 } } }]);
+  t.match(of(effects, "broadcastCertificate"), [{ certificate: { ballot: { kind: "vote", view: 1 } } }]);
   t.match(of(effects, "certified"), [{ blockHash: hashHeader(first), view: 1 }]);
   t.same(driver.vote(0, payloadOf("vote", first), SELF), [], "a late vote for a certified block is dropped");
-  t.same(of(driver.certify(payloadOf("vote", first)), "forwardCertificate"), [], "another aggregate of the same ballot is no news");
+  t.same(of(driver.certify(payloadOf("vote", first)), "broadcastCertificate"), [], "another aggregate of the same ballot is no news");
 });
 
 t.test("R4: on the QC the next view begins at once, and the commit vote follows when the block is there", async (t) => {
@@ -300,7 +300,7 @@ t.test("observer: follows, forwards nothing, signs nothing, keeps no records", a
   t.equal(of(effects, "finalize").length, 1);
   driver.advance(100_000);
   for (const timer of ["view", "propose", "resend"] as const) driver.timer(timer);
-  const silent = ["persistRecord", "castVote", "castProposal", "build", "forwardCertificate"] as const;
+  const silent = ["persistRecord", "castVote", "castProposal", "build", "broadcastCertificate"] as const;
   for (const type of silent) t.same(of(driver.effects, type), [], type);
 });
 

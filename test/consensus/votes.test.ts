@@ -91,7 +91,7 @@ t.test("R11: a bad signature at quorum is found, dropped and blamed; the certifi
         const vote = driver.fixture.vote(validator, target);
         return driver.step({ type: "vote", from: directly(validator), vote: badOnes.includes(validator) ? spoil(vote) : vote });
       });
-      const [formed] = of(effects, "forwardCertificate");
+      const [formed] = of(effects, "broadcastCertificate");
       const blamed = of(effects, "penalize").map(({ sender }) => (sender.type === "validator" ? sender.validator : -1));
       const certificate = formed?.certificate;
       const isRight = certificate !== undefined && isCertificateValid(certificate, driver.fixture);

@@ -42,7 +42,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   context.hedges.clear();
   context.blocks.proposers.clear();
   notifyEpoch(context);
-  outbox.effects.push({ type: "spreadBoundary", proof });
+  outbox.effects.push({ type: "broadcastBoundary", proof });
   context.feed({ type: "start" });
   reportSignatures(context);
 }
@@ -51,7 +51,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
 export function reportSignatures(context: Context): void {
   const { validators, self } = context.epochContext;
   for (const index of validators.set.validators.keys()) {
-    if (self !== undefined && index !== self) context.feed({ type: "signaturesAsked", by: ValidatorIndex.of(index) });
+    if (self !== undefined && index !== self) context.feed({ type: "signaturesRequest", by: ValidatorIndex.of(index) });
   }
 }
 
@@ -68,7 +68,7 @@ export function isOfOtherEpoch(context: Context, input: ReplicaInput): boolean {
   const { from } = input;
   if (from.type === "self") return true;
   if (epoch > own) askForBoundary(context, from.peer);
-  else if (from.type === "validator") notifyBoundary(context, { to: from.validator, peer: from.peer, epoch });
+  else if (from.type === "validator") sendBoundary(context, { to: from.validator, peer: from.peer, epoch });
   return true;
 }
 
@@ -98,12 +98,12 @@ export function askForBoundary(context: Context, peer: PeerKey): void {
   sendRequest(context, { request, candidates: [peer], blockHash: undefined });
 }
 
-function notifyBoundary(context: Context, reported: { readonly to: ValidatorIndex; readonly peer: PeerKey; readonly epoch: Epoch }): void {
+function sendBoundary(context: Context, reported: { readonly to: ValidatorIndex; readonly peer: PeerKey; readonly epoch: Epoch }): void {
   const { epochs, nowMs, config, outbox } = context;
   const { to, peer, epoch } = reported;
   if (epochs === undefined || nowMs - (epochs.reportedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
   epochs.reportedMs.set(peer, nowMs);
-  outbox.effects.push({ type: "notifyBoundary", to, epoch });
+  outbox.effects.push({ type: "sendBoundary", to, epoch });
 }
 
 /** E6, E11: finalizes what a boundary proof covers, however far behind we are; catch-up fetches the missing blocks. Without `peer` the

@@ -25,7 +25,7 @@ function senderOfLink(context: Context, sender: Sender): Sender {
 
 /** Undefined if the input is useless from a peer outside the active set. */
 export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInput | undefined {
-  if (input.type === "signaturesAsked") {
+  if (input.type === "signaturesRequest") {
     const by = indexOfLink(context, input.by);
     return by === undefined ? undefined : { ...input, by };
   }
@@ -54,7 +54,7 @@ function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEffect | 
       return { ...effect, except: new Set([...effect.except].flatMap((validator) => linkOfIndex(context, validator) ?? [])) };
     case "sendCertificate":
     case "sendDirect":
-    case "tellSignatures": {
+    case "sendSignatures": {
       if (effect.to === undefined) return effect;
       const to = linkOfIndex(context, effect.to);
       return to === undefined ? undefined : { ...effect, to };

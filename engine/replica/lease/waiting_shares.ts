@@ -33,7 +33,7 @@ function spreadFinality(context: Context, sharing: NonNullable<Lease["sharing"]>
     const certificate = blocks.finalQueue.at(-1)?.certificate;
     const boundary = sharing.grant.proofs.find((proof) => proof.type === "boundary");
     if (boundary?.proof.closing.epoch === context.epochContext.domain.epoch)
-      outbox.effects.push({ type: "spreadBoundary", proof: boundary.proof });
+      outbox.effects.push({ type: "broadcastBoundary", proof: boundary.proof });
     else if (certificate !== undefined) outbox.effects.push({ type: "broadcastCertificate", certificate });
   }
   armTimer(context, "lease", Math.ceil(sharing.spreadAtMs - nowMs));

@@ -27,7 +27,7 @@ const cast = (kind: VoteKind, view: number, blockHash?: BlockHash): ConsensusEff
   isResend: false,
 });
 const certified = (kind: VoteKind, view: number, blockHash?: BlockHash): ConsensusEffect => ({
-  type: "forwardCertificate",
+  type: "broadcastCertificate",
   certificate: { ballot: payload(kind, view, blockHash), signers: Signers.empty(), signature: new Uint8Array(4) },
 });
 const accused = (validator: number): ConsensusEffect => {

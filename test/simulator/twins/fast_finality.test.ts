@@ -61,7 +61,7 @@ function violationsAfter(events: string): string[] {
     const ballot = { kind, epoch: 0, view: 1, height: 1, blockHash };
     const certificate = { ballot, signers: Signers.of(Array.from({ length: Number(count) }, (_, signer) => signer)) };
     if (kind === "proposes") checker.effect(Number(by), { type: "castProposal", header: ballot, blockHash, justification: {} });
-    else if (by === undefined) checker.effect(1, { type: "forwardCertificate", certificate });
+    else if (by === undefined) checker.effect(1, { type: "broadcastCertificate", certificate });
     else checker.effect(Number(by), { type: "castVote", ballot });
   }
   return checker.violations.map(({ invariant }) => invariant);

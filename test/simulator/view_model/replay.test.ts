@@ -38,7 +38,7 @@ function prompt(cores, { validator, adds }): void {
     if (adds === vote(block)) driver.propose(header);
     if (adds !== commitVote(block)) continue;
     const signers = [LEADER, ...HONEST.filter((each) => hasAny(signedBy(cores[each]), vote(block)))];
-    if (of(driver.certify(payloadOf("vote", header), signers.sort()), "forwardCertificate").length > 0) driver.propose(header);
+    if (of(driver.certify(payloadOf("vote", header), signers.sort()), "broadcastCertificate").length > 0) driver.propose(header);
   }
 }
 

@@ -11,7 +11,7 @@ t.test("R16: validators that cannot tell are linked below the checkpoint, they c
   t.ok(cluster.run({ forMs: 30_000, until: () => first.replica.status.executedHeight >= 3 }));
   const { height, blockHash: hash } = finalityOf(first)[1] as FinalityEntry;
   cluster.configure({ checkpoint: { height, hash } });
-  cluster.intercept = (_, effect) => effect.type === "tellSignatures";
+  cluster.intercept = (_, effect) => effect.type === "sendSignatures";
   const hasSigned = (): boolean => late.effects.some(({ type }) => type === "signVote");
 
   cluster.filter = ({ to }) => to !== late.index;
