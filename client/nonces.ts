@@ -36,8 +36,8 @@ interface Taken {
 type TakenNonces = BoundedMap<number, Taken>;
 
 const takenBy = createBoundedMap<AccountId, TakenNonces>(ACCOUNTS_MAX);
-/** The nonce that each account has released last. */
-const releasedBy = createBoundedMap<AccountId, number>(ACCOUNTS_MAX);
+/** The accounts and nonces that were released last. */
+const released = createBoundedMap<`${AccountId} ${number}`, true>(ACCOUNTS_MAX);
 
 const takenOf = (account: AccountId): TakenNonces => takenBy.get(account) ?? createBoundedMap(2 * AHEAD_MAX);
 
@@ -48,15 +48,17 @@ export function handOutNonces(account: AccountId, { base, used }: NonceWindow, c
   const first = (used.at(-1) ?? base - 1) + 1;
   const expired: number[] = [];
   let [next, nextAfterSigned] = [first, first];
-  taken.forEach(({ untilMs, isSigned }, nonce) => {
+  taken.forEach(({ untilMs, isSigned, isSkipped }, nonce) => {
     if (untilMs <= nowMs) expired.push(nonce);
-    if (untilMs <= nowMs || nonce >= first + AHEAD_MAX) return;
+    if (untilMs <= nowMs || isSkipped || nonce >= first + AHEAD_MAX) return;
     next = Math.max(next, nonce + 1);
     if (isSigned) nextAfterSigned = Math.max(nextAfterSigned, nonce + 1);
   });
   for (const nonce of expired) taken.delete(nonce);
   // A program that polls balances reserves nonces without using them, so only signed ones count here.
   if (next + count > first + AHEAD_MAX) next = nextAfterSigned;
+  // Skipped nonces above all others lead to that of a rejected order, which is used again (CL17).
+  while (taken.peek(next)?.isSkipped) next++;
   if (next + count > first + AHEAD_MAX) next = leastRecent(taken, { first, last: first + AHEAD_MAX - count });
   for (let nonce = next; nonce < next + count; nonce++) taken.set(nonce, { untilMs: nowMs + HANDED_MS, isSigned: false });
   takenBy.set(account, taken);
@@ -86,7 +88,7 @@ export function noteEnded(account: AccountId, nonce: number): void {
  *  one, and an encrypted order that met it there would be decrypted and not run (CL50). */
 export function skipNonces(account: AccountId, next: number): number {
   // A node may still have the transaction that it refused, so what the caller repeats must get the same nonce (CL17).
-  if (releasedBy.get(account) === next) return next;
+  if (released.has(`${account} ${next}`)) return next;
   const taken = takenOf(account);
   const nowMs = performance.now();
   let oldest = next;
@@ -116,7 +118,7 @@ export function takeNonce(account: AccountId, window: NonceWindow): number {
 
 export function releaseNonce(account: AccountId, nonce: number): void {
   takenBy.get(account)?.delete(nonce);
-  releasedBy.set(account, nonce);
+  released.set(`${account} ${nonce}`, true);
 }
 
 /** CL25: reserves the nonce after `last`, without a fresh window. `used` is the highest that is known to be used. Undefined if anything

@@ -8,6 +8,7 @@ import {
   type NonceWindow,
   noteEnded,
   noteSigned,
+  releaseNonce,
   SPAN_MAX,
   skipNonces,
   takeNonce,
@@ -148,4 +149,21 @@ t.test("CL46, CL50: 16 cancels behind the most orders that may be under way take
     const cancels = Array.from({ length: 16 }, () => takeNonce(account, window));
     t.equal(new Set([...orders, ...cancels]).size, SPAN_MAX + 16);
   }
+});
+
+t.test("CL17, CL50: orders that are rejected together, in any order, and then repeated get the same nonces", async (t) => {
+  let run = 0;
+  const window = { base: 1_000, used: [] };
+  const property = fc.property(fc.array(fc.nat(), { minLength: 1, maxLength: 24 }), (ranks) => {
+    const account = idOf(`rejected ${run++}`);
+    // A sender reads its account first, which reserves nothing.
+    const send = () => ranks.map(() => skipNonces(account, takeNonce(account, handOutNonces(account, window, 0))));
+    const first = send();
+    for (let round = 0; round < 3; round++) {
+      for (const at of [...ranks.keys()].sort((left, right) => ranks[left] - ranks[right])) releaseNonce(account, first[at]);
+      if (send().join() !== first.join()) return false;
+    }
+    return true;
+  });
+  holds(t, property, 100);
 });
