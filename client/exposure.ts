@@ -13,6 +13,9 @@ export interface Exposure {
 export const MAY_BE_PUBLIC =
   "It was encrypted, but may be public now, so it was not sent again. Others may get ahead of another one like it.";
 
+/** A node chooses the code of its refusal. So a front end keeps such a message, even if it has a text of its own for that code. */
+export const hasWarning = (message: string): boolean => message.includes(MAY_BE_PUBLIC);
+
 export const isSealed = ({ bytes }: Pick<PreparedTransaction, "bytes">): boolean => bytes[0] === TRANSACTION_KINDS.sealed;
 
 /** For a transaction that was submitted and has not succeeded. */

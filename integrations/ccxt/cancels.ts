@@ -1,6 +1,7 @@
 /** Cancels orders and triggers, at once or by the chain's timer. CL44: a node may lag, so no read keeps a cancel from being
  *  sent. A read after the cancel includes its block. */
 
+import { hasWarning } from "../../client/exposure.ts";
 import { cancelAfter, cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { URGENT } from "../../client/markets/cancel.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
@@ -184,7 +185,7 @@ async function cancelFound(connection: Connection, found: Found): Promise<Found>
 /** CL23: the chain does not find a trigger that has just fired or moved to a new tick's market, although it may still trade. Returns
  *  it if it is open in that way, and otherwise throws `error`. */
 export async function findMovedTrigger({ lookup }: Connection, terms: KnownOrder, error: unknown): Promise<Found> {
-  if (!(error instanceof ClientError) || error.reason !== "triggerNotFound") throw error;
+  if (!(error instanceof ClientError) || error.reason !== "triggerNotFound" || hasWarning(error.message)) throw error;
   // The lookup waits for the node's index only if it knows the trigger.
   lookup.sent.remember(terms);
   const now = await lookup.find(terms);

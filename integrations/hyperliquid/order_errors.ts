@@ -1,6 +1,6 @@
 /** The texts of refused orders. Clients match on Hyperliquid's wording, so it is used wherever the cause is the same. */
 
-import { MAY_BE_PUBLIC } from "../../client/exposure.ts";
+import { hasWarning } from "../../client/exposure.ts";
 import type { Refusal } from "../orders/order.ts";
 import type { Terms } from "../orders/terms.ts";
 import { type Listed, QUOTE_NAME } from "./listing.ts";
@@ -42,8 +42,7 @@ export function errorTextOf(
       "An isolated perpetual shares its subaccount with nothing else. Close what this one holds, or run a second gateway for it with --perp-subaccount.",
     duplicate: "Duplicate cloid: it belongs to an order that is open or has traded.",
   };
-  // A node chooses the code of its refusal, and must not be able to suppress the warning with it (CL49).
-  const own = text.includes(MAY_BE_PUBLIC) ? undefined : texts[reason];
+  const own = hasWarning(text) ? undefined : texts[reason];
   return withAsset(market, own ?? `${reason}: ${text}`);
 }
 

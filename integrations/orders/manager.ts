@@ -2,7 +2,7 @@
  *  A failure is reported once the events of its block are, so that it comes with the order's true state. */
 
 import { pause } from "../../client/events.ts";
-import { MAY_BE_PUBLIC } from "../../client/exposure.ts";
+import { hasWarning, MAY_BE_PUBLIC } from "../../client/exposure.ts";
 import { cancelAfter } from "../../client/market_operations.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import type { ClientError } from "../../client/modules/errors.ts";
@@ -279,7 +279,7 @@ export class OrderManager<Data> {
         if (isPlaced) this.orders.accept(order, Date.now());
         else if (isInGap && request.type === "place") this.orders.endUnknown(order);
         else if (isInGap || refusal === undefined) this.orders.refuse(order, HISTORY_GAP);
-        else this.orders.refuse(order, refusal.reason === "triggerNotFound" ? TRIGGER_CHANGED : refusal);
+        else this.orders.refuse(order, refusal.reason === "triggerNotFound" && !hasWarning(refusal.text) ? TRIGGER_CHANGED : refusal);
       }
     });
   }

@@ -2,8 +2,10 @@
 
 import process from "node:process";
 import t from "tap";
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { BookStreams } from "../../../integrations/ccxt/book_streams.ts";
+import { findMovedTrigger } from "../../../integrations/ccxt/cancels.ts";
 import { type Row, readRows } from "../../../integrations/ccxt/candles.ts";
 import { libraryErrorOf, REASONS } from "../../../integrations/ccxt/errors.ts";
 import { readOrder } from "../../../integrations/ccxt/order_request.ts";
@@ -145,4 +147,11 @@ t.test("readRows: equals the rows made directly from the trades, over several pa
     return JSON.stringify(await readRows(read, { timeframe, sinceMs, untilMs, count }, joined)) === JSON.stringify(expected);
   });
   await t.resolves(fc.assert(property, { numRuns: 150 }));
+});
+
+t.test("CL49: an edit that may be public keeps its error, although the node claims that a trigger has moved", async (t) => {
+  const lookup = { sent: { remember: () => undefined }, find: async () => ({ state: "open", terms: { market: 2 } }) };
+  const after = (message) => findMovedTrigger({ lookup }, { market: 1 }, new ClientError(message, { reason: "triggerNotFound" }));
+  t.match(await after("It failed."), { terms: { market: 2 } });
+  await t.rejects(after(MAY_BE_PUBLIC), { message: MAY_BE_PUBLIC });
 });

@@ -2,6 +2,7 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
+import { MAY_BE_PUBLIC } from "../../../client/exposure.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { isLive } from "../../../integrations/orders/order.ts";
 import { reductionEndOf } from "../../../integrations/orders/reductions.ts";
@@ -135,6 +136,15 @@ t.test("CL49: an encrypted order that has expired without a known result is said
   venue.resume = () => Promise.reject(new ClientError("", lost));
   const { orders, crash } = await startManager(t, venue);
   t.match(await orders.place({ terms: BUY, data: "" }).result, { text: /has expired.*may be public/ });
+  crash();
+});
+
+t.test("CL49: a node cannot replace the warning by refusing an order with the code of a trigger", async (t) => {
+  const venue = new MarginVenue(t);
+  const refused = { type: "unfinished", reason: "triggerNotFound", mayHappenUntil: "never", mayBePublic: true };
+  venue.resume = () => Promise.reject(new ClientError(MAY_BE_PUBLIC, refused));
+  const { orders, crash } = await startManager(t, venue);
+  t.match(await orders.place({ terms: BUY, data: "" }).result, { text: /may be public/ });
   crash();
 });
 
