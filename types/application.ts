@@ -22,7 +22,7 @@ import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
 import type { CheckResult, Refusal, SignatureCheck, TransactionFees } from "./transactions/checks.ts";
 import type { PlainReader, Span } from "./transactions/plain.ts";
-import type { SenderState } from "./transactions/quotes.ts";
+import type { SenderState } from "./transactions/prechecks.ts";
 import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
 
 export type { CheckResult, Refusal, SignatureCheck, TransactionFees };

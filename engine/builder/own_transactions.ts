@@ -4,7 +4,7 @@ import type { Application, ParsedTransaction } from "../../types/application.ts"
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { encodeMarketOperation, isEncodable, MARKET_OPERATION_KINDS, type MarketOperation } from "../../types/markets/market_operation.ts";
-import { NONCE_WORDS, type SenderState } from "../../types/transactions/quotes.ts";
+import { NONCE_WORDS, type SenderState } from "../../types/transactions/prechecks.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 
 export interface OwnSigner {

@@ -181,7 +181,7 @@ export class BatchPool {
   /** D8: the open pool has taken a transaction that became no row of this author's batch. It counts against the quota there too. */
   notePooled(from: ValidatorIndex, transaction: ParsedTransaction): void {
     const author = this.#authors.get(from);
-    // E8: the author may have left the set while the transaction waited for its quote.
+    // E8: the author may have left the set while the transaction waited for its precheck.
     if (author === undefined) return;
     this.#keepToQuota(author, { count: 1, bytes: transaction.bytes.length });
     author.pooled.add(transaction);

@@ -10,7 +10,7 @@ import type { Height, MonotonicMs, TransactionHash } from "../../types/ids.ts";
 import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { withRoom } from "./columns.ts";
-import { QuoteColumns } from "./quote.ts";
+import { PrecheckColumns } from "./precheck.ts";
 
 export type Row = Brand<number, "Row">;
 export const NO_ROW = -1 as Row;
@@ -60,13 +60,13 @@ interface SenderRows {
   promised: number;
 }
 
-/** A held row has no quote yet. Bodies may name it, but it is not proposed and is no work (M10). */
+/** A held row has no precheck yet. Bodies may name it, but it is not proposed and is no work (M10). */
 const STATES = { retired: 0, held: 1, waiting: 2 } as const;
 const WORDS = { state: 0, offset: 1, length: 2, operationCount: 3, count: 4 } as const;
 const NUMBERS = { expiryHeight: 0, nonce: 1, pooledBefore: 2, promised: 3, mark: 4, count: 5 } as const;
 
 export class BatchRows implements Waiting {
-  readonly quotes = new QuoteColumns();
+  readonly prechecks = new PrecheckColumns();
   /** M13: the waiting rows of our own clients that have a sender. */
   ownCount = 0;
   count = 0;
@@ -201,7 +201,7 @@ export class BatchRows implements Waiting {
     this.#words[WORDS.count * row + WORDS.state] = STATES.held;
     this.#numbers[NUMBERS.count * row + NUMBERS.expiryHeight] = expiryHeight;
     this.#numbers[NUMBERS.count * row + NUMBERS.nonce] = nonce;
-    if (sender !== "") this.quotes.set(row, undefined);
+    if (sender !== "") this.prechecks.set(row, undefined);
     batch.memory.set(bytes, batch.end);
     batch.end += bytes.length;
     batch.rows.push(row);
@@ -228,7 +228,7 @@ export class BatchRows implements Waiting {
     }
     own.nonces.add(this.nonceOf(row));
     if (!batch.isOwn) return;
-    this.#numbers[NUMBERS.count * row + NUMBERS.promised] = Number(this.quotes.get(row)?.fee ?? 0);
+    this.#numbers[NUMBERS.count * row + NUMBERS.promised] = Number(this.prechecks.get(row)?.fee ?? 0);
     this.#countOwn(own, row, 1);
   }
 
@@ -274,7 +274,7 @@ export class BatchRows implements Waiting {
       this.hashes.remove(row);
       this.#batches[row] = undefined;
       this.#words[WORDS.count * row + WORDS.state] = STATES.retired;
-      if (this.quotes.unusual.size > 0) this.quotes.set(row, undefined);
+      if (this.prechecks.unusual.size > 0) this.prechecks.set(row, undefined);
       this.#senders[row] = "";
       this.#movedTo[row] = undefined;
     }

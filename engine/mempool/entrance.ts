@@ -1,27 +1,27 @@
-/** M10: parsed transactions that wait for their quotes. Our own clients' leave in the order of their arrival, also those that have one, so that
+/** M10: parsed transactions that wait for their prechecks. Our own clients' leave in the order of their arrival, also those that have one, so that
  *  one sender's never overtake each other (FE6). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import type { QuoteBook, QuoteSource } from "./quote_book.ts";
+import type { PrecheckCache, PrecheckSource } from "./precheck_cache.ts";
 
 interface Arrival {
   readonly transactions: readonly ParsedTransaction[];
   readonly admit: () => void;
-  isQuoted: boolean;
+  isPrechecked: boolean;
 }
 
 export class Entrance {
-  readonly #quotes: QuoteBook;
-  readonly #needsNoQuote: (transaction: ParsedTransaction) => boolean;
-  /** Our own clients' arrivals, which admission control bounds. Those of peers wait only for their own quotes. */
+  readonly #prechecks: PrecheckCache;
+  readonly #needsNoPrecheck: (transaction: ParsedTransaction) => boolean;
+  /** Our own clients' arrivals, which admission control bounds. Those of peers wait only for their own prechecks. */
   readonly #line: Arrival[] = [];
   readonly #waiting = new Map<TransactionHash, ParsedTransaction>();
 
-  /** `needsNoQuote`: it will be refused whatever the ledger says. */
-  constructor(quotes: QuoteBook, needsNoQuote: (transaction: ParsedTransaction) => boolean) {
-    this.#quotes = quotes;
-    this.#needsNoQuote = needsNoQuote;
+  /** `needsNoPrecheck`: it will be refused whatever the ledger says. */
+  constructor(prechecks: PrecheckCache, needsNoPrecheck: (transaction: ParsedTransaction) => boolean) {
+    this.#prechecks = prechecks;
+    this.#needsNoPrecheck = needsNoPrecheck;
   }
 
   /** A proposal's body may take it meanwhile. */
@@ -30,14 +30,14 @@ export class Entrance {
   }
 
   /** Calls `admit` at once or in a later step. */
-  enter(transactions: readonly ParsedTransaction[], source: QuoteSource, admit: () => void): void {
-    const arrival: Arrival = { transactions, admit, isQuoted: false };
+  enter(transactions: readonly ParsedTransaction[], source: PrecheckSource, admit: () => void): void {
+    const arrival: Arrival = { transactions, admit, isPrechecked: false };
     const line = source === "self" ? this.#line : [];
     line.push(arrival);
-    const fresh = transactions.filter((transaction) => this.#quotes.hasOwn(transaction) || !this.#needsNoQuote(transaction));
-    this.#quotes.fetch(fresh, { claims: "all", source }, () => {
-      arrival.isQuoted = true;
-      while (line[0]?.isQuoted === true) {
+    const fresh = transactions.filter((transaction) => this.#prechecks.hasOwn(transaction) || !this.#needsNoPrecheck(transaction));
+    this.#prechecks.fetch(fresh, { claims: "all", source }, () => {
+      arrival.isPrechecked = true;
+      while (line[0]?.isPrechecked === true) {
         const next = line.shift() as Arrival;
         if (this.#waiting.size > 0)
           for (const each of next.transactions) if (this.find(each.hash) === each) this.#waiting.delete(each.hash);

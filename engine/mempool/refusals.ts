@@ -79,8 +79,8 @@ export const TOO_MANY_DEFERRED: Refusal = {
     "This sender has too many transactions that wait for its earlier ones, which may spend its balance, or for the gas of a block. Send the same bytes again when some of them are final, or use several accounts.",
 };
 
-/** M10: too much waits for the ledger's quotes. */
-export const NOT_QUOTED: Refusal = {
+/** M10: too much waits for the ledger's prechecks. */
+export const NOT_PRECHECKED: Refusal = {
   code: "busy",
   canRetry: true,
   advice: "This node's ledger has more to check than it can. Send the same bytes again in a moment.",

@@ -3,15 +3,15 @@
 
 import type { Refusal } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
-import { type Amount, NONCE_WORDS, type SenderStates } from "../../types/transactions/quotes.ts";
+import { type Amount, NONCE_WORDS, type SenderStates } from "../../types/transactions/prechecks.ts";
 import { refusalOf } from "../../types/transactions/result_codes.ts";
 import { withRoom } from "./columns.ts";
 
 const NONCE_WINDOW = 32 * NONCE_WORDS;
-/** A sender that has nothing waiting stays for so many blocks after its last quote, since the signature may still be in its check. */
+/** A sender that has nothing waiting stays for so many blocks after its last precheck, since the signature may still be in its check. */
 export const IDLE_BLOCKS = 4;
 const UNREAD = -1;
-const FIELDS = { funds: 0, nonceBase: 1, readAt: 2, quotedAt: 3, length: 4 } as const;
+const FIELDS = { funds: 0, nonceBase: 1, readAt: 2, precheckedAt: 3, length: 4 } as const;
 
 export class SenderTable {
   readonly #slots = new Map<string, number>();
@@ -31,10 +31,10 @@ export class SenderTable {
     return slot === undefined ? UNREAD : this.#get(slot, FIELDS.readAt);
   }
 
-  /** Keeps the sender for a quote. Returns false if the ledger must be asked for it. */
+  /** Keeps the sender for a precheck. Returns false if the ledger must be asked for it. */
   keep(sender: string, height: Height): boolean {
     const slot = this.#open(sender, height);
-    this.#values[FIELDS.length * slot + FIELDS.quotedAt] = height;
+    this.#values[FIELDS.length * slot + FIELDS.precheckedAt] = height;
     return this.#get(slot, FIELDS.readAt) === height;
   }
 
@@ -42,7 +42,7 @@ export class SenderTable {
   prune(height: Height, hasWaiting: (sender: string) => boolean): readonly string[] {
     const kept: string[] = [];
     this.#slots.forEach((slot, sender) => {
-      if (this.#get(slot, FIELDS.quotedAt) + IDLE_BLOCKS > height || hasWaiting(sender)) kept.push(sender);
+      if (this.#get(slot, FIELDS.precheckedAt) + IDLE_BLOCKS > height || hasWaiting(sender)) kept.push(sender);
       else this.#forget(sender, slot);
     });
     return kept;
@@ -91,7 +91,7 @@ export class SenderTable {
     this.#values = withRoom(this.#values, FIELDS.length * (slot + 1));
     this.#usedNonces = withRoom(this.#usedNonces, NONCE_WORDS * (slot + 1));
     this.#values[FIELDS.length * slot + FIELDS.readAt] = UNREAD;
-    this.#values[FIELDS.length * slot + FIELDS.quotedAt] = height;
+    this.#values[FIELDS.length * slot + FIELDS.precheckedAt] = height;
     this.#others[slot] = undefined;
     return slot;
   }

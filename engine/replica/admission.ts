@@ -8,7 +8,7 @@ import { claimsToBeFree } from "../../types/sealing/key_holder.ts";
 import { isPlain, NO_ROW, type Row } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
 import type { PriorityPart } from "../mempool/priority_pool.ts";
-import { NOT_QUOTED, POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
+import { NOT_PRECHECKED, POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
@@ -20,7 +20,7 @@ import { admitReadinessProof } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
 import { holdOwnRows, makeWayFor } from "./own_rows.ts";
-import { claimsOf, priorityCapacityFor, quoteIfNew } from "./priority_flow.ts";
+import { claimsOf, precheckIfNew, priorityCapacityFor } from "./priority_flow.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
@@ -75,7 +75,7 @@ export function republish(context: Context): void {
 
 export const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
-/** Puts a quoted transaction into the pool of its kind, or says why not. M13: it may wait in its held `row` instead. */
+/** Puts a prechecked transaction into the pool of its kind, or says why not. M13: it may wait in its held `row` instead. */
 export function admit(context: Context, transaction: ParsedTransaction, part: PriorityPart = "relayed", row = NO_ROW): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
@@ -89,7 +89,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Pr
   if (transaction.readinessProof !== undefined) return admitReadinessProof(context, transaction);
   const added = transaction.sealed === undefined ? addOpen(context, transaction, part, row) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
-  if (row === NO_ROW && context.quotes.find(transaction)?.isVolatile === true) context.renewal.volatile.add(transaction);
+  if (row === NO_ROW && context.prechecks.find(transaction)?.isVolatile === true) context.recheck.volatile.add(transaction);
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
     context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });
@@ -108,7 +108,7 @@ function addOpen(context: Context, transaction: ParsedTransaction, part: Priorit
   // A validator's batch has its own bound (D8), and its author's blocks will name what we refuse.
   if (typeof part !== "number" && isOverDeferredShare(context, transaction)) return { ok: false, refusal: TOO_MANY_DEFERRED };
   if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
-  if (!isHeld && !context.quotes.hasOwn(transaction)) return { ok: false, refusal: NOT_QUOTED };
+  if (!isHeld && !context.prechecks.hasOwn(transaction)) return { ok: false, refusal: NOT_PRECHECKED };
   if (makeWayFor(context, transaction) && isHeld) return addRow(context, transaction, row);
   const claims = claimsOf(context, transaction);
   const added =
@@ -161,7 +161,7 @@ export function refusalOf(context: Context, transaction: ParsedTransaction): Ref
   if (transaction.sealed === undefined) return isOverDeferredShare(context, transaction) ? TOO_MANY_DEFERRED : undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;
-  quoteIfNew(context, transaction);
+  precheckIfNew(context, transaction);
   return context.sealing.pool.refusalOf(transaction, admission);
 }
 

@@ -8,8 +8,8 @@ import { createPlainFields } from "../../types/transactions/plain.ts";
 import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 import type { BatchAuthor, OfferedBatch } from "../mempool/batch_pool.ts";
 import type { Batch, Row, RowFields } from "../mempool/batch_rows.ts";
-import type { Quote } from "../mempool/quote.ts";
-import type { Quotable } from "../mempool/quote_book.ts";
+import type { Precheck } from "../mempool/precheck.ts";
+import type { PrecheckInput } from "../mempool/precheck_cache.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import { senderNameAt } from "../mempool/sender_names.ts";
 import { ALREADY_FINAL, admit } from "./admission.ts";
@@ -47,23 +47,23 @@ export function acceptBatch(context: Context, input: BatchInput): void {
   const author = authorOf(context, input);
   const arrival: Arrival = { input, author, objects: new Map(), refusals: new Map() };
   const held: Held = { rows: [], positions: [], batches: [] };
-  const quotable: Quotable[] = [];
+  const inputs: PrecheckInput[] = [];
   function onHeld(position: number, row: Row): void {
     held.rows.push(row);
     held.positions.push(position);
     held.batches.push(rows.batchOf(row));
     const sender = rows.senderOf(row);
-    if (sender !== "") quotable.push({ bytes: transactions[position] as Uint8Array, sender, nonce: rows.nonceOf(row) });
+    if (sender !== "") inputs.push({ bytes: transactions[position] as Uint8Array, sender, nonce: rows.nonceOf(row) });
   }
   const left = author === undefined ? transactions.keys() : batches.hold(author, offerOf(context, input), context.nowMs, onHeld);
-  assert(quotable.length === 0 || quotable.length === held.rows.length, "all plain transactions of an application have senders, or none");
-  // M10: no vote waits for a quote.
+  assert(inputs.length === 0 || inputs.length === held.rows.length, "all plain transactions of an application have senders, or none");
+  // M10: no vote waits for a precheck.
   offerRowsToBodies(context, hashes);
   for (const position of left) parseAlone(context, arrival, position);
   const source = author ?? "relayed";
   const claims = attestedIn === undefined && transactions.length <= PRIORITY_BATCH_MAX ? "all" : "none";
-  context.quotes.ask(quotable, { claims, source }, (quotes) => {
-    admitRows(context, arrival, held, quotes);
+  context.prechecks.ask(inputs, { claims, source }, (prechecks) => {
+    admitRows(context, arrival, held, prechecks);
     // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
     if (attestedIn === undefined) context.entrance.enter([...arrival.objects.values()], source, () => admitObjects(context, arrival));
   });
@@ -71,8 +71,8 @@ export function acceptBatch(context: Context, input: BatchInput): void {
   drainFinalQueue(context);
 }
 
-/** `quotes` is empty for rows without senders, and undefined if the author has too much waiting for the ledger. */
-function admitRows(context: Context, { objects }: Arrival, held: Held, quotes: readonly Quote[] | undefined): void {
+/** `prechecks` is empty for rows without senders, and undefined if the author has too much waiting for the ledger. */
+function admitRows(context: Context, { objects }: Arrival, held: Held, prechecks: readonly Precheck[] | undefined): void {
   const { batches, backlog } = context;
   const { rows } = batches;
   const payable: Row[] = [];
@@ -82,16 +82,16 @@ function admitRows(context: Context, { objects }: Arrival, held: Held, quotes: r
   const isHeld = (row: Row, index: number): boolean => rows.isHeld(row) && rows.batchOf(row) === held.batches[index];
   held.rows.forEach((row, index) => {
     if (!isHeld(row, index)) return;
-    const quote = quotes?.[index];
-    if (quote !== undefined) rows.quotes.set(row, quote);
-    if (quotes === undefined || quote?.refusals?.ordered !== undefined) {
+    const precheck = prechecks?.[index];
+    if (precheck !== undefined) rows.prechecks.set(row, precheck);
+    if (prechecks === undefined || precheck?.refusals?.ordered !== undefined) {
       rows.retire(row);
       return;
     }
     // FE6: with priority it need offer only the floors, which the open pool decides.
-    if (quote?.refusals !== undefined) belowPrices.add(row);
+    if (precheck?.refusals !== undefined) belowPrices.add(row);
     payable.push(row);
-    if (quote !== undefined) hasClaims.push(quote.claims !== undefined);
+    if (precheck !== undefined) hasClaims.push(precheck.claims !== undefined);
   });
   const urgent = priorityRowsOf(context, payable, hasClaims);
   const ordinary = urgent.size + belowPrices.size === 0 ? payable : payable.filter((row) => !urgent.has(row) && !belowPrices.has(row));
@@ -103,8 +103,8 @@ function admitRows(context: Context, { objects }: Arrival, held: Held, quotes: r
   held.rows.forEach((row, index) => {
     if (!isHeld(row, index)) return;
     const transaction = rows.moveOut(row);
-    const quote = quotes?.[index];
-    if (quote !== undefined) context.quotes.set(transaction, quote);
+    const precheck = prechecks?.[index];
+    if (precheck !== undefined) context.prechecks.set(transaction, precheck);
     objects.set(held.positions[index] as number, transaction);
   });
 }

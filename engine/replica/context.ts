@@ -17,8 +17,8 @@ import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
 import type { Entrance } from "../mempool/entrance.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
+import type { PrecheckCache } from "../mempool/precheck_cache.ts";
 import type { PriorityPool } from "../mempool/priority_pool.ts";
-import type { QuoteBook } from "../mempool/quote_book.ts";
 import type { BacklogTracker } from "../mempool/waiting.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
@@ -53,12 +53,12 @@ export interface Hedge {
   proposerView?: View;
 }
 
-/** M12: the state of quote_flow.ts. */
-export interface Renewal {
-  /** Pooled transactions whose quotes hold for one height. */
+/** M12: the state of recheck_flow.ts. */
+export interface Recheck {
+  /** Pooled transactions whose prechecks hold for one height. */
   readonly volatile: Set<ParsedTransaction>;
   priceRises: number;
-  /** From this height on, all quotes are looked at again. */
+  /** From this height on, all prechecks are looked at again. */
   walkHeight: number;
   isAsked: boolean;
   isDueAgain: boolean;
@@ -87,9 +87,9 @@ export interface Context {
   /** Kept on every chain, since an upgrade plan may allow bids at any height. */
   readonly builders: Builders;
   readonly pool: OpenPool;
-  readonly quotes: QuoteBook;
+  readonly prechecks: PrecheckCache;
   readonly entrance: Entrance;
-  readonly renewal: Renewal;
+  readonly recheck: Recheck;
   readonly batches: BatchPool;
   readonly urgent: PriorityPool;
   readonly backlog: BacklogTracker;

@@ -12,8 +12,8 @@ import { BatchPool, type BatchPoolOptions } from "../mempool/batch_pool.ts";
 import { BatchRows } from "../mempool/batch_rows.ts";
 import { Entrance } from "../mempool/entrance.ts";
 import { createOpenPool, type OpenPool } from "../mempool/open_pool.ts";
+import { PrecheckCache } from "../mempool/precheck_cache.ts";
 import { PriorityPool } from "../mempool/priority_pool.ts";
-import { QuoteBook } from "../mempool/quote_book.ts";
 import type { SealedPool } from "../mempool/sealed_pool.ts";
 import { Backlog } from "./backlog.ts";
 import type { Blocks } from "./blocks/blocks.ts";
@@ -31,7 +31,7 @@ import { createTransactionCache } from "./blocks/transaction_cache.ts";
 import { createBuilders } from "./builders/builders.ts";
 import { openPoolFees } from "./builders/promises.ts";
 import type { ReplicaConfig } from "./config.ts";
-import type { Context, Renewal } from "./context.ts";
+import type { Context, Recheck } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
@@ -148,21 +148,21 @@ function createPools(
   { ledger, recovered }: ReplicaOptions,
   sealedPool: () => SealedPool | undefined,
   options: Omit<BatchPoolOptions, "pool">,
-): Pick<Context, "pool" | "batches" | "urgent" | "quotes" | "entrance" | "renewal"> {
+): Pick<Context, "pool" | "batches" | "urgent" | "prechecks" | "entrance" | "recheck"> {
   const rows = new BatchRows();
-  const quotes = new QuoteBook({ ask: (request, onReply) => ledger.ask(request, onReply), height: () => ledger.view.height, rows });
+  const prechecks = new PrecheckCache({ ask: (request, onReply) => ledger.ask(request, onReply), height: () => ledger.view.height, rows });
   const urgent = new PriorityPool({
     isPooled: (transaction) => pool.get(transaction.hash) === transaction,
     noncesOf: (sender) => [...pool.noncesOf(sender), ...(batches.rows.noncesOf(sender) ?? [])],
   });
-  const pool: OpenPool = createOpenPool(options.limits, openPoolFees({ quotes, rows, urgent }, sealedPool));
+  const pool: OpenPool = createOpenPool(options.limits, openPoolFees({ prechecks, rows, urgent }, sealedPool));
   const batches: BatchPool = new BatchPool({ ...options, pool }, rows);
   // FE7: a peer can repeat these for free, so no module is asked about them.
   const isKnown = ({ hash }: { readonly hash: TransactionHash }): boolean =>
     pool.has(hash) || batches.has(hash) || sealedPool()?.has(hash) === true || recovered.recentlyFinal.has(hash);
   const priceRises = ledger.view.query("priceRises");
-  const renewal: Renewal = { volatile: new Set(), priceRises, walkHeight: 0, isAsked: false, isDueAgain: false };
-  return { pool, batches, urgent, quotes, renewal, entrance: new Entrance(quotes, isKnown) };
+  const recheck: Recheck = { volatile: new Set(), priceRises, walkHeight: 0, isAsked: false, isDueAgain: false };
+  return { pool, batches, urgent, prechecks, recheck, entrance: new Entrance(prechecks, isKnown) };
 }
 
 function firstMembershipOf({ epochs, domain, validators, self }: ReplicaOptions): EpochMembership {
@@ -179,8 +179,8 @@ function createBlocks(
     pool,
     batches,
     sealing,
-    quotes,
-  }: Pick<Context, "quotes" | "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
+    prechecks,
+  }: Pick<Context, "prechecks" | "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
 ): Blocks {
   const { config } = epochContext;
   const application = ledger.view;
@@ -203,7 +203,7 @@ function createBlocks(
         validators: validators.set,
       },
       ledger,
-      senders: quotes.senders,
+      senders: prechecks.senders,
       hasWaiting: (sender) =>
         batches.rows.noncesOf(sender) !== undefined || [pool, sealing?.pool, sealing?.listed].some((each) => each?.hasSender(sender)),
       final: finalHead,

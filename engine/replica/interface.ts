@@ -42,7 +42,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate, SignedVote, VotePayload } from "../../types/votes/vote.ts";
-import type { QuoteQueries } from "../mempool/quote_book.ts";
+import type { PrecheckQueries } from "../mempool/precheck_cache.ts";
 import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
@@ -349,7 +349,7 @@ export interface SealingStatus {
   readonly openings: readonly DecryptionStatus[];
 }
 
-export interface Replica extends QuoteQueries, BodyQueries {
+export interface Replica extends PrecheckQueries, BodyQueries {
   step(input: ReplicaInput, moment: Moment): Step;
   /** SP3: the driver no longer reads the blocks of any step so far, so the memory of their transactions may be used again. */
   noteSaved(): void;

@@ -36,7 +36,7 @@ export function dropUnderpriced(context: Context): void {
   const carried = blocks.work.carriedByTip(blocks.execution.final.blockHash);
   for (const each of sealing === undefined ? [pool] : [pool, sealing.pool]) {
     for (const transaction of [...each.transactions()]) {
-      const checked = context.quotes.check(transaction, 0, offerRuleOf(urgent, transaction));
+      const checked = context.prechecks.check(transaction, 0, offerRuleOf(urgent, transaction));
       if (checked.ok || !isBelowPrices(checked.refusal)) continue;
       if (carried.has(transaction.hash)) {
         blocks.repricedAt = undefined;

@@ -4,7 +4,7 @@
 import type { ParsedTransaction } from "../../types/application.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { isPlain, type Row } from "../mempool/batch_rows.ts";
-import { isUsual, type Quote } from "../mempool/quote.ts";
+import { isUsual, type Precheck } from "../mempool/precheck.ts";
 import type { PoolEntry } from "../mempool/sender_heap.ts";
 import type { Context } from "./context.ts";
 
@@ -14,22 +14,22 @@ const OWN_ROWS_MIN = 4;
 const TAKEN_PART = 1 / 4;
 const KEPT_PART = 1 / 2;
 
-/** Copies the usual ones of these quoted transactions into our ring. Returns their rows, which do not wait yet. */
+/** Copies the usual ones of these prechecked transactions into our ring. Returns their rows, which do not wait yet. */
 export function holdOwnRows(context: Context, all: readonly ParsedTransaction[]): ReadonlyMap<ParsedTransaction, Row> {
-  const { batches, quotes, config } = context;
+  const { batches, prechecks, config } = context;
   const held = new Map<ParsedTransaction, Row>();
   if (all.length < (config.ownRowsMin ?? OWN_ROWS_MIN) || context.isObserver || !isWithin(context, TAKEN_PART, 0)) return held;
   // A sender's sum of fees stays an exact number.
   const feeMax = Number.MAX_SAFE_INTEGER / config.pool.senderCountMax;
-  const found = all.map((transaction) => (transaction.sender !== "" && isPlain(transaction) ? quotes.find(transaction) : undefined));
+  const found = all.map((transaction) => (transaction.sender !== "" && isPlain(transaction) ? prechecks.find(transaction) : undefined));
   const isFit = (position: number): boolean => {
-    const quote = found[position];
-    return quote !== undefined && isUsual(quote) && quote.claims === undefined && quote.fee <= feeMax;
+    const precheck = found[position];
+    return precheck !== undefined && isUsual(precheck) && precheck.claims === undefined && precheck.fee <= feeMax;
   };
   const fieldsAt = (position: number): ParsedTransaction => all[position] as ParsedTransaction;
   const offered = { transactions: all.map(({ bytes }) => bytes), hashes: hashesOf(all), isFit, fieldsAt };
   batches.hold("self", offered, context.nowMs, (position, row) => {
-    quotes.set(row, found[position] as Quote);
+    prechecks.set(row, found[position] as Precheck);
     held.set(fieldsAt(position), row);
   });
   return held;
@@ -54,17 +54,17 @@ export function keepOwnRowsWithin(context: Context, addedBytes: number): boolean
 
 /** M2, M6, FE3: moves the rows of senders for whom one of them no longer passes beside all that they have promised. Returns those senders. */
 export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
-  const { batches, pool, sealing, quotes } = context;
+  const { batches, pool, sealing, prechecks } = context;
   const { rows } = batches;
   const doubtful = new Set<string>();
   for (const row of batches.ownRows()) {
     const fields = rows.fieldsOf(row);
     const { sender } = fields;
-    const quote = quotes.find(row) as Quote;
-    const beside = rows.promisedBy(sender) - Number(quote.fee);
+    const precheck = prechecks.find(row) as Precheck;
+    const beside = rows.promisedBy(sender) - Number(precheck.fee);
     const isElsewhere = pool.hasSender(sender) || sealing?.pool.hasSender(sender) === true;
     const promised = isElsewhere ? BigInt(beside) + pool.promisedBy(sender) + (sealing?.pool.promisedBy(sender) ?? 0n) : beside;
-    if (!isUsual(quote) || quotes.refusalOf(fields, quote, promised, "present") !== undefined) doubtful.add(sender);
+    if (!isUsual(precheck) || prechecks.refusalOf(fields, precheck, promised, "present") !== undefined) doubtful.add(sender);
   }
   if (doubtful.size > 0) moveOwnRows(context, (sender) => doubtful.has(sender));
   return doubtful;
@@ -72,7 +72,7 @@ export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
 
 /** What these senders have in the open pool is queued again with their rows, in the order of arrival. */
 function moveOwnRows(context: Context, isMoved: (sender: string) => boolean): void {
-  const { batches, pool, quotes, republisher, nowMs } = context;
+  const { batches, pool, prechecks, republisher, nowMs } = context;
   const { rows } = batches;
   const moved: Pick<PoolEntry, "transaction" | "firstArrival">[] = [];
   const objects = new Map<Row, ParsedTransaction>();
@@ -84,7 +84,7 @@ function moveOwnRows(context: Context, isMoved: (sender: string) => boolean): vo
     if (!isMoved(rows.senderOf(row))) continue;
     takePooledBefore(rows.pooledBefore(row));
     const transaction = rows.moveOut(row);
-    quotes.set(transaction, quotes.find(row) as Quote);
+    prechecks.set(transaction, prechecks.find(row) as Precheck);
     republisher.note(transaction.hash, nowMs);
     objects.set(row, transaction);
     moved.push({ transaction, firstArrival: rows.pooledBefore(row) });

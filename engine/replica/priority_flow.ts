@@ -13,12 +13,12 @@ export const PRIORITY_BID_AGE_MS = 200;
 /** One priority batch for each block that we propose. The oldest go first, so none is passed over for good. */
 const LEFT_OUT_MAX = 64;
 
-export const claimsOf = ({ quotes }: Pick<Context, "quotes">, transaction: ParsedTransaction): readonly PriorityClaim[] | undefined =>
-  quotes.find(transaction)?.claims;
+export const claimsOf = ({ prechecks }: Pick<Context, "prechecks">, transaction: ParsedTransaction): readonly PriorityClaim[] | undefined =>
+  prechecks.find(transaction)?.claims;
 
-/** For a caller that has not waited for a quote. Only a ledger on this thread replies in time. */
-export function quoteIfNew({ quotes }: Context, transaction: ParsedTransaction): void {
-  if (!quotes.hasOwn(transaction)) quotes.fetch([transaction], { claims: "unverified", source: "unverified" });
+/** For a caller that has not waited for a precheck. Only a ledger on this thread replies in time. */
+export function precheckIfNew({ prechecks }: Context, transaction: ParsedTransaction): void {
+  if (!prechecks.hasOwn(transaction)) prechecks.fetch([transaction], { claims: "unverified", source: "unverified" });
 }
 
 /** FE6: the held rows of a peer's batch that wait in the open pool, where their author's other batches cannot evict them. One that is behind
@@ -40,7 +40,7 @@ export function priorityRowsOf({ batches: { rows } }: Context, held: readonly Ro
 /** FE7: undefined unless a client's transaction would be admitted with priority now, given a valid signature. */
 export function priorityCapacityFor(context: Context, transaction: ParsedTransaction): PriorityCapacity | undefined {
   const { urgent, pool, batches } = context;
-  quoteIfNew(context, transaction);
+  precheckIfNew(context, transaction);
   const claims = claimsOf(context, transaction);
   if (claims === undefined || batches.hasNonce(transaction)) return undefined;
   const refusal = urgent.asEntering(transaction, () => pool.refusalOf(transaction));

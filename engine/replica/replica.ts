@@ -110,8 +110,8 @@ class Machine implements Replica {
     return this.#context.sealing?.pool ?? { count: 0, bytes: 0 };
   }
 
-  get quotes(): Replica["quotes"] {
-    return this.#context.quotes;
+  get prechecks(): Replica["prechecks"] {
+    return this.#context.prechecks;
   }
 
   get urgentTotal(): number {

@@ -48,7 +48,7 @@ export class FeeMeter {
   hasTargets = false;
   /** Grows whenever an offer that covered the prices may no longer do so. It is no part of the state. */
   rises = 0;
-  /** Of the transaction that was quoted last: its gas, and its cost at the floors and at the block's prices. */
+  /** Of the transaction that was priced last: its gas, and its cost at the floors and at the block's prices. */
   gas = 0;
   floorCost = 0;
   cost = 0;
@@ -158,7 +158,7 @@ export class FeeMeter {
       const fee = this.fixedFee(gas, operationCount);
       return offer < fee && rule === "ordered" && this.isInGrace(offer, operationCount) ? offer : fee;
     }
-    this.quoteGas(gas, operationCount, isSealed ? "sealed" : "open");
+    this.priceGas(gas, operationCount, isSealed ? "sealed" : "open");
     return this.isCovered(offer, rule) ? Math.min(offer, this.cost) : this.cost;
   }
 
@@ -187,7 +187,7 @@ export class FeeMeter {
   }
 
   /** MK14: the hooks `price` change the cost at the floors, and the surcharge is added to that. */
-  quoteGas(gas: number, slots: number, kind: "open" | "sealed"): void {
+  priceGas(gas: number, slots: number, kind: "open" | "sealed"): void {
     const { floors, prices } = this.#tariff as Tariff;
     const atFloors = costAt(floors, gas, kind);
     this.gas = gas;
@@ -195,7 +195,7 @@ export class FeeMeter {
     this.cost = this.floorCost + costAt(prices, gas, kind) - atFloors;
   }
 
-  /** Whether the offer of the transaction that was quoted last is enough. */
+  /** Whether the offer of the transaction that was priced last is enough. */
   isCovered(offer: number, rule: OfferRule): boolean {
     if (offer >= this.cost) return true;
     if (rule === "present") return false;
@@ -203,7 +203,7 @@ export class FeeMeter {
     return offer >= (needsOnlyFloors ? this.floorCost : this.#lowestCost()) || this.#coversEarlierFloors(offer);
   }
 
-  /** FE2: counts the open transaction that was quoted last. FE5: what a builder may get back does not count as paid. */
+  /** FE2: counts the open transaction that was priced last. FE5: what a builder may get back does not count as paid. */
   countOpen(paid: number): void {
     this.#count(paid, this.#isBuilt ? Math.min(paid, this.floorCost) : 0);
     if (!this.#isPriorityKind()) return;
@@ -216,9 +216,9 @@ export class FeeMeter {
   countSealed(gasLimit: number, contentGas: number): boolean {
     const { feeMax: fee } = this.#reader;
     if (!this.isOn) return contentGas <= gasLimit || fee >= this.fixedFee(contentGas, gasLimit) || this.isInGrace(fee, gasLimit);
-    this.quoteGas(Math.max(gasLimit, contentGas), gasLimit, "sealed");
+    this.priceGas(Math.max(gasLimit, contentGas), gasLimit, "sealed");
     const mayRun = contentGas <= gasLimit || fee >= this.#lowestCost() || this.#coversEarlierFloors(fee);
-    if (!mayRun) this.quoteGas(gasLimit, gasLimit, "sealed");
+    if (!mayRun) this.priceGas(gasLimit, gasLimit, "sealed");
     this.#counts.sealed += this.#count(fee);
     return mayRun;
   }

@@ -2,7 +2,7 @@
 
 import type { Refusal } from "../../types/application.ts";
 import { writeHex } from "../../types/bytes.ts";
-import { type Amount, amountOf, NONCE_WORDS, type SenderState } from "../../types/transactions/quotes.ts";
+import { type Amount, amountOf, NONCE_WORDS, type SenderState } from "../../types/transactions/prechecks.ts";
 import { refusalOf } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { readAmount, readInteger } from "../bank/amounts.ts";

@@ -54,7 +54,7 @@ function feesFor(
   { gas, operationCount, offered }: { gas: number; operationCount: number; offered: bigint },
 ): TransactionFees {
   if (!meter.isOn) return { fee: BigInt(meter.fixedFee(gas, operationCount)), offered };
-  meter.quoteGas(gas, operationCount, "open");
+  meter.priceGas(gas, operationCount, "open");
   const atFloors = BigInt(meter.floorCost);
   return meter.hasTargets ? { fee: offered, offered, atFloors } : { fee: atFloors, offered };
 }
@@ -79,7 +79,7 @@ function offerOf(bytes: Uint8Array, start: number): bigint {
 
 let viewed: { readonly bytes: Uint8Array; readonly view: DataView } | undefined;
 
-/** The transactions of a quote lie in one buffer, and making a view costs more than reading one of them. */
+/** The transactions of a precheck lie in one buffer, and making a view costs more than reading one of them. */
 function viewOf(bytes: Uint8Array): DataView {
   if (viewed?.bytes !== bytes) viewed = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
   return viewed.view;

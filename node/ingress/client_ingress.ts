@@ -11,7 +11,7 @@ import type { AdmissionControl } from "./admission_control.ts";
 import { addressOf } from "./client_addresses.ts";
 import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import type { Applicant, PriorityRequest, Quoter } from "./priority_admission.ts";
+import type { Applicant, Prechecker, PriorityRequest } from "./priority_admission.ts";
 import { BAD_SIGNATURE, BUSY, HELD_CODES, STOPPING, type SubmitResult } from "./refusals.ts";
 import { RequestParts } from "./request_parts.ts";
 import {
@@ -27,8 +27,8 @@ import type { Arrival } from "./transaction_tracker.ts";
 export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "urgent" | "isPending" | "limits"> {
   /** Parses a transaction of any kind. W16: another thread may have computed its `hash`. */
   readonly parse: (bytes: Uint8Array, hash?: TransactionHash) => ParseResult;
-  /** `refusalOf`, `submissionOf` and `isFinal` read these quotes. */
-  readonly quote?: Quoter | undefined;
+  /** `refusalOf`, `submissionOf` and `isFinal` read these prechecks. */
+  readonly precheck?: Prechecker | undefined;
   /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
   readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
@@ -67,7 +67,7 @@ interface Entered extends Applicant {
   readonly closed: Refusal | undefined;
 }
 
-const QUOTED_TOGETHER = 1_024;
+const PRECHECKED_TOGETHER = 1_024;
 
 const nextTurn = (): Promise<void> => new Promise((resume) => setImmediate(resume));
 
@@ -79,7 +79,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
   const lines = new Map<string, Entered[]>();
   /** By sender: admits the next slice of its request that has some left. */
   const unfinished = new Map<string, () => boolean>();
-  const unread = new RequestParts(QUOTED_TOGETHER);
+  const unread = new RequestParts(PRECHECKED_TOGETHER);
   let admissionCount = 0;
   let isStopped = false;
 
@@ -93,10 +93,12 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     const hashes = isHashed(encoded) ? hashEach(encoded) : undefined;
 
     async function admitPart(start: number): Promise<void> {
-      const parsed = encoded.slice(start, start + QUOTED_TOGETHER).map((bytes, index) => options.parse(bytes, hashes?.at(start + index)));
+      const parsed = encoded
+        .slice(start, start + PRECHECKED_TOGETHER)
+        .map((bytes, index) => options.parse(bytes, hashes?.at(start + index)));
       const transactions = parsed.filter((each) => each.ok).map(({ transaction }) => transaction);
-      const quoted = options.quote?.(transactions);
-      if (quoted !== undefined) await quoted;
+      const prechecked = options.precheck?.(transactions);
+      if (prechecked !== undefined) await prechecked;
       // W1: requests that have waited for the ledger together must not all find the lane idle.
       request ??= { ...clientRequestOf(options.admissionControl, connection), arrival, results, missingCount: encoded.length, resolve };
       let first = 0;
@@ -111,7 +113,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     return promise;
   }
 
-  /** Calls `admitNext` once in each turn, until it says that no slice is left. FE6: the quotes of several requests may come together, so what
+  /** Calls `admitNext` once in each turn, until it says that no slice is left. FE6: the prechecks of several requests may come together, so what
    *  is left of earlier requests of these senders is admitted first. */
   async function inSlices(transactions: readonly ParsedTransaction[], admitNext: () => boolean): Promise<void> {
     if (unfinished.size > 0) for (const { sender } of transactions) while (unfinished.get(sender)?.() === true);

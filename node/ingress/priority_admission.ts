@@ -5,8 +5,8 @@ import type { ParsedTransaction, SignatureCheck } from "../../types/application.
 import type { PriorityCapacity } from "../../types/transactions/priority.ts";
 import type { PriorityChecks } from "./priority_checks.ts";
 
-/** M10: has the ledger quote transactions whose signatures are not checked yet. Returns undefined if that is done already. */
-export type Quoter = (transactions: readonly ParsedTransaction[], source?: "relayed") => Promise<void> | undefined;
+/** M10: has the ledger precheck transactions whose signatures are not checked yet. Returns undefined if that is done already. */
+export type Prechecker = (transactions: readonly ParsedTransaction[], source?: "relayed") => Promise<void> | undefined;
 
 /** A priority transaction with a valid signature. It takes room until `leave`. */
 export interface PriorityPass {
@@ -38,12 +38,12 @@ export class PriorityAdmission {
   /** Transactions since the start that admission control had refused. */
   pastLimitCount = 0;
   readonly #roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined;
-  readonly #quote: Quoter | undefined;
+  readonly #precheck: Prechecker | undefined;
   /** By group, by group and sender, and by sender and nonce. */
   readonly #entering = new Map<string, number>();
 
-  constructor(checks: PriorityChecks, roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined, quote?: Quoter) {
-    this.#quote = quote;
+  constructor(checks: PriorityChecks, roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined, precheck?: Prechecker) {
+    this.#precheck = precheck;
     this.checks = checks;
     this.#roomFor = roomFor;
   }
@@ -91,9 +91,9 @@ export class PriorityAdmission {
       isChecking = true;
       // The ledger has not asked the modules about those behind a costly one.
       const unasked = costly === undefined && !hasWasted ? queue.slice(queue.length - unexaminedCount) : [];
-      const quoted = this.#quote?.(unasked.map(({ candidate }) => candidate.transaction));
-      if (quoted === undefined) checkRound();
-      else void quoted.then(checkRound);
+      const prechecked = this.#precheck?.(unasked.map(({ candidate }) => candidate.transaction));
+      if (prechecked === undefined) checkRound();
+      else void prechecked.then(checkRound);
     };
 
     const checkRound = (): void => {

@@ -27,9 +27,9 @@ import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import { createHashedParser } from "./hashed_parser.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
-import { PriorityAdmission, type Quoter } from "./priority_admission.ts";
+import { createPrechecker } from "./prechecker.ts";
+import { type Prechecker, PriorityAdmission } from "./priority_admission.ts";
 import { PriorityChecks } from "./priority_checks.ts";
-import { createQuoter } from "./quoter.ts";
 import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers, type SignatureWorkersOptions } from "./signature_workers.ts";
 import { submissionOf } from "./submission.ts";
@@ -98,7 +98,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
-function createPriorityAdmission(machine: Machine, workers: SignatureWorkers, quote: Quoter): PriorityAdmission {
+function createPriorityAdmission(machine: Machine, workers: SignatureWorkers, precheck: Prechecker): PriorityAdmission {
   const { replica } = machine;
   let hookSignatureCount = 0;
   const checks = new PriorityChecks({
@@ -110,10 +110,10 @@ function createPriorityAdmission(machine: Machine, workers: SignatureWorkers, qu
     nowMs: () => performance.now(),
   });
   const roomFor: Replica["priorityCapacityFor"] = (transaction) => {
-    hookSignatureCount += replica.quotes.find(transaction)?.hookSignatureCount ?? 0;
+    hookSignatureCount += replica.prechecks.find(transaction)?.hookSignatureCount ?? 0;
     return replica.priorityCapacityFor(transaction);
   };
-  return new PriorityAdmission(checks, roomFor, quote);
+  return new PriorityAdmission(checks, roomFor, precheck);
 }
 
 export function createNodeIngress(parts: {
@@ -127,10 +127,10 @@ export function createNodeIngress(parts: {
 }): TransactionIngress {
   const { machine, workers, network, tracker, admissionControl, submit } = parts;
   const { replica, store, unproven, keygen } = machine;
-  const quote = createQuoter(replica.quotes);
+  const precheck = createPrechecker(replica.prechecks);
   return createTransactionIngress({
     parse: createHashedParser(plainReaderOf(machine.application), replica.parse),
-    quote,
+    precheck,
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
     // E45: a node that is behind may not have executed the plan that gave the chain members.
@@ -144,9 +144,9 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
-    urgent: createPriorityAdmission(machine, workers, quote),
+    urgent: createPriorityAdmission(machine, workers, precheck),
     submissionOf: (transaction, connection, address) =>
-      submissionOf(replica.quotes, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
+      submissionOf(replica.prechecks, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
@@ -232,8 +232,8 @@ export function createNodeBatchIngress(parts: {
 
 /** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
  *  sender has no nonce. */
-function mayBeFinal({ quotes }: Replica, transaction: ParsedTransaction): boolean {
-  return transaction.sender === "" || !quotes.check(transaction, 0n, "ordered").ok;
+function mayBeFinal({ prechecks }: Replica, transaction: ParsedTransaction): boolean {
+  return transaction.sender === "" || !prechecks.check(transaction, 0n, "ordered").ok;
 }
 
 const highestOf = (heights: readonly Height[]): Height | undefined =>

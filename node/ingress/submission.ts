@@ -10,7 +10,7 @@ import { workOf } from "./pooled_backlog.ts";
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. Undefined: the transaction is exempt. */
 export function submissionOf(
-  quotes: Pick<Application, "check"> & { feesOf(transaction: ParsedTransaction): TransactionFees },
+  prechecks: Pick<Application, "check"> & { feesOf(transaction: ParsedTransaction): TransactionFees },
   transaction: ParsedTransaction,
   {
     connection,
@@ -23,11 +23,11 @@ export function submissionOf(
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined)
     return { client: sender, address, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const terms = quotes.feesOf(transaction);
+  const terms = prechecks.feesOf(transaction);
   const { fee, offered, atFloors = fee } = terms;
   const mayOutbid = atFloors > 0n && offered >= 2n * atFloors;
   const mayBePricedOut = terms.atFloors !== undefined && offered >= atFloors;
-  const checked = mayOutbid || mayBePricedOut ? quotes.check(transaction, offered - fee) : undefined;
+  const checked = mayOutbid || mayBePricedOut ? prechecks.check(transaction, offered - fee) : undefined;
   return {
     client: sender === "" ? connection : sender,
     address,

@@ -41,7 +41,7 @@ export interface TransactionIngress extends ClientIngress {
   readonly findSeeds: SeedFinder;
 }
 
-const QUOTE_WAIT_MS = 10;
+const PRECHECK_WAIT_MS = 10;
 
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
   const { parse, workers, urgent } = options;
@@ -109,16 +109,16 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     async fromGossip(sender, encoded) {
       const all = encoded.map((bytes) => parse(bytes));
       // S2: a seal is checked only if its sender can pay.
-      const quoted = options.quote?.(
+      const prechecked = options.precheck?.(
         all.flatMap((each) => (each.ok && each.seal !== undefined ? [each.transaction] : [])),
         "relayed",
       );
-      if (quoted !== undefined) {
+      if (prechecked !== undefined) {
         // M10: a proposal may name what a validator sends, and no vote waits for the ledger. W11 bounds these checks.
         const checkNow = (): void =>
           void fromPeer({ type: "peer", sender }, all, ({ hash }) => (isPendingChecked(hash) ? "known" : undefined));
-        const timer = sender.type === "validator" ? setTimeout(checkNow, QUOTE_WAIT_MS) : undefined;
-        await quoted;
+        const timer = sender.type === "validator" ? setTimeout(checkNow, PRECHECK_WAIT_MS) : undefined;
+        await prechecked;
         clearTimeout(timer);
       }
       return fromPeer({ type: "peer", sender }, all, (transaction) => {

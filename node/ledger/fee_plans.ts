@@ -1,5 +1,5 @@
 /** FE15: tells whether honest nodes may disagree about the fees. That is so while a plan waits, and while execution accepts the earlier
- *  floors: a peer may not have executed it yet, and our own quote of a transaction may be older than our state (M10). */
+ *  floors: a peer may not have executed it yet, and our own precheck of a transaction may be older than our state (M10). */
 
 import { LOWEST_BLOCKS } from "../../types/fees/prices.ts";
 

@@ -41,17 +41,17 @@ export function sentRequestOf(request: LedgerRequest): SentRequest {
   return "block" in request ? { ...request, block: packBlock(request.block) } : request;
 }
 
-/** The quotes that one task asks for go in one message, and so do their replies. Any other request goes at once and alone, behind them. */
+/** The prechecks that one task asks for go in one message, and so do their replies. Any other request goes at once and alone, behind them. */
 export function createRequestSender(send: (requests: readonly SentRequest[]) => void): (request: LedgerRequest) => undefined {
-  const quotes: SentRequest[] = [];
+  const prechecks: SentRequest[] = [];
   function flush(): void {
-    if (quotes.length > 0) send(quotes.splice(0));
+    if (prechecks.length > 0) send(prechecks.splice(0));
   }
   return (request) => {
-    if (request.type !== "quote") {
+    if (request.type !== "precheck") {
       flush();
       send([sentRequestOf(request)]);
-    } else if (quotes.push(request) === 1) queueMicrotask(flush);
+    } else if (prechecks.push(request) === 1) queueMicrotask(flush);
   };
 }
 

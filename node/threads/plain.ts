@@ -75,7 +75,7 @@ export function fromPlain({ root, columns }: Plain): unknown {
   return root.value;
 }
 
-/** Undefined unless the list has only numbers and texts, as the long ones of quotes do. */
+/** Undefined unless the list has only numbers and texts, as the long ones of prechecks do. */
 function bytesIfFlat(list: readonly unknown[]): number | undefined {
   let bytes = 0;
   for (let index = 0; index < list.length; index++) {

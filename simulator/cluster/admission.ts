@@ -56,7 +56,7 @@ export function createSimulatedAdmission(parts: {
     open: laneOf({ lane: "open", limits, waiting: () => replica.waiting, urgentTotal: () => replica.urgentTotal }),
     sealed: laneOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
-  const quotes: Parameters<typeof submissionOf>[0] = {
+  const prechecks: Parameters<typeof submissionOf>[0] = {
     check: (...given) => application.check(...given),
     feesOf: (transaction) => application.query("fees", transaction),
   };
@@ -70,7 +70,7 @@ export function createSimulatedAdmission(parts: {
       if (fresh.length > 0) control.noteFinal(fresh);
     },
     enter(transaction, request) {
-      const submission = submissionOf(quotes, transaction, { connection: "", address: undefined, openLimits: limits });
+      const submission = submissionOf(prechecks, transaction, { connection: "", address: undefined, openLimits: limits });
       if (submission === undefined) return undefined;
       const refusal = request.enter(submission);
       if (refusal === undefined) entered.set(transaction.hash, submission);

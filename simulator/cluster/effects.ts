@@ -201,9 +201,9 @@ export function createEffects(parts: EffectsParts): Effects {
         for (const bytes of transactions) admitAlone(bytes, { client, admissionRequest }, answer);
       };
       if (admission === undefined || host.fixture.scenario.protocol.ledgerMs === undefined) return admitAll();
-      // M10: admission control reads the quotes.
+      // M10: admission control reads the prechecks.
       const parsed = transactions.map(host.transactions.parse).flatMap((each) => (each.ok ? [each.transaction] : []));
-      return replica.quotes.fetch(parsed, { claims: "unverified", source: "unverified" }, () => parts.after(0, admitAll));
+      return replica.prechecks.fetch(parsed, { claims: "unverified", source: "unverified" }, () => parts.after(0, admitAll));
     }
     clientBatches.admit(transactions, { arrivedAtMs: 0, admissionRequest, connection: `${client}` }, (results) => {
       for (const { hash, refusal } of results) answer(hash, refusal);

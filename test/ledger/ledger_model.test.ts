@@ -4,8 +4,8 @@
 import { deepStrictEqual } from "node:assert";
 import t from "tap";
 import { BatchRows } from "../../engine/mempool/batch_rows.ts";
-import { QuoteBook } from "../../engine/mempool/quote_book.ts";
-import { quote, readSenders } from "../../engine/replica/ledger/quoting.ts";
+import { PrecheckCache } from "../../engine/mempool/precheck_cache.ts";
+import { precheck, readSenders } from "../../engine/replica/ledger/precheck.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -261,12 +261,12 @@ t.test("SP2 SP7: random blocks as rows and as objects: the same checks, costs, r
   holds(t, property, 60);
 });
 
-t.test("M11: over random blocks, an old quote and the table of senders give the ledger's own check", async (t) => {
+t.test("M11: over random blocks, an old precheck and the table of senders give the ledger's own check", async (t) => {
   const property = fc.property(blocks, (plannedBlocks) => {
     const fixture = new LedgerFixture({ genesis: CHAINS["rules 2"] });
     const { ledger } = fixture;
-    const book = new QuoteBook({
-      ask: (request, reply) => reply(quote(ledger, request)),
+    const book = new PrecheckCache({
+      ask: (request, reply) => reply(precheck(ledger, request)),
       height: () => ledger.height,
       rows: new BatchRows(),
     });

@@ -152,7 +152,7 @@ export function createExecution(options: {
     const wantsSnapshot = schedule.isDueAfter(header.height, header.bodyBytes + (next.bid?.bundle.length ?? 0));
     if (execution.executedAhead !== undefined) return beginExecuted(next, execution.executedAhead);
     const prepared = prepareBlock(parts, next);
-    // M11: the blocks of one request count as one, or a sender would be forgotten while its quote is on the way.
+    // M11: the blocks of one request count as one, or a sender would be forgotten while its precheck is on the way.
     const senders = options.senders.prune(sent?.height ?? execution.final.height, options.hasWaiting);
     const later = options.ledger.isOnThread ? laterOf(laterCountMax) : [];
     const job = new LedgerJob(options.ledger, {

@@ -16,7 +16,7 @@ import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { moveDoubtfulRows } from "../own_rows.ts";
-import { renewQuotes } from "../quote_flow.ts";
+import { recheckPools } from "../recheck_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedDecryptions } from "../sealing/decryption_flow.ts";
 import { advanceDuties } from "../sealing/duty_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
@@ -264,7 +264,7 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   const isOwnStateKept = changes?.oneHeaderAfterSealed === true && !applied.isHeaderRequested;
   const named = isOwnStateKept ? next.header.height : Height.next(next.header.height);
   if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(named);
-  const { sealing, quotes } = context;
+  const { sealing, prechecks } = context;
   sealing?.lanes.execute(next.blockHash);
   // SP7: a row that waits is in no pool (M2), so it matters only if something else of its sender does.
   const isAnyListed = sealing !== undefined && sealing.listed.count > 0;
@@ -279,7 +279,7 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   for (const sender of moveDoubtfulRows(context)) senders.add(sender);
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
     for (const conflicting of pool.conflicts(transactions)) {
-      const checked = quotes.check(conflicting, 0n, "ordered");
+      const checked = prechecks.check(conflicting, 0n, "ordered");
       if (checked.ok) continue;
       pool.remove([conflicting.hash]);
       keepDropped(context, conflicting);
@@ -340,9 +340,9 @@ function afterExecution(context: Context, executed: readonly ExecutedBlock[]): v
     context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });
   }
   context.batches.expire(height, refusal);
-  context.batches.recheck((row) => context.quotes.check(row));
+  context.batches.recheck((row) => context.prechecks.check(row));
   context.batches.collect();
-  renewQuotes(context);
+  recheckPools(context);
   context.backlog.noteExecuted();
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);

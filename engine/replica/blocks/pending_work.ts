@@ -30,7 +30,7 @@ export interface PendingWork {
   setTip(blockHash: BlockHash): void;
   /** Invalidates the counts after finality or a change in the pools; they are recomputed on demand. */
   recount(heads: FinalHeads): void;
-  /** M10: these have just begun to wait. A block may have named them while they waited for their quotes. */
+  /** M10: these have just begun to wait. A block may have named them while they waited for their prechecks. */
   noteWaiting(admitted: readonly Pooled[]): void;
   isAvailable(pools: PoolCounts): boolean;
   /** May the next block carry anything? */

@@ -264,9 +264,9 @@ function validateKeygen(context: Context, transaction: ParsedTransaction, messag
 }
 
 /** A builder packs against its own executed state, which may be older than ours, so a small unpaid part is tolerated. */
-function isTailPaid({ quotes }: Context, tail: readonly ParsedTransaction[], solvencyHere: () => Solvency): boolean {
+function isTailPaid({ prechecks }: Context, tail: readonly ParsedTransaction[], solvencyHere: () => Solvency): boolean {
   if (bytesOf(tail) <= UNPAID_TAIL_BYTES_MAX) return true;
-  quotes.fetch(tail, { claims: "none", source: "pools" });
+  prechecks.fetch(tail, { claims: "none", source: "pools" });
   const solvency = solvencyHere();
   let unpaidBytes = 0;
   for (const transaction of tail) {

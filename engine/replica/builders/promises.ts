@@ -5,12 +5,12 @@
 import type { CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
-import { type Amount, sumOf } from "../../../types/transactions/quotes.ts";
+import { type Amount, sumOf } from "../../../types/transactions/prechecks.ts";
 import type { BatchRows, RowFields } from "../../mempool/batch_rows.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
+import type { Precheck } from "../../mempool/precheck.ts";
+import type { PrecheckCache } from "../../mempool/precheck_cache.ts";
 import type { PriorityPool } from "../../mempool/priority_pool.ts";
-import type { Quote } from "../../mempool/quote.ts";
-import type { QuoteBook } from "../../mempool/quote_book.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
 import type { Pooled } from "../../mempool/selection.ts";
@@ -26,16 +26,20 @@ const PRIORITY_CLASS = KEYGEN_CLASS - 1;
 
 /** The fee policy of the open pool. Fee classes are powers of two of the required fee. */
 export function openPoolFees(
-  { quotes, rows, urgent }: { readonly quotes: QuoteBook; readonly rows: BatchRows; readonly urgent: Pick<PriorityPool, "isProtected"> },
+  {
+    prechecks,
+    rows,
+    urgent,
+  }: { readonly prechecks: PrecheckCache; readonly rows: BatchRows; readonly urgent: Pick<PriorityPool, "isProtected"> },
   sealedPool: () => SealedPool | undefined,
 ): PoolFees {
   return {
-    feeOf: (transaction) => BigInt(quotes.find(transaction)?.fee ?? 0),
-    offerOf: (transaction) => quotes.feesOf(transaction).offered,
+    feeOf: (transaction) => BigInt(prechecks.find(transaction)?.fee ?? 0),
+    offerOf: (transaction) => prechecks.feesOf(transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
       if (urgent.isProtected(transaction) || claimsToBeFree(transaction)) return PRIORITY_CLASS;
-      const fees = quotes.feesOf(transaction);
+      const fees = prechecks.feesOf(transaction);
       const fee = fees.atFloors ?? fees.fee;
       const multiple = fee > 1n ? promised / fee : promised;
       // Most transactions offer exactly the required fee.
@@ -43,7 +47,7 @@ export function openPoolFees(
       return multiple.toString(2).length;
     },
     checkPayable: besideWaiting(
-      quotes,
+      prechecks,
       (sender) => (sealedPool()?.promisedBy(sender) ?? 0n) + BigInt(rows.promisedBy(sender)),
       (transaction) => offerRuleOf(urgent, transaction),
     ),
@@ -51,21 +55,21 @@ export function openPoolFees(
 }
 
 /** Checks that a sealed transaction can be paid in addition to its sender's pooled open ones. */
-export function sealedPayable({ quotes, pool, batches }: Context): CheckPayable {
+export function sealedPayable({ prechecks, pool, batches }: Context): CheckPayable {
   return besideWaiting(
-    quotes,
+    prechecks,
     (sender) => pool.promisedBy(sender) + BigInt(batches.rows.promisedBy(sender)),
     () => "present",
   );
 }
 
 /** FE4: for what waits already, or what another validator has listed. It may be ordered whatever the prices are by now. */
-export function orderedPayable({ quotes }: Pick<Context, "quotes">): CheckPayable {
-  return (transaction, promised) => quotes.check(transaction, promised, "ordered");
+export function orderedPayable({ prechecks }: Pick<Context, "prechecks">): CheckPayable {
+  return (transaction, promised) => prechecks.check(transaction, promised, "ordered");
 }
 
 function besideWaiting(
-  quotes: QuoteBook,
+  prechecks: PrecheckCache,
   promisedElsewhere: (sender: string) => bigint,
   ruleOf: (transaction: ParsedTransaction) => OfferRule,
 ): CheckPayable {
@@ -73,10 +77,10 @@ function besideWaiting(
     if (transaction.keygen !== undefined) return OK;
     const all = promised + promisedElsewhere(transaction.sender);
     const rule = ruleOf(transaction);
-    const checked = quotes.check(transaction, all, rule);
+    const checked = prechecks.check(transaction, all, rule);
     if (checked.ok || all === 0n) return checked;
     // If the sender could pay for it alone, it may be retried once the others are final.
-    return quotes.check(transaction, 0n, rule).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
+    return prechecks.check(transaction, 0n, rule).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
   };
 }
 
@@ -117,7 +121,7 @@ interface Ahead {
   spent: Amount;
   highestNonce: number;
   /** Its spending is unknown: that of a sealed transaction shows when it opens, that of a module's operation when it runs, and that of any
-   *  other with its quote. */
+   *  other with its precheck. */
   isOpaque: boolean;
   isPlaced: boolean;
 }
@@ -126,7 +130,7 @@ export function createSolvency(
   context: Context,
   block: { readonly parentHash: BlockHash; readonly lane: readonly ParsedTransaction[] },
 ): Solvency {
-  const { application, quotes } = context;
+  const { application, prechecks } = context;
   const { rows } = context.batches;
   const bySender = new Map<string, Ahead>();
   const deferredSenders = new Set<string>();
@@ -141,9 +145,9 @@ export function createSolvency(
     return ahead;
   }
 
-  function put(ahead: Ahead, { nonce, sealed }: RowFields & Pick<ParsedTransaction, "sealed">, quote: Quote | undefined): void {
-    if (quote !== undefined) ahead.spent = sumOf(ahead.spent, sumOf(quote.fee, quote.spending));
-    if (quote === undefined || quote.hidesSpending || sealed !== undefined) ahead.isOpaque = true;
+  function put(ahead: Ahead, { nonce, sealed }: RowFields & Pick<ParsedTransaction, "sealed">, precheck: Precheck | undefined): void {
+    if (precheck !== undefined) ahead.spent = sumOf(ahead.spent, sumOf(precheck.fee, precheck.spending));
+    if (precheck === undefined || precheck.hidesSpending || sealed !== undefined) ahead.isOpaque = true;
     if (nonce < FREE_NONCE_MIN && nonce > ahead.highestNonce) ahead.highestNonce = nonce;
   }
 
@@ -161,33 +165,33 @@ export function createSolvency(
     hash = body.proposal.header.parentHash;
   }
   for (const all of earlier) {
-    const unquoted = all.filter((each): each is ParsedTransaction => typeof each !== "number" && quotes.find(each) === undefined);
-    quotes.fetch(unquoted, { claims: "none", source: "pools" });
+    const unchecked = all.filter((each): each is ParsedTransaction => typeof each !== "number" && prechecks.find(each) === undefined);
+    prechecks.fetch(unchecked, { claims: "none", source: "pools" });
     for (const each of all) {
       const fields = typeof each === "number" ? rows.fieldsOf(each) : each;
-      put(aheadOf(fields.sender), fields, quotes.find(each));
+      put(aheadOf(fields.sender), fields, prechecks.find(each));
     }
   }
 
   function check(pooled: Pooled): ReturnType<Solvency["check"]> {
     const fields = typeof pooled === "number" ? rows.fieldsOf(pooled) : pooled;
     const { sender } = fields;
-    const quote = quotes.find(pooled);
-    if (quote === undefined) return "later";
+    const precheck = prechecks.find(pooled);
+    if (precheck === undefined) return "later";
     const ahead = aheadOf(sender);
     const before = ahead.spent;
-    const rule = typeof pooled === "number" || quote.refusals === undefined ? "present" : offerRuleOf(context.urgent, pooled);
-    const refusal = quotes.refusalOf(fields, quote, before, rule);
+    const rule = typeof pooled === "number" || precheck.refusals === undefined ? "present" : offerRuleOf(context.urgent, pooled);
+    const refusal = prechecks.refusalOf(fields, precheck, before, rule);
     if (refusal !== undefined)
-      return before > 0 && quotes.refusalOf(fields, quote, 0, rule) === undefined ? defer(sender, "later") : refusal;
+      return before > 0 && prechecks.refusalOf(fields, precheck, 0, rule) === undefined ? defer(sender, "later") : refusal;
     if (sender === "") return "pays";
     // M11: what was read before the last block does not know what that has spent.
-    const readHeight = quote.isVolatile ? quote.height : quotes.senders.heightOf(sender);
+    const readHeight = precheck.isVolatile ? precheck.height : prechecks.senders.heightOf(sender);
     if (readHeight < application.height && !claimsToBeFree(fields)) ahead.isOpaque = true;
     if (fields.nonce + nonceWindow <= ahead.highestNonce) return defer(sender, "later");
     if (ahead.isPlaced && (!isAllRead || ahead.isOpaque)) return defer(sender, "unclear");
     ahead.isPlaced = true;
-    put(ahead, fields, quote);
+    put(ahead, fields, precheck);
     return "pays";
   }
 

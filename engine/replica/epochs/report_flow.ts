@@ -61,7 +61,7 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
   const { epochs, application, epochContext } = context;
   if (epochs?.answers.has(transaction.hash) === true) return undefined;
   if (epochs === undefined || isHeld(context, report)) return NOT_TAKEN;
-  const checked = context.quotes.check(transaction);
+  const checked = context.prechecks.check(transaction);
   if (!checked.ok) return checked.refusal;
   const { key, content } = report;
   if (content.type === "accusation") {

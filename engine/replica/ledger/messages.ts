@@ -8,7 +8,7 @@ import type { GasTerms } from "../../../types/fees/gas.ts";
 import type { AccountId, Height, StateRoot } from "../../../types/ids.ts";
 import type { MissingModules } from "../../../types/modules/missing_modules.ts";
 import type { Changes } from "../../../types/revisions.ts";
-import type { QuoteReply, QuoteRequest, SenderStates } from "../../../types/transactions/quotes.ts";
+import type { PrecheckReply, PrecheckRequest, SenderStates } from "../../../types/transactions/prechecks.ts";
 import type { Outcome } from "../../../types/transactions/receipt_column.ts";
 
 export interface ExecuteRequest {
@@ -43,7 +43,7 @@ export interface DutiesRequest {
 export type LedgerRequest =
   | ExecuteRequest
   | DutiesRequest
-  | QuoteRequest
+  | PrecheckRequest
   /** MK45: tries the block again whose reply was `awaiting`. */
   | { readonly type: "retry" }
   /** At a start. The ledger verifies the block's proofs before it replies. */
@@ -98,7 +98,7 @@ export interface UnsignedDuty {
 export interface LedgerReplies {
   readonly execute: ExecutedReply | { readonly type: "awaiting" };
   readonly retry: LedgerReplies["execute"];
-  readonly quote: QuoteReply;
+  readonly precheck: PrecheckReply;
   readonly replay: ExecutedReply;
   readonly restore: { readonly type: "restored"; readonly isRestored: boolean; readonly update: LedgerUpdate };
   readonly duties: { readonly type: "duties"; readonly duties: readonly UnsignedDuty[]; readonly isAnyUnproven: boolean };

@@ -19,7 +19,7 @@ import type {
   LedgerUpdate,
   UnsignedDuty,
 } from "./messages.ts";
-import { quote, readSenders } from "./quoting.ts";
+import { precheck, readSenders } from "./precheck.ts";
 import { Summarizer } from "./summary.ts";
 
 const BLANK_SIGNATURE = new Uint8Array(64);
@@ -62,8 +62,8 @@ export class LedgerServer {
         const isRestored = application.restore(request.snapshot) && restoreCandidates(request.snapshot, application.query("candidates"));
         return { type: "restored", isRestored, update: this.#summarizer.whole(bidders) };
       }
-      case "quote":
-        return quote(this.#application, request);
+      case "precheck":
+        return precheck(this.#application, request);
       case "duties":
         return this.#duties(request);
       default:

@@ -64,7 +64,7 @@ function signDuty(context: Context, { nonce, bytes, signingBytes }: UnsignedDuty
   return [];
 }
 
-/** Pools and gossips those that are still free when their quotes come. */
+/** Pools and gossips those that are still free when their prechecks come. */
 function publish(context: Context, signed: readonly Uint8Array[]): void {
   const parsed = signed.map((bytes) => context.parse(bytes)).flatMap((each) => (each.ok ? [each.transaction] : []));
   if (parsed.length === 0) return;
@@ -80,7 +80,7 @@ function publish(context: Context, signed: readonly Uint8Array[]): void {
 function admit(context: Context, transaction: ParsedTransaction): boolean {
   const { hash } = transaction;
   if (context.blocks.recentlyFinal.has(hash) || context.batches.has(hash) || !context.pool.add(transaction).ok) return false;
-  context.renewal.volatile.add(transaction);
+  context.recheck.volatile.add(transaction);
   context.republisher.note(hash, context.nowMs);
   return true;
 }

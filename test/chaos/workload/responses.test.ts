@@ -4,7 +4,7 @@ import t from "tap";
 import { createPromises } from "../../../chaos/workload/promises.ts";
 import { createResponses, lossOf } from "../../../chaos/workload/responses.ts";
 import { hashTransaction, sha256 } from "../../../crypto/hashes.ts";
-import { NOT_QUOTED, POOL_REFUSALS } from "../../../engine/mempool/refusals.ts";
+import { NOT_PRECHECKED, POOL_REFUSALS } from "../../../engine/mempool/refusals.ts";
 import { BUSY, STOPPING } from "../../../node/ingress/refusals.ts";
 
 // The smallest well-formed envelope, which expires at height 500.
@@ -17,7 +17,12 @@ view.setUint32(223, 226, true);
 bytes.set(sha256(bytes.subarray(227)), 127);
 const event = { atUs: 0, validator: 3, client: 0, hash: hashTransaction(bytes) };
 
-const OF_NODE = [...[BUSY, STOPPING, NOT_QUOTED, POOL_REFUSALS.poolFull].map(({ code }) => code), "standstill", "diskFull", "unreachable"];
+const OF_NODE = [
+  ...[BUSY, STOPPING, NOT_PRECHECKED, POOL_REFUSALS.poolFull].map(({ code }) => code),
+  "standstill",
+  "diskFull",
+  "unreachable",
+];
 const FLAWED = { type: "refused", codes: ["badSeal"] };
 const SOUND = { type: "content", content: [] };
 

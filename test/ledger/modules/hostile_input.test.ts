@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { BatchRows } from "../../../engine/mempool/batch_rows.ts";
-import { QuoteBook } from "../../../engine/mempool/quote_book.ts";
+import { PrecheckCache } from "../../../engine/mempool/precheck_cache.ts";
 import { createSolvency } from "../../../engine/replica/builders/promises.ts";
-import { quote } from "../../../engine/replica/ledger/quoting.ts";
+import { precheck } from "../../../engine/replica/ledger/precheck.ts";
 import { applicationState, defineApplication } from "../../../ledger/modules/application.ts";
 import { EntryStore } from "../../../ledger/modules/entry_store.ts";
 import { AssertionError, assert } from "../../../types/assert.ts";
@@ -74,12 +74,16 @@ t.test("MK12: a block takes nothing more from a sender whose operation may hand 
     const urgent = { isProtected: () => false };
     const application = fixture.ledger;
     const rows = new BatchRows();
-    const quotes = new QuoteBook({ ask: (request, reply) => reply(quote(application, request)), height: () => application.height, rows });
-    const context = { application, quotes, batches: { rows }, urgent, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
+    const prechecks = new PrecheckCache({
+      ask: (request, reply) => reply(precheck(application, request)),
+      height: () => application.height,
+      rows,
+    });
+    const context = { application, prechecks, batches: { rows }, urgent, blocks: { execution: { final: { blockHash: ZERO_HASH } } } };
     const solvency = createSolvency(context, { parentHash: ZERO_HASH, lane: [] });
     const paying = [transfer(BOB, 1n)];
     const transactions = [fixture.transaction(slots), fixture.transaction(paying), fixture.transaction([transfer(ALICE, 1n)], BOB)];
-    quotes.fetch(transactions, { claims: "none", source: "self" });
+    prechecks.fetch(transactions, { claims: "none", source: "self" });
     return transactions.map((transaction) => solvency.check(transaction));
   }
   t.equal(fixture.resultOf(slotsOf("1")), "ok");

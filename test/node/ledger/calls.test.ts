@@ -143,13 +143,13 @@ t.test("EL4: a newcomer keeps its link while the closing block is with the ledge
   t.equal(book.numberOf("b"), 1);
 });
 
-t.test("EL1: the quotes of one task cross together, and no other request overtakes or waits for them", async (t) => {
+t.test("EL1: the prechecks of one task cross together, and no other request overtakes or waits for them", async (t) => {
   const messages = [];
   const send = createRequestSender((requests) => messages.push(requests.map(({ type }) => type).join()));
-  for (const type of ["quote", "quote", "retry", "quote"]) send({ type });
-  t.same(messages, ["quote,quote", "retry"]);
+  for (const type of ["precheck", "precheck", "retry", "precheck"]) send({ type });
+  t.same(messages, ["precheck,precheck", "retry"]);
   await Promise.resolve();
-  t.same(messages, ["quote,quote", "retry", "quote"]);
+  t.same(messages, ["precheck,precheck", "retry", "precheck"]);
 });
 
 t.test("TH6: a signature check keeps its message, which a builder's thread needs for a bundle", async (t) => {

@@ -7,7 +7,7 @@ import { createFollowers } from "../../../node/events/followers.ts";
 import { createBackgroundWork, workWithoutRests } from "../../../node/history/background.ts";
 import { createRemoteStore } from "../../../node/history/thread/remote_store.ts";
 import { createStoreReads } from "../../../node/history/thread/store_reads.ts";
-import { createQuoter } from "../../../node/ingress/quoter.ts";
+import { createPrechecker } from "../../../node/ingress/prechecker.ts";
 import { coreOfStub } from "../../../node/ledger/core_stub.ts";
 import { FeePlans } from "../../../node/ledger/fee_plans.ts";
 import { blockOn } from "../../../node/threads/blocked_time.ts";
@@ -16,16 +16,16 @@ import { errorFromData, errorToData } from "../../../node/threads/errors.ts";
 import { NetworkError } from "../../../p2p/errors.ts";
 import { bench, bytesOf, hashOf, parse, settle } from "../ingress/ingress_bench.ts";
 
-t.test("FE6: of requests whose quotes come together, only that of another sender overtakes a long one", async (t) => {
-  const quoted = Promise.withResolvers();
+t.test("FE6: of requests whose prechecks come together, only that of another sender overtakes a long one", async (t) => {
+  const prechecked = Promise.withResolvers();
   const { ingress, hashes } = bench({
-    quote: () => quoted.promise,
+    precheck: () => prechecked.promise,
     parse: (bytes) => ({ ...parse(bytes), transaction: { ...parse(bytes).transaction, sender: bytes[0] === 159 ? "other" : "maker" } }),
     limits: { admissionsMax: 200, verifiedMax: 200, repeatedBytesMax: 100_000 },
   });
   const orders = Array.from({ length: 150 }, (_, index) => index + 1);
   for (const request of [orders, [159], [151]]) void ingress.fromClient(bytesOf(...request));
-  quoted.resolve();
+  prechecked.resolve();
   for (let turn = 0; turn < 5; turn++) await settle();
   t.same(hashes().flat(), [...orders.slice(0, 64), 159, ...orders.slice(64), 151].map(hashOf));
 });
@@ -51,15 +51,15 @@ t.test("FE6, W16: a request stays behind all parts of its sender's long one, who
   t.same(hashedHere, [other, cancel]);
 });
 
-t.test("M10, FE6: beyond the bound of quotes, requests wait in their order and all get theirs", async (t) => {
+t.test("M10, FE6: beyond the bound of prechecks, requests wait in their order and all get theirs", async (t) => {
   const open = [];
-  const quoted = new Set();
+  const prechecked = new Set();
   const hasRoomFor = () => open.length < 2;
-  const quote = createQuoter({ hasRoomFor, fetch: ([name], _, done) => (hasRoomFor() ? open.push({ name, done }) : done()) });
+  const precheck = createPrechecker({ hasRoomFor, fetch: ([name], _, done) => (hasRoomFor() ? open.push({ name, done }) : done()) });
   const resumed = [];
-  for (const name of "abcde") void Promise.resolve(quote([name])).then(() => resumed.push(quoted.has(name) && name));
+  for (const name of "abcde") void Promise.resolve(precheck([name])).then(() => resumed.push(prechecked.has(name) && name));
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
-    quoted.add(next.name);
+    prechecked.add(next.name);
     next.done();
     await settle();
   }

@@ -171,7 +171,7 @@ t.test("createPendingWork: what the tip carries is no work, what a lost view lea
   t.equal(work.isAvailable(open(0)), false, "final: nothing left");
 });
 
-t.test("M10: a carried transaction whose quote comes late is counted once, and no other is counted again", async (t) => {
+t.test("M10: a carried transaction whose precheck comes late is counted once, and no other is counted again", async (t) => {
   const bodies = createBodies(emptyBatches());
   const pooled = new Set([a.hash]);
   const asked = new Set();

@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { BatchRows } from "../../../../engine/mempool/batch_rows.ts";
-import { QuoteBook } from "../../../../engine/mempool/quote_book.ts";
+import { PrecheckCache } from "../../../../engine/mempool/precheck_cache.ts";
 import { createSolvency } from "../../../../engine/replica/builders/promises.ts";
-import { quote } from "../../../../engine/replica/ledger/quoting.ts";
+import { precheck } from "../../../../engine/replica/ledger/precheck.ts";
 import { ZERO_HASH } from "../../../../types/ids.ts";
 import { ALICE, BOB, LedgerFixture, transfer } from "../../../ledger/ledger_fixture.ts";
 import { hashNamed } from "../../../support/named_hash.ts";
@@ -21,15 +21,15 @@ t.test("M6: behind a block that the leader has not read in full, a sender gets o
     const parentHash = hashNamed("parent");
     const blocks = { execution: { final: { blockHash: ZERO_HASH } }, bodies: new Map([[parentHash, body]]) };
     const rows = new BatchRows();
-    const quotes = new QuoteBook({
-      ask: (request, reply) => reply(quote(fixture.ledger, request)),
+    const prechecks = new PrecheckCache({
+      ask: (request, reply) => reply(precheck(fixture.ledger, request)),
       height: () => fixture.ledger.height,
       rows,
     });
-    const context = { quotes, batches: { rows }, application: fixture.ledger, urgent: { isProtected: () => false }, blocks };
+    const context = { prechecks, batches: { rows }, application: fixture.ledger, urgent: { isProtected: () => false }, blocks };
     const solvency = createSolvency(context, { parentHash, lane: [] });
     const both = [1n, 2n].map((amount) => fixture.parse(fixture.payload(ALICE, [transfer(BOB, amount)])));
-    quotes.fetch(both, { claims: "none", source: "self" });
+    prechecks.fetch(both, { claims: "none", source: "self" });
     t.same(both.map(solvency.check), ["pays", second], body?.state ?? "missing");
   }
 });

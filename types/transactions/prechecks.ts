@@ -32,8 +32,8 @@ export interface SenderState {
 /** For each sender in turn: why it can send nothing, or its funds, nonce base and NONCE_WORDS words. Flat lists cross threads quickly. */
 export type SenderStates = readonly (Amount | Refusal)[];
 
-export interface QuoteRequest {
-  readonly type: "quote";
+export interface PrecheckRequest {
+  readonly type: "precheck";
   readonly transactions: Packed;
   readonly senders: readonly string[];
   /** For which of them modules are asked (MK20). W7: "unverified" ends after the first for which a hook has checked a signature. */
@@ -41,19 +41,19 @@ export interface QuoteRequest {
 }
 
 /** The offsets of one transaction's values. `atFloors` is −1 with fixed fees. */
-export const QUOTE = { fee: 0, offered: 1, atFloors: 2, spending: 3, hidesSpending: 4, length: 5 } as const;
+export const PRECHECK = { fee: 0, offered: 1, atFloors: 2, spending: 3, hidesSpending: 4, length: 5 } as const;
 
 /** The refusals of `check` by offer rule, with nothing promised. */
-export interface QuoteRefusals {
+export interface PrecheckRefusals {
   readonly present: Refusal;
   readonly ordered: Refusal | undefined;
 }
 
-export interface QuoteReply {
-  readonly type: "quotes";
+export interface PrecheckReply {
+  readonly type: "prechecks";
   readonly height: Height;
   readonly values: readonly Amount[];
-  readonly refusals: readonly (readonly [position: number, QuoteRefusals])[];
+  readonly refusals: readonly (readonly [position: number, PrecheckRefusals])[];
   /** Position, group, key and rank of each claim. */
   readonly claims: readonly (string | number)[];
   /** Modules were asked about so many transactions, and their hooks checked `hookSignatureCount` signatures for the last of those. */

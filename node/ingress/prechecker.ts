@@ -1,23 +1,23 @@
-/** M10: has the ledger quote transactions whose signatures are not checked yet. Beyond their bound our clients' wait here in their order.
- *  Without a quote a request would overtake earlier ones (FE6), and its cancels would have no priority (W7). TH6 bounds the open requests. */
+/** M10: has the ledger precheck transactions whose signatures are not checked yet. Beyond their bound our clients' wait here in their order.
+ *  Without a precheck a request would overtake earlier ones (FE6), and its cancels would have no priority (W7). TH6 bounds the open requests. */
 
-import type { QuoteBook } from "../../engine/mempool/quote_book.ts";
+import type { PrecheckCache } from "../../engine/mempool/precheck_cache.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import type { Quoter } from "./priority_admission.ts";
+import type { Prechecker } from "./priority_admission.ts";
 
-export function createQuoter(quotes: Pick<QuoteBook, "fetch" | "hasRoomFor">): Quoter {
+export function createPrechecker(prechecks: Pick<PrecheckCache, "fetch" | "hasRoomFor">): Prechecker {
   const waiting: (() => void)[] = [];
   let openCount = 0;
-  const mayAsk = (): boolean => openCount === 0 || quotes.hasRoomFor("unverified");
+  const mayAsk = (): boolean => openCount === 0 || prechecks.hasRoomFor("unverified");
 
-  /** Returns true if the quotes are there at once. */
+  /** Returns true if the prechecks are there at once. */
   function fetch(transactions: readonly ParsedTransaction[], source: "relayed" | "unverified", done: () => void): boolean {
-    let isQuoted = false;
-    quotes.fetch(transactions, { claims: "unverified", source }, () => {
-      isQuoted = true;
+    let isPrechecked = false;
+    prechecks.fetch(transactions, { claims: "unverified", source }, () => {
+      isPrechecked = true;
       done();
     });
-    return isQuoted;
+    return isPrechecked;
   }
 
   function onReply(): void {

@@ -1,10 +1,10 @@
-/** M12: renews the quotes of waiting transactions after execution, and drops what no longer passes. One renewal is open at a time. */
+/** M12: renews the prechecks of waiting transactions after execution, and drops what no longer passes. One recheck is open at a time. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
 import type { Row } from "../mempool/batch_rows.ts";
-import type { Quote } from "../mempool/quote.ts";
-import { QUOTE_BLOCKS } from "../mempool/quote_book.ts";
+import type { Precheck } from "../mempool/precheck.ts";
+import { RECHECK_BLOCKS } from "../mempool/precheck_cache.ts";
 import { type Context, recountWork } from "./context.ts";
 import { dropUnderpriced } from "./offer_flow.ts";
 import { moveDoubtfulRows } from "./own_rows.ts";
@@ -12,7 +12,7 @@ import { claimsOf } from "./priority_flow.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
 
 /** Of one request. The rest follows after the next block. */
-const RENEWED_BYTES_MAX = 2 * 1024 * 1024;
+const RECHECKED_BYTES_MAX = 2 * 1024 * 1024;
 
 interface Due {
   readonly objects: readonly ParsedTransaction[];
@@ -20,95 +20,96 @@ interface Due {
 }
 
 /** Call it after execution. */
-export function renewQuotes(context: Context): void {
-  const { application, quotes, renewal, batches, urgent } = context;
+export function recheckPools(context: Context): void {
+  const { application, prechecks, recheck, batches, urgent } = context;
   const { rows } = batches;
-  if (application.query("priceRises") !== renewal.priceRises) {
-    renewal.priceRises = application.query("priceRises");
-    quotes.repricedHeight = application.height;
-    renewal.walkHeight = 0;
+  if (application.query("priceRises") !== recheck.priceRises) {
+    recheck.priceRises = application.query("priceRises");
+    prechecks.repricedHeight = application.height;
+    recheck.walkHeight = 0;
   }
   urgent.forgetLeft();
-  renewal.isDueAgain = renewal.isAsked;
-  if (renewal.isAsked) return;
-  renewal.isAsked = true;
+  recheck.isDueAgain = recheck.isAsked;
+  if (recheck.isAsked) return;
+  recheck.isAsked = true;
   const due = dueOf(context);
   const ofRows = due.rows.map((row) => ({ ...rows.fieldsOf(row), bytes: rows.viewOf(row), batch: rows.batchOf(row) }));
-  const holders = urgent.holders().filter((transaction) => quotes.find(transaction)?.height !== application.height);
+  const holders = urgent.holders().filter((transaction) => prechecks.find(transaction)?.height !== application.height);
   let missingCount = 3;
   function conclude(): void {
     if (--missingCount > 0) return;
-    renewal.isAsked = false;
+    recheck.isAsked = false;
     if (due.rows.length > 0) moveDoubtfulRows(context);
     urgent.recheck((transaction) => claimsOf(context, transaction) !== undefined);
     if (due.objects.length + due.rows.length > 0) context.blocks.repricedAt = undefined;
     dropUnderpriced(context);
     recountWork(context);
-    if (renewal.isDueAgain) renewQuotes(context);
+    if (recheck.isDueAgain) recheckPools(context);
   }
   const takeAll =
     (objects: readonly ParsedTransaction[]) =>
-    (renewed: readonly Quote[] = []) => {
-      for (const [position, quote] of renewed.entries()) takeForObject(context, objects[position] as ParsedTransaction, quote);
+    (rechecked: readonly Precheck[] = []) => {
+      for (const [position, precheck] of rechecked.entries()) takeForObject(context, objects[position] as ParsedTransaction, precheck);
       conclude();
     };
-  quotes.ask(holders, { claims: "all", source: "pools" }, takeAll(holders));
-  quotes.ask(due.objects, { claims: "none", source: "pools" }, takeAll(due.objects));
-  quotes.ask(ofRows, { claims: "none", source: "pools" }, (renewed = []) => {
-    for (const [position, quote] of renewed.entries()) {
+  prechecks.ask(holders, { claims: "all", source: "pools" }, takeAll(holders));
+  prechecks.ask(due.objects, { claims: "none", source: "pools" }, takeAll(due.objects));
+  prechecks.ask(ofRows, { claims: "none", source: "pools" }, (rechecked = []) => {
+    for (const [position, precheck] of rechecked.entries()) {
       const row = due.rows[position] as Row;
       // The row may belong to another transaction by now.
       if (!rows.isWaiting(row) || rows.batchOf(row) !== ofRows[position]?.batch) continue;
-      quotes.set(row, quote);
+      prechecks.set(row, precheck);
       // FE3: `dropUnderpriced` keeps what our clients have in a block under way.
-      const refusal = quote.refusals?.present;
+      const refusal = precheck.refusals?.present;
       if (refusal !== undefined && !(rows.isOwn(row) && isBelowPrices(refusal))) batches.drop(row, refusal);
     }
     conclude();
   });
 }
 
-/** Volatile quotes after each block. The pools are walked for the others only now and then. */
+/** Volatile prechecks after each block. The pools are walked for the others only now and then. */
 function dueOf(context: Context): Due {
-  const { application, quotes, renewal, batches, pool, sealing, epochs, urgent } = context;
+  const { application, prechecks, recheck, batches, pool, sealing, epochs, urgent } = context;
   const { rows } = batches;
-  const isWalk = application.height >= renewal.walkHeight;
+  const isWalk = application.height >= recheck.walkHeight;
   const objects = new Set<ParsedTransaction>();
   const dueRows = new Set<Row>();
   let bytes = 0;
   function consider(transactions: Iterable<ParsedTransaction> = []): void {
     for (const transaction of transactions) {
-      const quote = quotes.find(transaction);
-      if (bytes >= RENEWED_BYTES_MAX || (quote !== undefined && !quotes.isOutdated(quote)) || urgent.has(transaction.hash)) continue;
+      const precheck = prechecks.find(transaction);
+      if (bytes >= RECHECKED_BYTES_MAX || (precheck !== undefined && !prechecks.isOutdated(precheck)) || urgent.has(transaction.hash))
+        continue;
       objects.add(transaction);
       bytes += transaction.bytes.length;
     }
   }
   function considerRows(all: Iterable<number>): void {
     for (const row of all as Iterable<Row>) {
-      if (bytes >= RENEWED_BYTES_MAX || !rows.isWaiting(row) || !quotes.isOutdated(quotes.find(row) as Quote)) continue;
+      if (bytes >= RECHECKED_BYTES_MAX || !rows.isWaiting(row) || !prechecks.isOutdated(prechecks.find(row) as Precheck)) continue;
       dueRows.add(row);
       bytes += rows.lengthOf(row);
     }
   }
-  for (const transaction of renewal.volatile) if (poolOf(context, transaction) === undefined) renewal.volatile.delete(transaction);
+  for (const transaction of recheck.volatile) if (poolOf(context, transaction) === undefined) recheck.volatile.delete(transaction);
   consider(epochs?.answers.values());
-  consider(renewal.volatile);
-  considerRows(rows.quotes.unusual.keys());
+  consider(recheck.volatile);
+  considerRows(rows.prechecks.unusual.keys());
   if (isWalk) {
     consider(pool.transactions());
     consider(sealing?.pool.transactions());
     if (rows.hasSenders) for (const batch of rows.waitingBatches) considerRows(batch.rows);
-    if (bytes < RENEWED_BYTES_MAX) renewal.walkHeight = application.height + QUOTE_BLOCKS;
+    if (bytes < RECHECKED_BYTES_MAX) recheck.walkHeight = application.height + RECHECK_BLOCKS;
   }
   return { objects: [...objects], rows: [...dueRows] };
 }
 
 /** A transaction that no longer passes, such as one that has ceased to be free, would wait for ever, and look like work. */
-function takeForObject(context: Context, transaction: ParsedTransaction, quote: Quote): void {
+function takeForObject(context: Context, transaction: ParsedTransaction, precheck: Precheck): void {
   const { hash } = transaction;
-  context.quotes.set(transaction, quote);
-  const refusal = quote.refusals?.ordered;
+  context.prechecks.set(transaction, precheck);
+  const refusal = precheck.refusals?.ordered;
   if (refusal === undefined || isBelowPrices(refusal)) return;
   context.epochs?.answers.delete(hash);
   const pool = poolOf(context, transaction);

@@ -1,24 +1,24 @@
-/** Quotes and the table of senders: their bounds, their renewal, and a ledger that does not reply. */
+/** Prechecks and the table of senders: their bounds, their recheck, and a ledger that does not reply. */
 
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
 import { BatchRows } from "../../../engine/mempool/batch_rows.ts";
-import { ASKED_BYTES_MAX, QUOTE_BLOCKS, QuoteBook } from "../../../engine/mempool/quote_book.ts";
+import { ASKED_BYTES_MAX, PrecheckCache, RECHECK_BLOCKS } from "../../../engine/mempool/precheck_cache.ts";
 import { IDLE_BLOCKS } from "../../../engine/mempool/sender_table.ts";
-import { quote } from "../../../engine/replica/ledger/quoting.ts";
+import { precheck } from "../../../engine/replica/ledger/precheck.ts";
 import { BELOW_PRICES } from "../../../types/fees/refusals.ts";
 import { ALICE, BOB, LedgerFixture, transfer } from "../../ledger/ledger_fixture.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 
 function bookOf(fixture) {
   const open = [];
-  const ask = (request, reply) => open.push(() => reply(structuredClone(quote(fixture.ledger, request))));
-  const book = new QuoteBook({ ask, height: () => fixture.ledger.height, rows: new BatchRows() });
+  const ask = (request, reply) => open.push(() => reply(structuredClone(precheck(fixture.ledger, request))));
+  const book = new PrecheckCache({ ask, height: () => fixture.ledger.height, rows: new BatchRows() });
   const payment = (sender = ALICE) => fixture.parse(fixture.payload(sender, [transfer(BOB, 1n)]));
   return { book, open, payment, respond: () => open.splice(0).map((reply) => reply()) };
 }
 
-t.test("M10: a source that floods a slow ledger is refused as busy, and others are still quoted", async (t) => {
+t.test("M10: a source that floods a slow ledger is refused as busy, and others are still prechecked", async (t) => {
   const { book, open, payment, respond } = bookOf(new LedgerFixture());
   const [flooding, late, other] = [payment(), payment(), payment()];
   for (let count = 0; count < 10_000; count++) book.fetch([flooding], { claims: "none", source: 1 });
@@ -60,13 +60,13 @@ t.test("M10, W7: modules are asked once for a height, and about unverified ones 
   );
 });
 
-t.test("M10: a row without its quote completes a proposal, and is no work", async (t) => {
+t.test("M10: a row without its precheck completes a proposal, and is no work", async (t) => {
   const cluster = createBuiltCluster({ count: 4, seed: 5 });
   cluster.generateKey();
   cluster.run({ forMs: 100 });
   const { leader } = cluster.nodes[0].replica.status;
   const node = cluster.nodes[(leader + 2) % 4];
-  node.replica.quotes.ask = (all, _, done) => all.length === 0 && done([]);
+  node.replica.prechecks.ask = (all, _, done) => all.length === 0 && done([]);
   const transactions = [cluster.transfer(1)];
   const hash = hashTransaction(transactions[0]);
   const source = { type: "peer", sender: cluster.senderOf(cluster.nodes[leader]) };
@@ -83,7 +83,7 @@ t.test("M10: a row without its quote completes a proposal, and is no work", asyn
 
 for (const [cause, refusal, blocks] of [
   ["a price rises", BELOW_PRICES, 3],
-  ["anything else changes", { code: "feeOverflow", canRetry: false, advice: "" }, 2 * QUOTE_BLOCKS + 1],
+  ["anything else changes", { code: "feeOverflow", canRetry: false, advice: "" }, 2 * RECHECK_BLOCKS + 1],
 ]) {
   t.test(`M12: ${cause}, and objects and rows that no longer pass are dropped`, async (t) => {
     const cluster = createBuiltCluster({ count: 4, seed: 6 });

@@ -1,4 +1,4 @@
-/** M10, M11: the ledger's side of quotes. It keeps nothing and changes nothing. */
+/** M10, M11: the ledger's side of prechecks. It keeps nothing and changes nothing. */
 
 import type { Application, ParsedTransaction, TransactionFees } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -7,18 +7,18 @@ import {
   type Amount,
   amountOf,
   NONCE_WORDS,
-  type QuoteRefusals,
-  type QuoteReply,
-  type QuoteRequest,
+  type PrecheckRefusals,
+  type PrecheckReply,
+  type PrecheckRequest,
   type SenderStates,
-} from "../../../types/transactions/quotes.ts";
+} from "../../../types/transactions/prechecks.ts";
 
-export function quote(application: Application, request: QuoteRequest): QuoteReply {
+export function precheck(application: Application, request: PrecheckRequest): PrecheckReply {
   const plain = plainReaderOf(application);
   const { bytes, ends } = request.transactions;
   const fields = createPlainFields();
   const values: Amount[] = [];
-  const refusals: [number, QuoteRefusals][] = [];
+  const refusals: [number, PrecheckRefusals][] = [];
 
   function parse(start: number, end: number): ParsedTransaction {
     const parsed = application.parse(bytes.subarray(start, end));
@@ -41,10 +41,13 @@ export function quote(application: Application, request: QuoteRequest): QuoteRep
     refusals.push([position, { present: present.refusal, ordered: ordered.ok ? undefined : ordered.refusal }]);
   }
   const senders = readSenders(application, request.senders);
-  return { type: "quotes", height: application.height, values, refusals, senders, ...readClaims(application, request) };
+  return { type: "prechecks", height: application.height, values, refusals, senders, ...readClaims(application, request) };
 }
 
-function readClaims(application: Application, request: QuoteRequest): Pick<QuoteReply, "claims" | "askedCount" | "hookSignatureCount"> {
+function readClaims(
+  application: Application,
+  request: PrecheckRequest,
+): Pick<PrecheckReply, "claims" | "askedCount" | "hookSignatureCount"> {
   const plain = plainReaderOf(application);
   const { bytes, ends } = request.transactions;
   const claims: (string | number)[] = [];

@@ -1,0 +1,102 @@
+/** M10: what the ledger has said about one transaction, as an object and as the columns of a row. */
+
+import type { Refusal } from "../../types/application.ts";
+import { BELOW_PRICES } from "../../types/fees/refusals.ts";
+import { type Amount, PRECHECK, type PrecheckRefusals, type PrecheckReply } from "../../types/transactions/prechecks.ts";
+import type { PriorityClaim } from "../../types/transactions/priority.ts";
+import { withRoom } from "./columns.ts";
+
+export interface Precheck {
+  readonly fee: Amount;
+  readonly offered: Amount;
+  /** −1 with fixed fees. */
+  readonly atFloors: Amount;
+  readonly spending: Amount;
+  readonly hidesSpending: boolean;
+  /** The executed height at which it was made. */
+  readonly height: number;
+  refusals: PrecheckRefusals | undefined;
+  /** It passes by more than its sender's funds and nonces, as a free transaction does. So it holds for its height alone. */
+  isVolatile: boolean;
+  /** Whether the modules were asked for `claims`. */
+  isAsked: boolean;
+  claims: PriorityClaim[] | undefined;
+  hookSignatureCount: number;
+}
+
+const precheckAt = (values: ArrayLike<Amount>, at: number, height: number): Precheck => ({
+  fee: values[at + PRECHECK.fee] as Amount,
+  offered: values[at + PRECHECK.offered] as Amount,
+  atFloors: values[at + PRECHECK.atFloors] as Amount,
+  spending: values[at + PRECHECK.spending] as Amount,
+  hidesSpending: values[at + PRECHECK.hidesSpending] === 1,
+  height,
+  refusals: undefined,
+  isVolatile: false,
+  isAsked: false,
+  claims: undefined,
+  hookSignatureCount: 0,
+});
+
+/** For the engine's own messages, and for payloads without a sender. */
+export const NO_CHARGE: Readonly<Precheck> = precheckAt([0, 0, -1, 0, 0], 0, Number.MAX_SAFE_INTEGER);
+
+export function prechecksOf({ values, height, refusals, claims, askedCount, hookSignatureCount }: PrecheckReply): readonly Precheck[] {
+  const prechecks: Precheck[] = [];
+  for (let at = 0; at < values.length; at += PRECHECK.length) {
+    const precheck = precheckAt(values, at, height);
+    precheck.isAsked = prechecks.length < askedCount;
+    if (prechecks.push(precheck) === askedCount) precheck.hookSignatureCount = hookSignatureCount;
+  }
+  for (const [position, { present, ordered }] of refusals)
+    (prechecks[position] as Precheck).refusals = { present: originalOf(present), ordered: ordered && originalOf(ordered) };
+  for (let at = 0; at < claims.length; ) {
+    const precheck = prechecks[claims[at++] as number] as Precheck;
+    const claim = { group: claims[at++] as string, key: claims[at++] as string, rank: claims[at++] as number };
+    if (precheck.claims === undefined) precheck.claims = [claim];
+    else precheck.claims.push(claim);
+  }
+  return prechecks;
+}
+
+/** BELOW_PRICES is known by its identity, which a copy between threads loses. */
+const originalOf = (refusal: Refusal): Refusal => (refusal.advice === BELOW_PRICES.advice ? BELOW_PRICES : refusal);
+
+/** Whether the columns can hold all of it but its claims. */
+export const isUsual = ({ fee, offered, spending, refusals, isVolatile }: Precheck): boolean =>
+  refusals === undefined && !isVolatile && typeof fee === "number" && typeof offered === "number" && typeof spending === "number";
+
+const HEIGHT = PRECHECK.length;
+const ROW_VALUES = PRECHECK.length + 1;
+/** In place of a height. */
+const NONE = -1;
+const UNUSUAL = -2;
+
+/** The prechecks of rows. */
+export class PrecheckColumns {
+  readonly unusual = new Map<number, Precheck>();
+  #values = new Float64Array(0);
+
+  get(row: number): Precheck | undefined {
+    const height = this.#values[ROW_VALUES * row + HEIGHT] as number;
+    return height >= 0 ? precheckAt(this.#values, ROW_VALUES * row, height) : this.unusual.get(row);
+  }
+
+  set(row: number, precheck: Precheck | undefined): void {
+    const at = ROW_VALUES * row;
+    if (at >= this.#values.length) this.#values = withRoom(this.#values, at + ROW_VALUES);
+    const values = this.#values;
+    if (values[at + HEIGHT] === UNUSUAL) this.unusual.delete(row);
+    if (precheck === undefined || !isUsual(precheck)) {
+      values[at + HEIGHT] = precheck === undefined ? NONE : UNUSUAL;
+      if (precheck !== undefined) this.unusual.set(row, precheck);
+      return;
+    }
+    values[at + PRECHECK.fee] = precheck.fee as number;
+    values[at + PRECHECK.offered] = precheck.offered as number;
+    values[at + PRECHECK.atFloors] = Number(precheck.atFloors);
+    values[at + PRECHECK.spending] = precheck.spending as number;
+    values[at + PRECHECK.hidesSpending] = precheck.hidesSpending ? 1 : 0;
+    values[at + HEIGHT] = precheck.height;
+  }
+}

@@ -1,0 +1,175 @@
+/** Answers the pools' questions about a transaction without the ledger's state. It admits and drops nothing.
+ *  M10 The ledger prechecks each transaction by message. A reply may come at once or in a later step, and what is asked is bounded.
+ *  M11 A precheck and the table of senders together give the ledger's own `check`. */
+
+import type { CheckResult, OfferRule, ParsedTransaction, Refusal, TransactionFees } from "../../types/application.ts";
+import type { Height, TransactionHash } from "../../types/ids.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
+import { pack } from "../../types/transactions/packed.ts";
+import { type Amount, type PrecheckReply, type PrecheckRequest, sumOf } from "../../types/transactions/prechecks.ts";
+import { refusalOf } from "../../types/transactions/result_codes.ts";
+import { type BatchRows, isPlain, NO_ROW, type RowFields } from "./batch_rows.ts";
+import { NO_CHARGE, type Precheck, prechecksOf } from "./precheck.ts";
+import { NOT_PRECHECKED } from "./refusals.ts";
+import type { Pooled } from "./selection.ts";
+import { SenderTable } from "./sender_table.ts";
+
+export interface PrecheckCacheOptions {
+  /** Replies come in order, also with the results of blocks. */
+  readonly ask: (request: PrecheckRequest, onReply: (reply: PrecheckReply) => void) => void;
+  readonly height: () => Height;
+  readonly rows: BatchRows;
+}
+
+/** What a precheck is asked for. */
+export type PrecheckInput = Pick<ParsedTransaction, "bytes" | "sender" | "nonce">;
+
+/** Each source has a bound of its own, so that none keeps out another's transactions. A number is a validator's index. */
+export type PrecheckSource = "self" | "relayed" | "unverified" | "pools" | number;
+
+export interface PrecheckTerms {
+  readonly claims: PrecheckRequest["claims"];
+  readonly source: PrecheckSource;
+}
+
+/** What a replica offers its driver, also between steps. */
+export interface PrecheckQueries {
+  /** The `done` of a fetch may run within a later step, so it must only note that the prechecks have come. */
+  readonly prechecks: Pick<PrecheckCache, "fetch" | "hasRoomFor" | "find" | "check" | "feesOf">;
+  /** Has it arrived, and waits for its precheck? */
+  isEntering(hash: TransactionHash): boolean;
+  /** As the application's query. */
+  priorityKinds(): readonly number[];
+}
+
+/** M10: a source may have a quarter of what is free of this waiting for the ledger. */
+export const ASKED_BYTES_MAX = 32 * 1024 * 1024;
+const FREE_PARTS = 4;
+/** What a request counts beside its transactions. */
+const REQUEST_BYTES = 1_024;
+/** M12: a precheck of this age is renewed. */
+export const RECHECK_BLOCKS = 8;
+
+const OK: CheckResult = { ok: true };
+
+const needsPrecheck = (transaction: ParsedTransaction): boolean =>
+  transaction.keygen === undefined && transaction.readinessProof === undefined && (transaction.sender !== "" || !isPlain(transaction));
+
+export class PrecheckCache {
+  readonly senders = new SenderTable();
+  /** Prechecks from before this height are out of date, because a price has risen. */
+  repricedHeight = 0;
+  readonly #options: PrecheckCacheOptions;
+  readonly #ofObjects = new WeakMap<ParsedTransaction, Precheck>();
+  readonly #askedBytes = new Map<PrecheckSource, number>();
+  #freeBytes = ASKED_BYTES_MAX;
+
+  constructor(options: PrecheckCacheOptions) {
+    this.#options = options;
+  }
+
+  /** The latest precheck, of any age. */
+  find(pooled: Pooled): Precheck | undefined {
+    const { rows } = this.#options;
+    if (typeof pooled === "number") return rows.senderOf(pooled) === "" ? NO_CHARGE : rows.prechecks.get(pooled);
+    if (!needsPrecheck(pooled)) return NO_CHARGE;
+    const own = this.#ofObjects.get(pooled);
+    const row = own === undefined ? rows.rowOf(pooled.hash) : NO_ROW;
+    return row === NO_ROW ? own : this.find(row);
+  }
+
+  /** Whether the object has a precheck that outlasts any row of it. */
+  hasOwn(transaction: ParsedTransaction): boolean {
+    return !needsPrecheck(transaction) || this.#ofObjects.has(transaction);
+  }
+
+  set(pooled: Pooled, precheck: Precheck): void {
+    if (typeof pooled === "number") this.#options.rows.prechecks.set(pooled, precheck);
+    else this.#ofObjects.set(pooled, precheck);
+  }
+
+  /** M12: whether the precheck must be renewed before it admits a transaction. */
+  isOutdated({ height, isVolatile, refusals }: Precheck): boolean {
+    const age = this.#options.height() - height;
+    return age >= (isVolatile || refusals !== undefined ? 1 : RECHECK_BLOCKS) || height < this.repricedHeight;
+  }
+
+  hasRoomFor(source: PrecheckSource): boolean {
+    return (this.#askedBytes.get(source) ?? 0) < this.#freeBytes / FREE_PARTS;
+  }
+
+  /** Prechecks those that have no current precheck, and then calls `done`. Beyond the source's bound they get none. */
+  fetch(transactions: readonly ParsedTransaction[], terms: PrecheckTerms, done?: () => void): void {
+    const lacking = transactions.filter((transaction) => needsPrecheck(transaction) && !this.#isPrechecked(transaction, terms));
+    this.ask(lacking, terms, (prechecks = []) => {
+      for (const [position, precheck] of prechecks.entries()) this.#ofObjects.set(lacking[position] as ParsedTransaction, precheck);
+      done?.();
+    });
+  }
+
+  /** `done` gets a precheck for each, or at once undefined if the source has too much waiting. It keeps none of them. */
+  ask(all: readonly PrecheckInput[], { claims, source }: PrecheckTerms, done: (prechecks: readonly Precheck[] | undefined) => void): void {
+    if (all.length === 0) return done([]);
+    if (!this.hasRoomFor(source)) return done(undefined);
+    const height = this.#options.height();
+    const unread = new Set<string>();
+    for (const { sender } of all) if (sender !== "" && !this.senders.keep(sender, height)) unread.add(sender);
+    const senders = [...unread];
+    const transactions = pack(all.map(({ bytes }) => bytes));
+    const bytes = REQUEST_BYTES + transactions.bytes.length;
+    this.#count(source, bytes);
+    this.#options.ask({ type: "precheck", transactions, senders, claims }, (reply) => {
+      this.#count(source, -bytes);
+      this.senders.update(senders, reply.senders, reply.height);
+      const prechecks = prechecksOf(reply);
+      for (let position = 0; position < all.length; position++) {
+        const { sender, nonce } = all[position] as PrecheckInput;
+        const precheck = prechecks[position] as Precheck;
+        precheck.isVolatile =
+          precheck.refusals?.ordered === undefined && this.senders.refusalOf(sender, nonce, chargeOf(precheck)) !== undefined;
+      }
+      done(prechecks);
+    });
+  }
+
+  /** As `Application.check`. */
+  check(pooled: Pooled, promised: Amount = 0, rule: OfferRule = "present"): CheckResult {
+    const precheck = this.find(pooled);
+    const fields = typeof pooled === "number" ? this.#options.rows.fieldsOf(pooled) : pooled;
+    const refusal = precheck === undefined ? NOT_PRECHECKED : this.refusalOf(fields, precheck, promised, rule);
+    return refusal === undefined ? OK : { ok: false, refusal };
+  }
+
+  /** `check`, for a caller that has found the precheck. */
+  refusalOf({ sender, nonce, expiryHeight }: RowFields, precheck: Precheck, promised: Amount, rule: OfferRule): Refusal | undefined {
+    const prechecked = precheck.refusals?.[rule];
+    if (prechecked !== undefined || precheck === NO_CHARGE) return prechecked;
+    if (expiryHeight <= this.#options.height()) return refusalOf("expired");
+    const refusal = precheck.isVolatile ? "unread" : this.senders.refusalOf(sender, nonce, sumOf(promised, chargeOf(precheck)));
+    if (refusal !== "unread") return refusal;
+    // The precheck says only that it can pay by itself. MK41: a free one pays nothing.
+    return promised > 0 && nonce < FREE_NONCE_MIN ? refusalOf("insufficientForFee") : undefined;
+  }
+
+  /** As the query `fees`. */
+  feesOf(transaction: ParsedTransaction): TransactionFees {
+    const { fee, offered, atFloors } = this.find(transaction) ?? NO_CHARGE;
+    return atFloors < 0
+      ? { fee: BigInt(fee), offered: BigInt(offered) }
+      : { fee: BigInt(fee), offered: BigInt(offered), atFloors: BigInt(atFloors) };
+  }
+
+  #isPrechecked(transaction: ParsedTransaction, { claims }: PrecheckTerms): boolean {
+    const precheck = claims === "none" ? this.find(transaction) : this.#ofObjects.get(transaction);
+    if (precheck === undefined || this.isOutdated(precheck) || (claims !== "none" && !precheck.isAsked)) return false;
+    return precheck.isVolatile || precheck.refusals?.ordered !== undefined || this.senders.keep(transaction.sender, this.#options.height());
+  }
+
+  #count(source: PrecheckSource, bytes: number): void {
+    this.#askedBytes.set(source, (this.#askedBytes.get(source) ?? 0) + bytes);
+    this.#freeBytes -= bytes;
+  }
+}
+
+/** FE3: the ledger asks for no more than this, whatever is offered. */
+const chargeOf = ({ fee }: Precheck): number => (typeof fee === "number" ? fee : Number.MAX_SAFE_INTEGER);
