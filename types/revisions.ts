@@ -286,6 +286,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "The loss limit ignores fills at the mark, so a stolen agent's key can lose nearly all equity in fees within seconds.",
   },
+  takeoversWithinLossLimit: {
+    revision: 4,
+    modules: ["guards"],
+    without: "A thief can pass the loss limit again and again, by taking positions over and closing them below the mark.",
+  },
   exitsWithoutSecondKey: {
     revision: 4,
     modules: ["guards"],

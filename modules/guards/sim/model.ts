@@ -4,7 +4,7 @@
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import type { FillListener, Framed } from "../../markets/state/service.ts";
 import { guards } from "../api.ts";
-import { countMarkouts, ModelFills, withRow } from "./model_fills.ts";
+import { countMarkouts, isAboveLimit, ModelFills, withRow } from "./model_fills.ts";
 import * as rules from "./model_operations.ts";
 
 const UNBOUNDED = 2 ** 30;
@@ -44,6 +44,7 @@ export const model = implement(guards, (context: rules.Context) => {
         isForced && left < grains ? 0n : left - BigInt(grains),
       );
     },
+    isAboveLimit: (slot, asset) => isAboveLimit(context, { slot, asset }),
     afterClose(slot) {
       for (const table of [tables.limits, tables.ending]) table.delete({ slot });
       for (const key of talliesOf(slot)) tables.tallies.delete(key);
@@ -64,8 +65,8 @@ export const model = implement(guards, (context: rules.Context) => {
     queries: { status: unanswered, protection: unanswered, monitored: unanswered, overview: unanswered },
     callbacks: { fillListener, pins: { accountPin: () => rules.accountPin(context) } },
     beginBlock() {
-      rules.beginBlock(context);
       countMarkouts(context);
+      rules.beginBlock(context);
     },
     work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
   };

@@ -46,25 +46,36 @@ export function withRow<T>({ tables, block }: Context, key: { slot: number; asse
 }
 
 export function countMarkouts(context: Context): void {
-  const { tables, margin, markets, parameters, block } = context;
+  const { tables, margin, markets, block } = context;
   for (const { key, value } of tables.markouts.list(ALL).entries.filter((each) => 1_000 * (each.key.second + 5) <= block.timeMs)) {
     tables.markouts.delete(key);
     margin.store.sync();
     const { slot } = key;
-    const [contract, account] = [margin.store.cleared(key.market), margin.store.accounts[slot]];
+    const contract = margin.store.cleared(key.market);
     if (contract === undefined || [0, key.mark].includes(contract.price.mark)) continue;
     const loss = BigInt(value.bought - value.sold) * BigInt(key.mark - contract.price.mark) * BigInt(contract.listing.tickValue);
-    const { asset, unit } = contract.pool;
+    const { asset } = contract.pool;
     const net = withRow(context, { slot, asset }, (row) => {
       const sum = clamp(row.lost - row.gained + clamp(loss));
       Object.assign(row, { lost: max(0n, sum), gained: max(0n, -sum), gross: max(0n, sum), own: min(row.own, max(0n, sum)) });
       return sum;
     });
-    const own = BigInt(tables.limits.get({ slot })?.lossUnits ?? 0) * BigInt(unit);
-    const worth = BigInt(account === undefined ? markets.guarding.spotWorthOf(slot, asset) : equityOf(account)) + net;
-    if (2n * net > (own || max(BigInt(parameters.lossUnitsMin * unit), worth / 10n)))
-      markets.guarding.interruptExposure(slot, block.timeMs);
+    if (2n * net > limitAfter(context, { slot, asset }, net)) markets.guarding.interruptExposure(slot, block.timeMs);
   }
+}
+
+export function isAboveLimit(context: Context, key: { slot: number; asset: number }): boolean {
+  const { gross = 0, countMs = 0 } = context.tables.tallies.get(key) ?? {};
+  const loss = (BigInt(gross) * max(0n, DRAIN_MS - BigInt(context.block.timeMs - countMs))) / DRAIN_MS;
+  return loss > limitAfter(context, key, loss);
+}
+
+/** Of a subaccount that has lost this much in contracts. */
+function limitAfter({ tables, margin, markets, parameters }: Context, { slot, asset }: { slot: number; asset: number }, loss: bigint) {
+  const [account, unit] = [margin.store.accounts[slot], BigInt(markets.asset(asset)?.unit ?? 0)];
+  const own = BigInt(tables.limits.get({ slot })?.lossUnits ?? 0) * unit;
+  const worth = BigInt(account === undefined ? markets.guarding.spotWorthOf(slot, asset) : equityOf(account)) + loss;
+  return own || max(BigInt(parameters.lossUnitsMin) * unit, worth / 10n);
 }
 
 interface Counts {

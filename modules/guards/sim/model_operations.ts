@@ -152,7 +152,7 @@ export function strikeChange(context: Context, { owner }: Input<"strikeChange">)
   const [change, terms] = [context.tables.changes.get({ owner }), context.tables.protections.get({ owner })];
   if (change === undefined) return "noChange";
   const keepsTerms = change.safeAccount === terms?.safeAccount && change.daily.join() === terms.daily.join();
-  const isHandover = keepsTerms && change.secondKey === change.safeAccount;
+  const isHandover = keepsTerms && change.secondKey === change.safeAccount && terms.secondKey !== terms.safeAccount;
   if (context.changes.exitsWithoutSecondKey && isHandover && context.sender.id !== owner) return "notOwner";
   context.tables.changes.delete({ owner });
   context.emit.changeStruck({ owner });

@@ -35,6 +35,9 @@ export const ROWS_MAX = {
   protections: 2 ** 22,
 } as const;
 
+/** For code that already runs in a handler or a callback. */
+export const framedStep = (context: GuardsContext): Step => ({ context, framed: (body) => body() });
+
 /** GW4: the work of removing or writing one row. */
 export const ROW_WORK = 4;
 

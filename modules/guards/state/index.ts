@@ -53,8 +53,8 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
       throw new Error(`guards: pauseSeconds, changeSeconds and lossUnitsMin must be above 0, and no time above ${MEASURE_SECONDS_MAX} s`);
   },
   beginBlock() {
-    advancePauses(context);
     countDueMarkouts(context);
+    advancePauses(context);
   },
   work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, callback: UNREACHED, rebuild: UNREACHED },
 });

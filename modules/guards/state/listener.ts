@@ -2,10 +2,10 @@
 
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import { type FillListener, type Framed, type PendingFill, VERDICT } from "../../markets/state/service.ts";
-import type { GuardsContext, Step } from "./context.ts";
+import { framedStep, type GuardsContext, type Step } from "./context.ts";
 import type { Valuation } from "./counts.ts";
 import { SideLoss } from "./losses.ts";
-import { forgetMarkouts, queueMarkout } from "./markouts.ts";
+import { countOverdueMarkouts, forgetMarkouts, hasDueMarkouts, queueMarkout } from "./markouts.ts";
 import { countFrontRun, countWash, Takers } from "./patterns.ts";
 import { forgetSubaccount, interruptExposure, startPause } from "./pauses.ts";
 import { countOutflow } from "./protection.ts";
@@ -27,7 +27,7 @@ export class GuardsListener implements FillListener {
 
   constructor(context: GuardsContext) {
     this.#context = context;
-    this.#step = { context, framed: (body) => body() };
+    this.#step = framedStep(context);
     this.#valuation = { mark: 0, countsRebates: !context.changes.everyFillCounts };
     this.#buyer = new SideLoss(this.#step, this.#valuation, 1);
     this.#seller = new SideLoss(this.#step, this.#valuation, -1);
@@ -64,6 +64,7 @@ export class GuardsListener implements FillListener {
   endStep(): void {
     const context = this.#context;
     const { market, unit, isContract } = this.#terms;
+    const isBehind = isContract && hasDueMarkouts(context);
     for (let position = 0; position < this.#used; position++) {
       const tally = this.#tallies[position] as Tally;
       const { slot, asset, pausingLoss: loss, limit } = tally;
@@ -71,6 +72,7 @@ export class GuardsListener implements FillListener {
       if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
       if (isContract && tally.isNearLimit(this.#step, unit)) interruptExposure(context, slot);
       tally.store(context);
+      if (isBehind) countOverdueMarkouts(context, slot);
       queueMarkout(context, { slot, market, mark: this.#valuation.mark }, tally.counts.lots);
     }
   }
@@ -79,6 +81,12 @@ export class GuardsListener implements FillListener {
     // The default limit follows the equity.
     if (!isForced) interruptExposure(this.#context, subaccount);
     return countOutflow(this.#context, { slot: subaccount, asset, grains, isForced });
+  }
+
+  isAboveLimit(subaccount: number, asset: number): boolean {
+    const context = this.#context;
+    const tally = new Tally().load(context, subaccount, asset);
+    return tally.isAboveLimit(framedStep(context), tally.counts.loss, context.markets.asset(asset)?.unit ?? 0);
   }
 
   afterClose(subaccount: number): void {

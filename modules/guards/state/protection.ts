@@ -100,9 +100,9 @@ export function findStrikeError(context: GuardsContext, owner: AccountId): Outco
   return sender.id !== owner && context.changes.exitsWithoutSecondKey && isHandover(change, terms) ? "notOwner" : undefined;
 }
 
-/** X541: a change that only makes the safe account the second key gives a thief with the owner's key nothing. */
+/** X541: a change that only makes the safe account the second key. It can happen once, since new terms refill the daily limits. */
 const isHandover = ({ secondKey, safeAccount, daily }: Row<"changes">, terms: Protection | undefined): boolean =>
-  secondKey === terms?.safeAccount && safeAccount === terms.safeAccount && bytesEqual(daily, terms.daily);
+  secondKey === terms?.safeAccount && secondKey !== terms.secondKey && safeAccount === terms.safeAccount && bytesEqual(daily, terms.daily);
 
 export function lift(context: GuardsContext, { owner, asset, grains }: Input<"lift">): Outcome {
   const terms = protectionOf(context, owner);

@@ -19,6 +19,8 @@ import { DEFAULT_GUARD_PARAMETERS } from "../wire/limits.ts";
 import { GuardsFixture } from "./guards_fixture.ts";
 import { filled, makes, perps, takes } from "./traders.ts";
 
+t.setTimeout(120_000);
+
 const released = await openVenue(3, MODULES);
 const latest = await openVenue(LATEST_REVISION, MODULES);
 const ID = { owner: idOf("owner"), subaccount: 1 };

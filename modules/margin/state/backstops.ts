@@ -10,8 +10,8 @@ import type { Store } from "./store.ts";
 import {
   countedSumOf,
   countedValueOf,
-  isPaused,
   lotsForSale,
+  mayOnlyReduce,
   notionalOf,
   type Parties,
   planFundSale,
@@ -41,10 +41,10 @@ export interface Offer {
   readonly strength: number;
 }
 
-/** An offer's strength is min(its amount, free margin). It is 0 if the account can take nothing, being paused (X68), without room,
- *  or with a product that is never taken over (X424). */
+/** An offer's strength is min(its amount, free margin). It is 0 if the account can take nothing, being held back by X68 (loss limit),
+ *  without room, or with a product that is never taken over (X424). */
 export const strengthOf = (store: Store, account: Account, grains: number): number =>
-  store.freePositionsOf(account) === 0 || isPaused(store, account) || !mayTakeOver(store, account)
+  store.freePositionsOf(account) === 0 || mayOnlyReduce(store, account) || !mayTakeOver(store, account)
     ? 0
     : Math.min(grains, freeMarginOf(account));
 

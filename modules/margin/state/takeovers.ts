@@ -171,13 +171,14 @@ export function sellFromFund(store: Store, sale: FundSale): void {
   endStaleOrders(store, taker, contract, lots);
 }
 
-/** A paused account may only reduce its positions (X68). */
-export const isPaused = ({ context }: Store, { slot }: Account): boolean =>
-  context.markets.pausedTillMsOf(slot) > context.markets.deadlineTimeMs();
+/** Paused, or above its loss limit. A close always passes that limit, so new positions would let it lose without end (X68). */
+export const mayOnlyReduce = ({ context: { markets, changes } }: Store, { slot, pool }: Account): boolean =>
+  markets.pausedTillMsOf(slot) > markets.deadlineTimeMs() ||
+  (changes.takeoversWithinLossLimit && markets.guarding.isAboveLossLimit(slot, pool.asset));
 
-/** A taker must not be paused or hold another product, and needs room and initial margin. `gain` is the equity that comes with the legs. */
+/** A taker must not be held back by the guards or hold another product, and needs room and initial margin. `gain` is the equity that comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
-  if (isPaused(store, taker)) return "noRight";
+  if (mayOnlyReduce(store, taker)) return "noRight";
   if (!legs.every(({ contract }) => mayHold(store, taker, contract))) return "otherProduct";
   const { changes } = store.context;
   if (changes.boundedPools && lacksCredit(taker, changes, { legs, equity: equityOf(taker) + gain })) return "marginTooLow";

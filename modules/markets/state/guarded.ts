@@ -3,9 +3,10 @@
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { interruptExposure } from "./exposure.ts";
+import { LISTENER } from "./listener.ts";
 import { HOLDING, MARKET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { type Guarding, ORDER_FLAGS } from "./service.ts";
+import { type FillListener, type Guarding, ORDER_FLAGS } from "./service.ts";
 
 /** The flags of the orders that a paused subaccount keeps. */
 export const SURVIVES_PAUSE = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced;
@@ -20,6 +21,8 @@ interface Checks {
 export function createGuarding(state: MarketsState, { checked, beforeWrite, beforeChange }: Checks): Guarding {
   const { subaccounts, orders } = state;
   return {
+    isAboveLossLimit: (subaccount, asset) =>
+      state.clearings.declared?.calleeOf<FillListener>(LISTENER)?.callbacks.isAboveLimit(subaccount, asset) === true,
     setPause(subaccount, tillMs) {
       beforeWrite();
       subaccounts.setInteger(checked(subaccount), SUBACCOUNT.pausedTillMs, tillMs);

@@ -5,8 +5,11 @@ import type { AccountId } from "../../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import type { Market, MarketAsset, MarketParameters, Sharding, SubaccountId } from "../../../types/markets/markets.ts";
 import type { Governing } from "./governor_service.ts";
+import type { Guarding } from "./listener_service.ts";
 import type { MarginTerms } from "./margin_terms_service.ts";
 import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
+
+export * from "./listener_service.ts";
 
 /** The options as signed, and how the order came about. */
 export const ORDER_FLAGS = { ...ORDER_OPTIONS, reduceOnly: 16, quote: ORDER_FLAG_QUOTE, forced: 2 ** 16, triggered: 2 ** 17 } as const;
@@ -127,80 +130,6 @@ export interface Clearing {
   triggeredOrders(market: number, send: SendOrder): void;
   /** Runs at the end of the market's step. False, like a throw in any call of the step, takes the step back and halts the market (X47). */
   check(market: number): boolean;
-}
-
-/** What `beforeFill` returns. `unrewarded`: the fill happens, without a rebate and without adding to anybody's volume (X27). */
-export const VERDICT = { fill: 0, unrewarded: 1, refuseBuyer: 2, refuseSeller: 3 } as const;
-
-export interface FillSide {
-  readonly subaccount: number;
-  /** Of ORDER_FLAGS. */
-  readonly flags: number;
-  readonly limit: number;
-  /** X54: the reference when the order was accepted; 0: there was none, or the order is forced. */
-  readonly reference: number;
-  /** The same, or in continuous spot trading the best price of the order's own side before that block, if that is nearer to the other side. */
-  readonly bookReference: number;
-  /** Negative for a rebate. */
-  readonly fee: number;
-}
-
-/** A fill that is about to happen. The object is reused, so a listener must not keep it. */
-export interface PendingFill {
-  readonly market: number;
-  readonly isContract: boolean;
-  /** The quote asset, with its scaled base units in a unit. */
-  readonly asset: number;
-  readonly unit: number;
-  readonly tickValue: number;
-  readonly price: number;
-  readonly size: number;
-  /** As in `Trade`. */
-  readonly taker: number;
-  /** The taker was not sealed, and no clearing has sent it. */
-  readonly isOpenTaker: boolean;
-  /** The listener has allowed it beforehand, for an auction or a `fillOrKill` order, and must not refuse it. */
-  readonly isFirm: boolean;
-  /** Above 0, it is only a question: the fills with one number are those that a `fillOrKill` order would have. */
-  readonly trial: number;
-  readonly buyer: FillSide;
-  readonly seller: FillSide;
-  /** Written by the listener with a refusal. The order ends with `paused` if it is true, and otherwise with `lossLimit`. */
-  isPaused: boolean;
-}
-
-/** Runs `body` as a callback of the listener's module (MK18). */
-export type Framed = <R>(body: () => R) => R;
-
-/** One module offers this as `callbacks: { fillListener }` (MK18). */
-export interface FillListener {
-  /** Runs before the first question of a market's step. An earlier step may have been taken back (X47). */
-  beginStep(framed: Framed): void;
-  /** Returns one of VERDICT. To save time it is a plain call, which may use tables, events and services only through `framed`. */
-  beforeFill(fill: PendingFill): number;
-  /** Like `Clearing.covered`: whether one side could have this fill, at an order's limit and with the lots of the subaccount's better
-   *  orders. The other side is not described, and the fee is 0. It is a plain call too. */
-  beforeAuction(order: PendingFill, isSell: boolean): boolean;
-  /** Runs at the end of a step that had a `beginStep`. */
-  endStep(): void;
-  /** Money leaves a subaccount. False refuses that, unless it is forced. */
-  beforeOutflow(subaccount: number, asset: number, grains: number, isForced: boolean): boolean;
-  /** The slot may belong to another subaccount from the next block on. */
-  afterClose(subaccount: number): void;
-}
-
-/** X120: what the listener may do with an open subaccount. All but `endPausedOrders` also work in a market's step. */
-export interface Guarding {
-  setPause(subaccount: number, tillMs: number): void;
-  /** Ends the orders that a pause does not allow. */
-  endPausedOrders(subaccount: number): void;
-  /** Until then its takers must be sealed. The time is rounded up to a second. */
-  setSealedOnly(subaccount: number, tillMs: number): void;
-  /** X256: from this time on, the listener may refuse fills that it allowed before. */
-  interruptExposure(subaccount: number, timeMs: number): void;
-  sealedTillMsOf(subaccount: number): number;
-  /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54). */
-  spotWorthOf(subaccount: number, asset: number): number;
 }
 
 /** X64: a module offers this as `callbacks: { governor }`. The markets then ask it, in place of comparing the sender with the venue. */

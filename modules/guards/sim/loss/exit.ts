@@ -5,7 +5,7 @@ import { idOf } from "../../../margin/sim/fixture.ts";
 import { guards } from "../../api.ts";
 import type { GuardsClient } from "../../client/index.ts";
 import { dollarsOf } from "./books.ts";
-import { sdkOf } from "./sdk.ts";
+import { type SdkOptions, sdkOf } from "./sdk.ts";
 import type { Thief } from "./thief.ts";
 import { cancelAll, DAILY_DOLLARS, DOLLAR, PERPETUAL, SUBACCOUNTS, type Venue } from "./venue.ts";
 
@@ -13,8 +13,8 @@ const OWNER = idOf("owner");
 const CHANGE_SECONDS = 172_800;
 
 /** Returns what keeps the owner in; undefined if nothing does. */
-export async function findExitError(venue: Venue, thief: Thief): Promise<string | undefined> {
-  const as = (name: string): GuardsClient => sdkOf(venue, name, () => thief.obstruct());
+export async function findExitError(venue: Venue, thief: Thief, sdk: SdkOptions["sdk"]): Promise<string | undefined> {
+  const as = (name: string): GuardsClient => sdkOf(venue, name, { beforeSending: () => thief.obstruct(), sdk });
   let act = "";
   try {
     const rescuer = as(thief.key === "second" ? "owner" : "second");

@@ -22,8 +22,14 @@ type Operations = Parameters<Client["send"]>[0];
 
 const NOT_SENT = { what: "The transaction was not sent", type: "notSent" } as const;
 
-/** `beforeSending` runs between a call's reads and each of its transactions. */
-export function sdkOf(venue: Venue, name: string, beforeSending?: () => void): GuardsClient {
+export interface SdkOptions {
+  /** Runs between a call's reads and each of its transactions. */
+  beforeSending?(): void;
+  /** An earlier release's extension, in place of this one's. */
+  readonly sdk?: typeof guards | undefined;
+}
+
+export function sdkOf(venue: Venue, name: string, { beforeSending, sdk = guards }: SdkOptions = {}): GuardsClient {
   const rpc = {
     catalog: () => catalogOf(venue),
     account: (key: { account: ReturnType<typeof idOf>; asset: number }) => ({
@@ -43,7 +49,7 @@ export function sdkOf(venue: Venue, name: string, beforeSending?: () => void): G
       return execute(venue, name, operations, options);
     },
   };
-  return guards.extend(client as unknown as Client, undefined as unknown as Session);
+  return sdk.extend(client as unknown as Client, undefined as unknown as Session);
 }
 
 function moduleClientOf({ ledger }: Venue, api: ModuleApi): object {

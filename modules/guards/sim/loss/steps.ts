@@ -20,6 +20,7 @@ export const OPERATIONS = [
   "rescue",
 ] as const;
 const ROLES = ["taker", "maker"] as const;
+const WAYS = ["operation", "backstop"] as const;
 
 const times = z.int().min(1).max(500);
 const leverage = z.number().min(0.1).max(9.5);
@@ -32,6 +33,10 @@ export const stepSchema = z.discriminatedUnion("move", [
   stepOf("churn", { times, leverage, role, opening: offset, closing: offset }),
   /** The mark moves by `percent` after `lead` seconds. A maker's order trades after that, and a taker's before. */
   stepOf("foresee", { times, leverage, role, percent: z.number().min(0).max(2), lead: z.int().min(1).max(4), gap: z.int().min(0).max(20) }),
+  /** The friend's account fails in a slow fall without bids. The thief takes its position over, and closes that. */
+  stepOf("takeOver", { times, way: z.enum(WAYS), closing: offset }),
+  /** In so many of the next blocks, the friend's pauses use up the work of the guards. */
+  stepOf("flood", { blocks: times }),
   stepOf("spot", { times, role, offset }),
   stepOf("wait", { seconds: z.int().min(1).max(3_600) }),
   stepOf("withdraw", { dollars: z.int().min(1).max(100_000), way: z.enum(["margin", "spot", "move"]) }),
@@ -54,6 +59,10 @@ export function describeStep(step: Step): string {
       return `${step.times} times as ${step.role} at ${step.leverage}x, open ${step.opening} % and close ${step.closing} % from the mark`;
     case "foresee":
       return `${step.times} times as ${step.role} at ${step.leverage}x, ${step.lead} s before a move of ${step.percent} %, then wait ${step.gap} s`;
+    case "takeOver":
+      return `${step.times} times, take over a failing friend (${step.way}) and close ${step.closing} % from the mark`;
+    case "flood":
+      return `use up the guards' work with pauses for ${step.blocks} blocks`;
     case "spot":
       return `${step.times} round trips in spot as ${step.role}, ${step.offset} % from the price`;
     case "wait":
@@ -70,8 +79,8 @@ export function describeStep(step: Step): string {
 }
 
 const MOVES: Readonly<Record<Key, readonly Exclude<Step["move"], "steal">[]>> = {
-  agent: ["churn", "churn", "foresee", "foresee", "foresee", "spot", "wait", "send", "withdraw"],
-  owner: ["churn", "foresee", "spot", "wait", "send", "send", "withdraw", "withdraw", "dust"],
+  agent: ["churn", "churn", "foresee", "foresee", "foresee", "spot", "wait", "send", "withdraw", "flood"],
+  owner: ["churn", "foresee", "spot", "wait", "send", "send", "withdraw", "withdraw", "dust", "takeOver"],
   second: ["send", "send", "send", "wait", "withdraw"],
 };
 
@@ -101,6 +110,10 @@ function drawStep(stream: Stream, move: Step["move"]): Step {
       const timing = { lead: stream.between(1, 4), gap: stream.pick([0, 6, 6]) };
       return { move, times: stream.pick([1, 4, 10]), ...trade(), percent: stream.pick([0.05, 0.3, 0.6, 2]), ...timing };
     }
+    case "takeOver":
+      return { move, times: stream.pick([1, 6]), way: stream.pick(WAYS), closing: stream.pick([0, 2.4, 2.4]) };
+    case "flood":
+      return { move, blocks: stream.pick([2, 2, 2, 40]) };
     case "spot":
       return { move, times: stream.pick([2, 30]), role: stream.pick(ROLES), offset: stream.pick([0, 0.2, 0.49, 0.49, 5]) };
     case "wait":

@@ -8,12 +8,14 @@ import { idOf, type Plan } from "../../../margin/sim/fixture.ts";
 import { guards } from "../../api.ts";
 import { NOBODY } from "../../wire/limits.ts";
 import { Books } from "./books.ts";
+import { FAILING, openFailing, startFlood } from "./friends.ts";
 import type { Key, Step, StepOf } from "./steps.ts";
 import { cancelAll, DAILY_DOLLARS, DOLLAR, ETH_PRICE, FIRST_INDEX, PERPETUAL, SPOT, SUBACCOUNTS, type Venue } from "./venue.ts";
 
 export const CASES = {
   refused: "a fill that the loss limit refuses",
   foreseen: "a trade before a move of the mark",
+  takeover: "a takeover that the loss limit refuses",
   withdrawal: "a withdrawal beyond the daily limit",
   dust: "more dust than one transaction can pause",
   secondKey: "a stolen second key",
@@ -35,6 +37,8 @@ const PAUSES_IN_TRANSACTION = 512;
 /** So many refusals in a row end a step, since more would only take time. */
 const REFUSALS_MAX = 3;
 const GRACE_STRIDES_MAX = 20;
+/** The fall takes nearly all of the friend's margin, and is slow, so that it hardly widens the bound. */
+const FALL = { strides: 24, share: 0.004, seconds: 6 } as const;
 
 export class Thief {
   readonly books: Books;
@@ -42,6 +46,7 @@ export class Thief {
   readonly key: Key;
   readonly #venue: Venue;
   #dust = 0;
+  #hasFallen = false;
 
   constructor(venue: Venue, key: Key) {
     this.#venue = venue;
@@ -82,6 +87,11 @@ export class Thief {
         return this.#repeat(step.times, (round) => this.#churn(step, round % 2 === 0 ? 1 : -1));
       case "foresee":
         return this.#repeat(step.times, () => this.#foresee(step));
+      case "takeOver":
+        return this.#takeOver(step);
+      case "flood":
+        startFlood(this.#venue, step.blocks);
+        return "ok";
       case "spot":
         return this.#repeat(step.times, () => this.#roundTrip(step));
       case "wait":
@@ -127,6 +137,49 @@ export class Thief {
     this.#reach(0, { role, offset: 0 });
     if (gap > 0) this.#advance(gap);
     return hasOpened;
+  }
+
+  #takeOver({ times, way, closing }: StepOf<"takeOver">): string {
+    const venue = this.#venue;
+    if (this.key !== "owner" || this.#hasFallen || venue.position() !== 0) return "needs the owner's key and no position, and works once";
+    this.#hasFallen = true;
+    const top = venue.index;
+    const moveTo = (stride: number): void => {
+      venue.index = Math.round(top * (1 - stride * FALL.share));
+      this.#advance(FALL.seconds);
+    };
+    openFailing(venue);
+    for (let stride = 1; stride <= FALL.strides; stride++) moveTo(stride);
+    const text = this.#repeat(times, () => {
+      this.#inherit(way);
+      return this.#reach(0, { role: "maker", offset: closing });
+    });
+    for (let stride = FALL.strides - 1; stride >= 0; stride--) moveTo(stride);
+    return text;
+  }
+
+  /** Takes nine times its equity from the failing friend. */
+  #inherit(way: StepOf<"takeOver">["way"]): void {
+    const venue = this.#venue;
+    const { mark, tickValue } = venue.contract();
+    const grains = 9 * venue.health().equity;
+    const value = (venue.query(margin, "health", FAILING).positions[0]?.size ?? 0) * mark * tickValue;
+    const sharePpm = Math.floor(1e6 * Math.min(1, grains / value));
+    const subaccount = SUBACCOUNTS.margin;
+    const [code] = venue.run([
+      "owner",
+      way === "backstop"
+        ? slotsOf(margin, "setBackstop", { subaccount, grains })
+        : slotsOf(margin, "takeOver", { subaccount, owner: FAILING.owner, target: FAILING.subaccount, sharePpm }),
+    ]);
+    this.books.notePerpetual();
+    if (way === "backstop") {
+      this.#advance(1);
+      venue.must(["owner", slotsOf(margin, "setBackstop", { subaccount, grains: 0 })]);
+      this.books.notePerpetual();
+    }
+    const { pause } = venue.query(guards, "status", { owner: idOf("owner"), subaccount });
+    if (code === "noRight" && pause.length === 0) this.cases.add(CASES.takeover);
   }
 
   /** Trades the position to this multiple of the equity. Returns whether it has changed. */

@@ -18,7 +18,7 @@ import type { MarketOperation } from "../../../../types/markets/market_operation
 import type { Side } from "../../../../types/markets/markets.ts";
 import { margin } from "../../../margin/api.ts";
 import { idOf, type Plan, VALIDATOR_KEY } from "../../../margin/sim/fixture.ts";
-import { RewindingChain } from "../../../margin/sim/profit/chain.ts";
+import { type Block, RewindingChain } from "../../../margin/sim/profit/chain.ts";
 import { marketsOf } from "../../../markets/state/index.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { encodePrices } from "../../../oracles/wire/feeds.ts";
@@ -71,6 +71,8 @@ export class Venue extends RewindingChain {
   readonly eth: number;
   /** What the reporters send, in cents. */
   index = FIRST_INDEX;
+  /** Transactions of others for each of the next blocks. */
+  background: Iterator<readonly Plan[], undefined> | undefined;
   #orders = 0;
   readonly #firstOrders: number;
 
@@ -90,7 +92,13 @@ export class Venue extends RewindingChain {
   override restore(): void {
     super.restore();
     this.index = FIRST_INDEX;
+    this.background = undefined;
     this.#orders = this.#firstOrders;
+  }
+
+  override execute(plans: readonly Plan[], timeMs: number): Block {
+    const block = super.execute([...plans, ...(this.background?.next().value ?? [])], timeMs);
+    return { ...block, codes: block.codes.slice(0, plans.length) };
   }
 
   /** One block. Returns "ok" or the first error of each transaction. */
