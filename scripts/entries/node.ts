@@ -31,7 +31,9 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   // A wrong account is refused before the node starts. Creating a client makes no request.
   createClient({ account });
   const node = await hostNode(ofNode);
-  return { ...node, client: createClient({ url: node.url, chainId: node.chainId, account }), [Symbol.asyncDispose]: node.stop };
+  // The program's own node is trusted, so its client needs no checkpoint, however old the chain is (EN5).
+  const client = createClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account });
+  return { ...node, client, [Symbol.asyncDispose]: node.stop };
 }
 
 /** Writes a new network for `replicate` into an empty directory: `HOST/genesis.json`, and `HOST/vN/` for each replica. That folder has a
