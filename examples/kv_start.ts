@@ -28,9 +28,16 @@ if (folder === undefined) {
   console.log(`${folder}: process ${process.pid} serves ${store.url}`);
   if (process.connected) process.send?.("ready");
   // The process that has forked this one may end first.
-  for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.once(event, () => void store.stop());
+  for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.once(event, () => void store.stop().then(node.stop));
   void node.ended.then(store.stop);
-  await store.ended.finally(() => process.connected && process.disconnect?.());
+  const ended = store.ended.catch(async (error) => {
+    if (error.reason !== "diverged") throw error;
+    // Repaired replicas need a quorum of validators to replace their reports, so this validator goes on.
+    console.error(`${folder}: ${error.message} Its validator runs until this process is stopped.`);
+    process.exitCode = 1;
+    await node.ended;
+  });
+  await ended.finally(() => process.connected && process.disconnect?.());
   await node.stop();
-  process.exitCode = (await node.ended).exitCode;
+  process.exitCode = (await node.ended).exitCode || process.exitCode;
 }

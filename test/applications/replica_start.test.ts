@@ -13,20 +13,28 @@ import { createFolder } from "./folder.ts";
 
 t.setTimeout(300_000);
 
-/** A node takes a while to stop, and then leaves a file. The replica on the port `TAKEN` cannot listen. */
+/** A node takes a while to stop, and then leaves a file. The replica on the port `TAKEN` cannot listen, and that on `DIVERGED` diverges. */
 const STUBS = `import { writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 export const createReplicaNetwork = undefined;
 export async function startNode({ config }) {
   const { promise: ended, resolve } = Promise.withResolvers();
-  const stop = () => wait(300).then(() => resolve({ exitCode: 0 }, writeFileSync(config + ".stopped", "")));
+  const timer = setInterval(() => undefined, 1_000);
+  let isAsked = false;
+  process.prependOnceListener("SIGTERM", () => (isAsked = true));
+  async function stop() {
+    if (!isAsked) writeFileSync(config + ".unasked", "");
+    await wait(300);
+    clearInterval(timer);
+    resolve({ exitCode: 0 }, writeFileSync(config + ".stopped", ""));
+  }
   return { ended, stop, [Symbol.asyncDispose]: stop };
 }
 export async function serve({ port }) {
   if (port === Number(process.env.TAKEN)) throw new Error("EADDRINUSE");
-  const { promise: ended, resolve } = Promise.withResolvers();
-  const timer = setInterval(() => undefined, 1_000);
-  return { url: "", ended, stop: () => resolve(clearInterval(timer)) };
+  const { promise: ended, resolve, reject } = Promise.withResolvers();
+  if (port === Number(process.env.DIVERGED)) reject(Object.assign(new Error("differs"), { reason: "diverged" }));
+  return { url: "", ended, stop: async () => resolve() };
 }`;
 
 t.test("init --replica", async (t) => {
@@ -59,6 +67,11 @@ t.test("init --replica", async (t) => {
 
   await t.test("the launcher ends after its replicas, so that a second start finds their ports and files free", async (t) => {
     t.match(await launch({}), { summary: /^Four replicas run/, code: 0, stopped: 4 });
+  });
+
+  await t.test("SM8: the validator of a diverged replica runs on, since the others need a quorum to report anew", async (t) => {
+    t.match(await launch({ DIVERGED: "7001" }), { code: 1 });
+    t.notOk(existsSync(`${configs[1]}.unasked`));
   });
 
   await t.test("the launcher reports a replica that could not start", async (t) => {
