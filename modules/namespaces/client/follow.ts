@@ -41,6 +41,8 @@ export interface Source {
   readonly client: Pick<Client, "read">;
   readonly logs: TableClient<typeof namespaces.tables.logs>;
   readonly name: string;
+  /** How many nodes the client has. */
+  readonly nodeCount: number;
 }
 
 /** What the follower has yielded. The head is unknown if it begins at an index. */
@@ -100,7 +102,10 @@ async function prove({ logs, name, signal, retry }: Reader, minHeight: number | 
 }
 
 /** An unproven read is much cheaper than a certificate. It only says when to prove. */
-export async function awaitMore({ logs, name, signal }: Omit<Reader, "retry">, { count }: Pick<Proven, "count">): Promise<void> {
+export async function awaitMore(
+  { logs, name, signal }: Pick<Reader, "logs" | "name" | "signal">,
+  { count }: Pick<Proven, "count">,
+): Promise<void> {
   for (const untilMs = performance.now() + PROVE_MS; performance.now() < untilMs; ) {
     await pause(POLL_MS, signal);
     const reported = await logs.get({ name }, { minHeight: 0, signal });
@@ -139,30 +144,37 @@ async function* catchUp(reader: Reader, start: Position, proven: Proven): AsyncG
 }
 
 /** Asks the nodes that have executed `minHeight`, until one sends a page that verifies. */
-function readPage({ client, name, signal, retry }: Reader, request: PageRequest, minHeight: number): Promise<VerifiedPage> {
+function readPage(reader: Reader, request: PageRequest, minHeight: number): Promise<VerifiedPage> {
+  const { client, name, signal, retry } = reader;
   const { from, end, hasData } = request;
   const range = { name, from, count: end.count - from, data: hasData };
   return retry(async () => {
-    const failures: RpcFailure[] = [];
-    const ask: Parameters<typeof client.read<VerifiedPage>>[0] = async (_, call) => {
+    // The last failure of each node that was reached. `rpc` is new for each request, and its `genesis` belongs to the node.
+    const failures = new Map<unknown, RpcFailure>();
+    const ask: Parameters<typeof client.read<VerifiedPage>>[0] = async (rpc, call) => {
       const answer = await call(entriesRoute, range, { signal });
       const result = answer.ok ? verifyPage(answer.value, request) : answer;
       if (typeof result === "object" && "start" in result) return { ok: true, value: result };
       const failed = typeof result === "string" ? malformed(result) : result;
-      failures.push(failed.failure);
+      failures.set(rpc.genesis, failed.failure);
       return failed;
     };
     return client.read(ask, { minHeight, signal }).catch((error: unknown) => {
-      throw error instanceof ClientError && error.reason === "unanswered" ? (explain(name, failures) ?? error) : error;
+      throw error instanceof ClientError && error.reason === "unanswered" ? (explain(reader, [...failures.values()]) ?? error) : error;
     });
   });
 }
 
-/** A node that may still answer counts first, and then one that is honest about its history. */
-function explain(name: string, failures: readonly RpcFailure[]): ClientError | undefined {
+/** A node that may still answer counts first, also one that could not be asked, and then one that is honest about its history (SQ7). */
+function explain({ name, nodeCount }: Source, failures: readonly RpcFailure[]): ClientError | undefined {
   const what = `The entries of "${name}" cannot be read`;
   const passing = failures.find(canRetry);
   if (passing !== undefined) return readError("unanswered", what, adviceOf(passing), passing);
+  const [first] = failures;
+  if (first !== undefined && failures.length < nodeCount) {
+    const message = `${nodeCount - failures.length} of the client's ${nodeCount} nodes could not be asked`;
+    return readError("unanswered", what, `${message}, and another one failed: ${adviceOf(first)}`, { type: "unreachable", message });
+  }
   const pruned = failures.find((each) => each.type === "refused" && each.code === "pruned");
   if (pruned !== undefined)
     return readError("pruned", what, `${adviceOf(pruned)} Or begin at a later entry, if you can do without.`, pruned);

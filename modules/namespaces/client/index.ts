@@ -56,7 +56,7 @@ export interface NamespaceClient {
 /** The extension for rollups: `createClient(options).use(namespace)`. */
 export const namespace: ClientExtension<"namespace", NamespaceClient> = {
   name: "namespace",
-  extend(client) {
+  extend(client, { nodes }) {
     const raw = client.use(api).namespaces;
     const operation: NamespaceClient["operation"] = (parts) => raw.operations.sequence({ parts: encodeParts(partsOf(parts)) });
     return {
@@ -76,7 +76,7 @@ export const namespace: ClientExtension<"namespace", NamespaceClient> = {
         const { owner, writer, count, head } = value;
         return { name, owner, writer: writer === ANYBODY ? undefined : writer, count, head, height };
       },
-      follow: (name, options = {}) => follow({ client, logs: raw.logs, name: nameOf(name) }, options),
+      follow: (name, options = {}) => follow({ client, logs: raw.logs, name: nameOf(name), nodeCount: nodes.inOrder().length }, options),
     };
   },
 };

@@ -24,8 +24,8 @@ const textOf = (data) => new TextDecoder().decode(data);
 export const isSubmission = (url, init) => init?.method === "POST" && url.includes("/v1/transactions");
 
 /** Runs the block of the manual that has `text`, with these variables, and returns the value of `expression` after it. */
-export async function runBlock(text, expression, variables) {
-  const block = blocksOf("docs/build/cluster-alone.md").find((each) => each.language === "js" && each.text.includes(text));
+export async function runBlock(text, expression, variables, page = "docs/build/cluster-alone.md") {
+  const block = blocksOf(page).find((each) => each.language === "js" && each.text.includes(text));
   const source = `export default async ({ ${Object.keys(variables)} }) => {\n${block.text}\nreturn ${expression};\n};`;
   return (await import(`data:text/javascript,${encodeURIComponent(source)}`)).default(variables);
 }
@@ -46,11 +46,11 @@ export function listMachine(disk = { texts: [], cursor: undefined }, hooks = {})
   };
 }
 
-export async function startChain(t) {
+export async function startChain(t, { deposit = 5n } = {}) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-replicate-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
-  const plan = async () => ({ name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(api, { deposit: 5n })] });
+  const plan = async () => ({ name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(api, { deposit })] });
   const network = { validators: 1, builders: 0, accounts: 5, takesBids: false, application: "ledger", receipts: true, plan };
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, keygenWindowMs: 100, sealingSuite: SEALING_SUITES.tdh2Ristretto255 };
   const files = await writeNetworkFiles({ directory, ...network, parameters, bls, sealing });

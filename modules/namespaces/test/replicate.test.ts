@@ -133,6 +133,49 @@ t.test("a validator with replicas", async (t) => {
     t.same([await run(), await run()], [5, 10]);
   });
 
+  await t.test("SM4: the README's replica gets its machine's result", async (t) => {
+    await connect(0).namespace.open({ name: "readme" });
+    const variables = { client: connect(0), machine: listMachine(), writers: ids };
+    const inOwnNamespace = (options) => replicate({ ...options, name: "readme" });
+    const [result] = await runBlock(
+      "replicate(",
+      "[result, await replica.stop()]",
+      { ...variables, replicate: inOwnNamespace },
+      "README.md",
+    );
+    t.equal(result, "0:set x 1");
+  });
+
+  await t.test("SQ7, SM9: a replica waits for an archive that is down, while its other node has pruned or lies", async (t) => {
+    const pruned = { status: 404, code: "pruned", message: "it lacks the entries 0 to 1", canRetry: false, advice: "ask an archive" };
+    for (const respond of [() => failureResponse(pruned), () => Response.json({})]) {
+      let pages = 0;
+      async function fetch(url, init) {
+        if (url.includes("archive.test") && pages < 5) throw new Error("down");
+        if (!/a\.test.*entries/.test(url)) return toNode(url, init);
+        pages++;
+        return respond();
+      }
+      const replica = open(t, { name: "crash", via: { fetch, url: ["http://a.test", "http://archive.test"] } });
+      t.equal(await replica.barrier().catch(String), undefined);
+      t.same(replica.disk.texts, ["a", "b", "c", "d"]);
+    }
+  });
+
+  await t.test("SM10: a report that has run and failed is not paid for again", async (t) => {
+    await connect(1).namespace.open({ name: "reports", writer: ids[1] });
+    await open(t, { name: "reports", account: 1 }).submit("a");
+    const reports = new Set();
+    function fetch(url, init) {
+      // Barriers are encrypted, and reports are not.
+      if (isSubmission(url, init) && Buffer.from(init.body).includes("SMD1")) reports.add(Buffer.from(init.body).toString("hex"));
+      return toNode(url, init);
+    }
+    const replica = open(t, { name: "reports", account: 2, digests: { replicas: ids.slice(1, 4) }, via: { fetch } });
+    for (let round = 0; round < 6; round++) await replica.barrier();
+    t.equal(reports.size, 1);
+  });
+
   await t.test("SM9: a pruned gap says what to do, and an archive or a copy of a database closes it", async (t) => {
     const pruned = { status: 404, code: "pruned", message: "it lacks the entries 0 to 1", canRetry: false, advice: "ask an archive" };
     const fetch = async (url, init) => (/a\.test.*entries.*from=[01]&/.test(url) ? failureResponse(pruned) : toNode(url, init));

@@ -167,3 +167,16 @@ t.test("a validator behind a faulty node", async (t) => {
     await t.rejects(open(t, { name: "owned" }).submit("x"), { reason: "notAppended", message: /notWriter/ });
   });
 });
+
+t.test("SM10: a replica that lacks the deposit for its namespace pays one fee, and stops with that reason", async (t) => {
+  const { open, toNode } = await startChain(t, { deposit: 10n ** 30n });
+  const sent = new Set();
+  const repeated = Promise.withResolvers();
+  function fetch(url, init) {
+    if (isSubmission(url, init) && sent.add(Buffer.from(init.body).toString("hex")).size === 4) repeated.resolve("it pays again and again");
+    return toNode(url, init);
+  }
+  const { end } = open(t, { name: "kv", via: { fetch } });
+  t.match(await Promise.race([end, repeated.promise]), { reason: "unreadable", message: /cannot open "kv".*deposit/is });
+  t.equal(sent.size, 1);
+});

@@ -1,4 +1,4 @@
-/** `replicate`: state machine replication on a namespace, with the state in the user's own database. The rules are SM1 to SM9 of the
+/** `replicate`: state machine replication on a namespace, with the state in the user's own database. The rules are SM1 to SM10 of the
  *  module's SPEC.md. SM6 a barrier makes a local read linearizable. */
 
 import { pause } from "../../../../client/events.ts";

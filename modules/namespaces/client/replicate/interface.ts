@@ -44,7 +44,7 @@ export interface ReplicateOptions<Result = unknown> {
   /** The accounts whose entries are applied; all others are skipped. It must be the same at every replica, and must never change. To
    *  change writers, give "anybody" and let the machine check `sender`. */
   readonly writers: readonly string[] | "anybody";
-  /** Opens the namespace if the chain lacks it, for the chain's deposit. Default: false. */
+  /** Opens the namespace if the chain lacks it, for the chain's deposit. Without that the replica ends as unreadable. Default: false. */
   readonly create?: boolean | undefined;
   readonly digests?: DigestOptions | undefined;
   /** How long a call may wait. Default: 30,000. */

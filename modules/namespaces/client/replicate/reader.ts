@@ -3,6 +3,7 @@
 
 import { pause } from "../../../../client/events.ts";
 import { ClientError, show } from "../../../../client/modules/errors.ts";
+import { hasRun } from "../../../../client/taken_nonce.ts";
 import { namespaces as api } from "../../api.ts";
 import { dataHashOf } from "../../crypto/namespace_log.ts";
 import { decodeFrame, encodeFrame } from "../../wire/frames.ts";
@@ -27,6 +28,9 @@ const OVERHEAD_BYTES = 128;
 const RETRY_MS = 250;
 
 const emptyBatch = (): Batch => ({ entries: [], frames: [], bytes: 0 });
+
+/** The transaction has failed and has cost its fee. Repeating it would use up the account (SM10). */
+const isPaidFailure = (error: unknown): error is ClientError => error instanceof ClientError && hasRun(error.receipt?.status.code);
 
 export class Reader {
   /** What the machine has stored. */
@@ -180,9 +184,9 @@ export class Reader {
     const report = encodeFrame({ type: "digest", checkpoint: frame, digest: own });
     const height = client.namespace.send(name, report, { sealed: false, signal: ending.signal }).then(
       (receipt) => receipt.height,
-      () => {
-        // A report that is appended twice counts once, so any failure is left to the next pass.
-        if (this.#report?.checkpoint === frame) this.#report = undefined;
+      (error: unknown) => {
+        // A report that is appended twice counts once, so the next pass may repeat it.
+        if (this.#report?.checkpoint === frame && !isPaidFailure(error)) this.#report = undefined;
         return 0;
       },
     );
@@ -192,7 +196,7 @@ export class Reader {
   async #awaitMore(): Promise<void> {
     const { client, name } = this.#context;
     this.#idle = new AbortController();
-    await awaitMore({ client, name, logs: client.use(api).namespaces.logs, signal: this.#idle.signal }, { count: this.position.frames });
+    await awaitMore({ name, logs: client.use(api).namespaces.logs, signal: this.#idle.signal }, { count: this.position.frames });
     this.#idle = undefined;
   }
 
@@ -210,6 +214,8 @@ export class Reader {
     }
     if (error.reason === "namespaceNotFound" && create && this.position.after === undefined) {
       await client.namespace.open({ name }, { signal: ending.signal }).catch((failure: unknown) => {
+        if (isPaidFailure(failure) && failure.reason !== "nameTaken")
+          throw new ReplicaError("unreadable", `The replica cannot open "${name}".`, { cause: failure });
         this.obstacle = failure;
       });
     } else if (error.reason === "wrongCursor" || !(this.hasBegun || isPassing(error))) {
