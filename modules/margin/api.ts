@@ -213,7 +213,7 @@ export const margin = defineModule({
     triggerOptions: { key: { ...id, id: t.u32 }, value: { ...triggerOptions, ...triggerProgress }, depth: 19, ordered: true },
     /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
     contractStates: { key: { market: t.u32 }, value: contractState, depth: 9, ordered: true },
-    /** The isolated product that an offer was made for, by the slot of its fund (X424). Other offers have no row. */
+    /** The isolated product that an account last held during its offer, by the slot of its fund (X424). Other offers have no row. */
     offerProducts: { key: id, value: { fundSlot: t.u32, isSeries: t.bool }, depth: 9, ordered: true },
   },
   rows: {

@@ -13,7 +13,7 @@ import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { equityBesideOrders } from "./order_count.ts";
 import type { Pool } from "./pool.ts";
-import { mayTakeOver, nameOfferedGroup } from "./products.ts";
+import { mayTakeOver } from "./products.ts";
 import { checkLoss } from "./profits.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -116,7 +116,6 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
     emit.backstopSet({ ...store.keyOf(weakest.account), grains: 0 });
   }
   store.setOffer(account, grains);
-  if (grains > 0) nameOfferedGroup(store, account);
   emit.backstopSet({ ...store.keyOf(account), grains });
   return "ok";
 }

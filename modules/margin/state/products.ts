@@ -1,5 +1,5 @@
 /** What may share an account (X421 to X424). A loss can spread only among the things in one account, so these rules keep it with those
- *  who chose that product. Only `nameOfferedGroup` changes anything. */
+ *  who chose that product. Nothing here changes the state. */
 
 import { PRODUCTS, type Product } from "../wire/query_outputs.ts";
 import type { Account, Contract } from "./records.ts";
@@ -42,15 +42,6 @@ export function offeredGroupOf(store: Store, account: Account): number {
   if (held !== undefined || store.context.api.version < 4) return held ?? SHARED_GROUP;
   const named = store.context.tables.offerProducts.get(store.keyOf(account));
   return named === undefined ? SHARED_GROUP : 2 * named.fundSlot + Number(named.isSeries);
-}
-
-/** X424: call when the owner sets an offer, which then keeps its group while the account holds nothing. */
-export function nameOfferedGroup(store: Store, account: Account): void {
-  const { api, tables } = store.context;
-  if (api.version < 4) return;
-  const group = offeredGroupOf(store, account);
-  if (group === SHARED_GROUP) tables.offerProducts.delete(store.keyOf(account));
-  else tables.offerProducts.put(store.keyOf(account), { fundSlot: Math.floor(group / 2), isSeries: group % 2 === 1 });
 }
 
 /** X424: whether an account may hold any contract that can be taken over. */

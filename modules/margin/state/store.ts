@@ -217,6 +217,7 @@ export class Store extends Cache implements Undoable {
     position.entry = 0;
     account.positions = account.positions.toSpliced(account.positions.indexOf(position), 1);
     contract.holders.delete(position);
+    if (this.offers.has(account.slot)) this.#keepOfferedProduct(position);
     if (contract.rules !== undefined) this.series.noteHolder(account);
   }
 
@@ -259,6 +260,14 @@ export class Store extends Cache implements Undoable {
       tables.offers.put(this.keyOf(account), { grains });
       this.offers.set(account.slot, grains);
     }
+  }
+
+  /** Stores the product of a removed position, so that the offer still covers it while the account holds nothing (X424). */
+  #keepOfferedProduct({ account, contract: { isCovered, perpetual, fundSlot, rules } }: Position): void {
+    const { api, tables } = this.context;
+    if (api.version < 4) return;
+    if (isCovered || !perpetual.isIsolated) tables.offerProducts.delete(this.keyOf(account));
+    else tables.offerProducts.put(this.keyOf(account), { fundSlot, isSeries: rules !== undefined });
   }
 
   #note(row: Pool | Contract | Account | Position, kind: number, id: number): void {

@@ -279,3 +279,21 @@ t.test("MM3, X424: the maker of an isolated contract gets no other one if its in
     t.same([venue.contract().mark, venue.sizeOf("alice")], [9_200, 0]);
   }
 });
+
+t.test(
+  "MM3, X424: the maker of an isolated contract keeps it once it quotes again, if its first offer came after its quotes had ended",
+  async (t) => {
+    const { venue, round, plan } = open({ markets: { "ETH/USD": {} } }, LATEST_REVISION, {}, { secondTerms: { isIsolated: true } });
+    venue.open("carol", 500).trade("carol", "bob", 5_000);
+    round();
+    const delayed = plan();
+    for (let second = 0; second < 12; second++) venue.second();
+    venue.run([["alice", encoded(delayed.operations)]]);
+    t.match(venue.health("alice"), { positions: { length: 0 }, backstop: /^[1-9]/ });
+    round();
+    venue.second({ [ETH]: 1 });
+    round();
+    for (let second = 0; second < 4; second++) venue.second({ [BTC]: 9_200 });
+    t.same([venue.contract().mark, venue.sizeOf("alice")], [9_200, 0]);
+  },
+);

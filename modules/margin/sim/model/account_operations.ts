@@ -3,7 +3,7 @@
 import { besideOrders, descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
-import { holdsCovered, offeredIsolatedOf } from "./products.ts";
+import { holdsCovered } from "./products.ts";
 import { noteLoss } from "./profits.ts";
 import { checkExposure } from "./spare_margin.ts";
 import type { Account, Input, Model, Pool, Result } from "./store.ts";
@@ -147,7 +147,7 @@ export function setBackstop(model: Model, account: Account, { grains }: Input<"s
     model.reach("X44 offer displaced");
     setOffer(weakest, 0n);
   }
-  store.set(account, { offeredIn: offeredIsolatedOf(model, account) });
+  if (account.offer === 0n) store.set(account, { offeredIn: undefined });
   setOffer(account, grains);
   return "ok";
 }

@@ -6,6 +6,7 @@ import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
 import type { margin } from "../../api.ts";
 import { type ContractState, NO_CONTRACT_STATE } from "../../wire/contract_state.ts";
 import { abs, findPosition, max, min, owedOf, positionOf, SUM_SCALE } from "./amounts.ts";
+import { noteGivenUp } from "./products.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 
 type Why<Name extends "positionClosed" | "triggerEnded"> = ValuesOf<(typeof margin.events)[Name]>["why"];
@@ -30,11 +31,12 @@ export function moveCash(model: Model, { from, to }: { readonly from: Account; r
 }
 
 /** Replaces a position of the account, and removes it once it is empty. */
-export function putPosition({ store }: Model, account: Account, position: Position): void {
+export function putPosition(model: Model, account: Account, position: Position): void {
   const { contract, size, buys, sells, reducers } = position;
   const isKept = (account.mode === "fund" && contract.series === undefined) || size !== 0n || buys !== 0n || sells !== 0n || reducers !== 0;
   const positions = [...account.positions.filter((each) => each.contract !== contract), ...(isKept ? [position] : [])];
-  store.set(account, { positions: positions.sort((left, right) => left.contract.market - right.contract.market) });
+  if (positions.length < account.positions.length) noteGivenUp(model, account, contract);
+  model.store.set(account, { positions: positions.sort((left, right) => left.contract.market - right.contract.market) });
 }
 
 /** Buys so many lots, or sells them if the number is negative. */

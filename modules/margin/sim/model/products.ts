@@ -29,8 +29,9 @@ export function offeredContractsOf(model: Model, account: Account): readonly Con
   return held.length > 0 || account.offer === 0n || account.offeredIn === undefined ? held : [account.offeredIn];
 }
 
-export const offeredIsolatedOf = (model: Model, account: Account): Contract | undefined =>
-  model.context.api.version < 4 ? undefined : offeredContractsOf(model, account).find(isIsolated);
+export function noteGivenUp({ store, context }: Model, account: Account, contract: Contract): void {
+  if (context.api.version >= 4 && account.offer > 0n) store.set(account, { offeredIn: isIsolated(contract) ? contract : undefined });
+}
 
 /** X424: names the line of backstops in which the holder of these contracts stands, and which takes them over. */
 export function lineNameOf({ pool }: Pick<Account, "pool">, contracts: readonly Contract[]): string {

@@ -187,7 +187,7 @@ export interface Account {
   readonly isVault?: boolean;
   /** What it still offers to take as a backstop. */
   readonly offer: bigint;
-  /** X424: the isolated contract that it held when it last set an offer. It counts only while that offer stands. */
+  /** X424: the contract that it last gave up during an offer, if that is isolated. It counts only while that offer stands. */
   readonly offeredIn?: Contract | undefined;
   /** By market. */
   readonly positions: readonly Position[];
