@@ -17,7 +17,7 @@ export interface BridgeLimit {
   readonly asset: string | number;
   /** The most that can arrive at once without a hold, as a decimal. A corrupt peer can take this much before a freeze. */
   readonly limit: string;
-  /** The time in which an empty bucket fills. Default: a day. */
+  /** The time in which an empty bucket fills. Default: a day, but a lower limit never refills faster than the present one. */
   readonly refillMs?: number | undefined;
 }
 
@@ -84,7 +84,11 @@ export async function setLimit(client: Client, request: BridgeLimit, options: Op
   const { asset, symbol } = await client.asset(request.asset ?? "");
   const route = orThrow(await raw.routes.prove({ bridge, asset }), READ).value;
   if (route === undefined) throw refusal("routeNotFound", `The bridge "${bridge}" has no route for ${symbol}.`);
-  return governOrGuard(client, raw.operations.limit({ bridge, asset, ...bucketOf(request, route.decimals) }), options);
+  const bucket = bucketOf(request, route.decimals);
+  // A guardian may raise nothing, so the default refill must not turn a lower limit into a higher rate (BR7).
+  const keepsRate = request.refillMs === undefined && bucket.size < route.size && bucket.ratePerSecond > route.ratePerSecond;
+  const ratePerSecond = keepsRate ? route.ratePerSecond : bucket.ratePerSecond;
+  return governOrGuard(client, raw.operations.limit({ bridge, asset, size: bucket.size, ratePerSecond }), options);
 }
 
 /** The guardian acts at once, and with priority (BR74). One that is also a key announces what a guardian may not do. */

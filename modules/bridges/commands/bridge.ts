@@ -14,7 +14,7 @@ import { reportGoverned } from "../../venue/commands/governed.ts";
 import { explained, type PeerChoice, peerOf, withKey, withPeer } from "./options.ts";
 
 type Options = PeerChoice & SignerChoice & JsonChoice;
-type LimitOptions = Options & { readonly limit: string; readonly refill: string };
+type LimitOptions = Options & { readonly limit: string; readonly refill?: string };
 type RouteOptions = LimitOptions & Partial<Readonly<Record<"voucher" | "minimum" | "number", string>>>;
 
 const NAME = ["<name>", "the bridge"] as const;
@@ -24,11 +24,10 @@ const signerOf = async (options: Options) => clientOf(options, await readSigner(
 const withLimit = (command: Command): Command =>
   withKey(command)
     .requiredOption("--limit <amount>", "the most that can arrive at once without a hold")
-    .option("--refill <time>", "in which an exhausted limit refills", "1d");
-const limitOf = ({ limit, refill }: LimitOptions) => ({
-  limit,
-  refillMs: Math.ceil(durationOf(refill, { name: "--refill", plainUnit: "s", minMs: 1_000, maxMs: 365 * 86_400_000 })),
-});
+    .option("--refill <time>", "in which an exhausted limit refills (default: 1d, but a lower limit refills no faster than before)");
+const refillMsOf = (refill: string): number =>
+  Math.ceil(durationOf(refill, { name: "--refill", plainUnit: "s", minMs: 1_000, maxMs: 365 * 86_400_000 }));
+const limitOf = ({ limit, refill }: LimitOptions) => ({ limit, refillMs: refill === undefined ? undefined : refillMsOf(refill) });
 
 export function addReading(parent: Command): void {
   withTrustOptions(parent.command("show"))

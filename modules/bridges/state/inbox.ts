@@ -64,6 +64,8 @@ function findRefusal({ context, record }: End, { packet, to, route }: Arrival): 
   if (!route.isHome && route.held + route.leaving + route.claimed + amount >= AMOUNT_LIMIT) return "overflow";
   if (amount <= route.level) return undefined;
   if (packet.kind !== "transfer") return "overLimit";
+  // A claim would wait for as long as the limit is 0, and stand among the forged ones that a thaw voids (BR7).
+  if (route.size === 0n && context.changes.zeroLimitHoldsClaims) return "overLimit";
   // BR37: the fuller the list of held claims, the larger a transfer must be to enter it.
   const doublings = context.changes.pricedBridgeQueues ? doublingsOf({ used: record.heldClaims, max: HELD_CLAIMS_MAX }) : 0;
   const isDust = doublings > 0 && amount < route.size >> BigInt(24 - doublings);

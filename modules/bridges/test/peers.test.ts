@@ -19,7 +19,7 @@ import { revisionStateOf } from "../../revision/state/index.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
-import { encodePacket } from "../wire/packet.ts";
+import { encodePacket, PACKET_RESULTS } from "../wire/packet.ts";
 import { EVIDENCE_BYTES_MIN, FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX, PAUSE_EVERY_MS, PAUSE_MS, TRUST_MS } from "../wire/terms.ts";
 import { BRIDGE, bls, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./fixture.ts";
 import { REVISED } from "./watched_end.ts";
@@ -370,4 +370,19 @@ t.test("BR34, E16: a successor chain's bridge stands still, and loses nothing on
   peer.upgrade(plannedModuleOf(bridges, thaw));
   settle();
   t.same([peer.has("bob", VOUCHER), home.has("carol", COIN), home.route(COIN).held], [980n, START + 70n, 980n]);
+});
+
+t.test("BR7: forged results decide the packets under way, whatever the limit, and take nothing from the escrow", async (t) => {
+  const { home, peer, send, settle } = openPair({ size: 1_000n });
+  send(home, "carol", "bob", 500n);
+  settle();
+  send(home, "erin", "erin", 70_000n);
+  send(home, "alice", "stranger", 9_000n);
+  relay(home, peer);
+  const codes = Uint8Array.from(["delivered", "expired", "delivered"], (result) => PACKET_RESULTS.indexOf(result));
+  peer.edits.push((tables) => tables.results.put({ bridge: BRIDGE, page: 0 }, { codes }));
+  peer.forge({ resultsHash: toHex(sha256(codes.subarray(peer.record.acknowledged))) });
+  t.equal(relay(peer, home), "ok");
+  t.same(peer.resultsOf("received"), ["delivered", "claim", "noAccount"]);
+  t.same([home.has("erin", COIN), home.has("alice", COIN), home.route(COIN).held], [START, START - 9_000n, 9_500n]);
 });

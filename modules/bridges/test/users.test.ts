@@ -131,3 +131,12 @@ t.test("BR46: the commands pay and show, the metrics count, and a frozen end tak
   await venues[1].bridges.freeze(NAME, QUICK);
   await t.rejects(bridge.send({ amount: "1 USD", to: bob.account }), { reason: "bridgeFrozen" });
 });
+
+t.test("BR7: a lower limit without a refill time does not speed up the refill, which a guardian may not do", async (t) => {
+  const { module } = venues[1].bridges;
+  const routeOf = async () => (await module.routes.prove({ bridge: NAME, asset: voucher }, { linearizable: true })).value;
+  await venues[1].bridges.limit({ bridge: NAME, asset: "TUSD", limit: "100", refillMs: 10 * 86_400_000 }, QUICK);
+  const { ratePerSecond } = await routeOf();
+  await runSealstone("bridge", "limit", NAME, "TUSD", "--limit", "50", "--from", "0", "--node", urls[1]);
+  t.hasStrict(await routeOf(), { size: units(50), ratePerSecond, raiseMs: 0 });
+});

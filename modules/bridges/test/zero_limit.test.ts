@@ -11,7 +11,7 @@ import { venue as venueApi } from "../../venue/api.ts";
 import { bridges } from "../api.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
-import { BRIDGE, bls, Chain, COIN, op, VOUCHER } from "./fixture.ts";
+import { BRIDGE, bls, Chain, COIN, op, openPair, VOUCHER } from "./fixture.ts";
 
 const LOOT = 1_000_000n;
 const asset = { bridge: BRIDGE, asset: VOUCHER };
@@ -84,4 +84,18 @@ t.test("BR7: once the venue has raised the limit again, a held claim is paid", a
   venue.run([], 2 * DAY_MS);
   pass(70);
   t.same([claim(), venue.available("thief", VOUCHER)], ["ok", LOOT]);
+});
+
+t.test("BR7: a transfer that arrives at a limit of 0 is refunded, since its claim could wait for ever", async (t) => {
+  for (const [revision, result, lost] of [
+    [3, "claim", LOOT],
+    [LATEST_REVISION, "overLimit", 0n],
+  ]) {
+    const { home, peer, send, settle } = openPair({ peer: { revision } });
+    const before = home.has("alice", COIN);
+    send(home, "alice", "bob", LOOT);
+    peer.must(["guardian", op("limit", { asset: VOUCHER, size: 0n, ratePerSecond: 0n })]);
+    settle();
+    t.same([home.resultsOf("settled"), before - home.has("alice", COIN)], [[result], lost]);
+  }
 });
