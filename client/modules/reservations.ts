@@ -22,7 +22,7 @@ export interface ReservationQuery {
 export interface Reservation extends PendingName {
   readonly asset: number;
   readonly amount: bigint;
-  /** In block time. Infinity if the payer has set no limit; on a chain with rent it then lasts 180 days. */
+  /** In block time. */
   readonly expiresAtMs: number;
 }
 
@@ -42,9 +42,10 @@ export async function verifyReservation(client: Client, query: ReservationQuery)
   if (codes.operationCodes[index] !== 0) throw inputError("The reservation has failed.");
   if (operation.account !== client.account) throw inputError(`The reservation is for ${operation.account}, not for this client's account.`);
   const { asset, amount, reference } = operation;
+  // Rent would end it after 180 days, and only a node's word says that a chain has no rent.
+  if (reference === 0) throw inputError("The reservation names no expiry. The payer must give it a `timeToLiveMs` above 0.");
   const payer = await accountOfKey(client, payload.sender, { minHeight: header.height, signal });
-  const expiresAtMs = reference === 0 ? Number.POSITIVE_INFINITY : header.timeMs + reference;
-  return { payer, nonce: payload.nonce, index, asset, amount, expiresAtMs };
+  return { payer, nonce: payload.nonce, index, asset, amount, expiresAtMs: header.timeMs + reference };
 }
 
 async function proveTransaction(light: LightClient, hash: TransactionHash) {

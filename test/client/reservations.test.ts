@@ -22,7 +22,7 @@ t.test("L8: verifyReservation gives the terms of a reservation for this account,
   const hold = await verifyReservation(payee, { hash });
   t.hasStrict(hold, { payer: payer.account, nonce, index: 0, asset: FEE_ASSET, amount: 5n });
   t.ok(hold.expiresAtMs > earliestMs + 500_000 && hold.expiresAtMs < Date.now() + 700_000);
-  t.equal((await verifyReservation(payee, { hash, index: 3 })).expiresAtMs, Number.POSITIVE_INFINITY);
+  await t.rejects(verifyReservation(payee, { hash, index: 3 }), /names no expiry/, "rent would end it at a time that it does not show");
   await t.rejects(verifyReservation(payee, { hash, index: 1 }), /is no `reserve`/);
   await t.rejects(verifyReservation(payee, { hash, index: 2 }), /has failed/);
   await t.rejects(verifyReservation(payee, { hash, index: 99 }), /is no `reserve`/);
