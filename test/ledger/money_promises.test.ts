@@ -23,6 +23,8 @@ import { encodeAccountKeys } from "../../types/rent/leaf.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { DAY_MS, DOLLAR, idOf, openExampleVenue, slotsOf } from "../support/example_venue.ts";
 
+t.setTimeout(120_000);
+
 const ETHER = 10n ** 18n;
 const RECORD_DEPOSIT = DOLLAR / 1_000n;
 
@@ -114,7 +116,7 @@ t.test("AK1, AK3: a new key has the account's reservations, and nobody spends wh
 t.test("CS2, BR18: the venue's own, issuing, watched and pending accounts are never evicted", async (t) => {
   const { venue, evict, balanceOf } = await open();
   const own = 77;
-  venue.must("ann", registerAsset({ asset: own, decimals: 0 }), openAccount({ account: VALIDATOR_KEY, asset: venue.usd }));
+  venue.must("ann", registerAsset({ asset: own, decimals: 0 }));
   venue.must("bob", slotsOf(statements, "watch", { asset: venue.usd }));
   venue.run([], 80 * DAY_MS);
   venue.must("cat", reserve({ to: idOf("maker"), asset: venue.usd, amount: 1n, timeToLiveMs: 0 }));

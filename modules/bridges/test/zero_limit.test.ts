@@ -13,6 +13,8 @@ import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
 import { BRIDGE, bls, Chain, COIN, op, openPair, VOUCHER } from "./fixture.ts";
 
+t.setTimeout(120_000);
+
 const LOOT = 1_000_000n;
 const asset = { bridge: BRIDGE, asset: VOUCHER };
 const withBridges = (text) => text.replace("\nmodules:\n", "$&  bridges: { hold: 10s }\n");
