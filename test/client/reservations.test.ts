@@ -40,8 +40,10 @@ t.test("L8: verifyReservation gives the terms of a reservation for this account,
 t.test("L8: verifyReservation also works on a chain without rekey", async (t) => {
   const { node, accounts } = await startShopChain(t);
   const [payer, payee] = accounts.map((account) => createClient({ url: node.rpcUrl, account }));
-  const { hash } = await payer.send([reserve({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 })], { sealed: false });
+  const { hash } = await payer.send([reserve({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 60_000 })], {
+    sealed: false,
+  });
   t.equal((await verifyReservation(payee, { hash })).payer, payer.account);
-  const sealed = await payer.send([reserve({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 })], { sealed: true });
+  const sealed = await payer.send([reserve({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 60_000 })], { sealed: true });
   await t.rejects(verifyReservation(payee, { hash: sealed.hash }), /sealed: false/);
 });
