@@ -9,13 +9,14 @@ import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Writable } from "../types/writable.ts";
 
-/** Above this many blocks, uncertified blocks of past views are evicted. Certified blocks are always kept: each takes a quorum, and
- *  beyond the execution lag they are empty, so they cost only a header. */
+/** Above this many blocks, uncertified blocks of past views are evicted. Certified blocks are never evicted: each takes a quorum, and
+ *  beyond the execution lag it is empty and costs only a header. */
 export const BLOCKS_MAX = 4_096;
-/** Orphans that no certificate names. */
+/** The most orphans that are held without a certificate. */
 export const ORPHANS_MAX = 64;
 
-/** waiting: not yet asked for (orphan). asked: the replica gathers and checks. refused: it gets no vote, but is executed if it is final. */
+/** waiting: an orphan, whose body is not requested yet. asked: the replica is fetching and validating the body. refused: the body has too
+ *  much gas, so the block gets no vote of ours, but is executed if it becomes final. */
 export type BodyState = "waiting" | "asked" | "valid" | "invalid" | "refused";
 
 /** The root or a connected block, as needed to validate its children. */
@@ -27,7 +28,7 @@ export interface ParentFacts {
   readonly executedHeight: Height;
   readonly rules: ProtocolRules;
   readonly proposer: ValidatorIndex | undefined;
-  /** Set above the last block of the epoch that can become final, and on it (E5). */
+  /** Set on the epoch's last block (the closing block), and on the empty tail blocks above it (E5). */
   readonly end?: EpochEnd | undefined;
 }
 
@@ -57,21 +58,21 @@ export interface BlockTree {
   /** Blocks proposed in `view`, in order of arrival. */
   ofView(view: View): readonly TreeBlock[];
   orphansOf(parentHash: BlockHash): readonly TreeBlock[];
-  /** The block's parent is the root or connected, so the block is as well. */
+  /** Marks an orphan as connected. Its parent must be the root or a connected block. */
   connect(block: TreeBlock): void;
   orphans(): readonly TreeBlock[];
   /** Blocks that were uncertified when last checked. */
-  doubtful(): readonly TreeBlock[];
+  uncertified(): readonly TreeBlock[];
   certify(block: TreeBlock): void;
   insert(block: TreeBlock): void;
   remove(blockHash: BlockHash): void;
   /** Blocks from the root (exclusive) up to a connected block, ascending. */
   pathTo(blockHash: BlockHash): readonly TreeBlock[];
-  /** Makes a new root; returns what was dropped: everything that does not descend from it and is not in `final`. */
+  /** Moves the root, and removes all blocks that cannot descend from it. Returns the removed blocks that are not in `final`. */
   moveRoot(root: ParentFacts, final: ReadonlySet<BlockHash>): readonly BlockHash[];
   all(): readonly TreeBlock[];
   readonly count: number;
-  /** Of the highest connected block, or of the root. */
+  /** The height of the highest connected block, or of the root. */
   readonly connectedHeight: Height;
 }
 
@@ -80,7 +81,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
   const byView = new Map<View, TreeBlock[]>();
   /** Orphans by the parent that they wait for. */
   const waiting = new Map<BlockHash, Set<TreeBlock>>();
-  const doubtful = new Set<TreeBlock>();
+  const uncertified = new Set<TreeBlock>();
 
   function noteConnected({ proposal }: TreeBlock): void {
     if (proposal.header.height > tree.connectedHeight) tree.connectedHeight = proposal.header.height;
@@ -102,7 +103,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
     if (rest.length === 0) byView.delete(view);
     else byView.set(view, rest);
     stopWaiting(block);
-    doubtful.delete(block);
+    uncertified.delete(block);
   }
 
   function stopWaiting(block: TreeBlock): void {
@@ -130,10 +131,10 @@ export function createBlockTree(start: ParentFacts): BlockTree {
       noteConnected(block);
     },
     orphans,
-    doubtful: () => [...doubtful],
+    uncertified: () => [...uncertified],
     certify(block) {
       block.isCertified = true;
-      doubtful.delete(block);
+      uncertified.delete(block);
     },
     insert(block) {
       assert(!blocks.has(block.blockHash), "a block is inserted once");
@@ -141,7 +142,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
       tree.count = blocks.size;
       const { view, parentHash } = block.proposal.header;
       byView.set(view, [...(byView.get(view) ?? []), block]);
-      if (!block.isCertified) doubtful.add(block);
+      if (!block.isCertified) uncertified.add(block);
       if (block.isConnected) noteConnected(block);
       else waiting.set(parentHash, (waiting.get(parentHash) ?? new Set()).add(block));
     },

@@ -1,5 +1,5 @@
-/** Validates a certificate: structure first, then one aggregate signature check. Callers drop certificates for known vote payloads before
- *  they pay for that check. R3 a quorum by weight; R10 signers within the set; R13 of this epoch, which the signed bytes contain. */
+/** Validates a certificate: first its structure, then one aggregate signature. The signers must be in the validator set and form a quorum
+ *  by weight, and the certificate must be of this epoch (R3, R10, R13). */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
@@ -17,40 +17,42 @@ export interface CertificateContext {
   readonly domain: SigningDomain;
   readonly validators: ValidatorSetContext;
   readonly bls: BlsBackend;
-  /** Left out: the epoch begins with genesis. */
+  /** Undefined if the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
 }
 
-/** The whole check: epoch, bitfield, weight, signature. */
+/** Checks epoch, bitfield, weight and signature. */
 export function isCertificateValid(certificate: Certificate, context: CertificateContext): boolean {
   return isCertificateWellFormed(certificate, context) && isCertificateSigned(certificate, context);
 }
 
-/** FF3: a valid CC or FC. */
+/** True for a valid commit certificate (CC) or fast certificate (FC), either of which proves finality (FF3). */
 export function isFinalityProven(certificate: Certificate, context: CertificateContext): boolean {
   return provesFinality(certificate, context.validators) && isCertificateValid(certificate, context);
 }
 
-/** Everything but the signature. */
+/** Checks everything but the signature. */
 export function isCertificateWellFormed(certificate: Certificate, { domain, validators }: CertificateContext): boolean {
-  const { ballot, signers } = certificate;
-  if (ballot.epoch !== domain.epoch || ballot.view === View.ZERO || signers.length !== SIGNERS_BYTES) return false;
-  // FF17: skips in the form of a KC would end the view and leave it with neither a parent nor a TC.
-  if (isSkip(ballot) || isRejection(ballot)) return false;
+  const { ballot: payload, signers } = certificate;
+  if (payload.epoch !== domain.epoch || payload.view === View.ZERO || signers.length !== SIGNERS_BYTES) return false;
+  // Skips and rejections are encoded as keep votes, but name no block. A KC of them would end the view with neither a parent nor a TC
+  // (FF17).
+  if (isSkip(payload) || isRejection(payload)) return false;
   if (!Signers.areWithin(signers, validators.set.validators.length)) return false;
   return isQuorum(weightOfSigners(validators.set, signers), validators.totalWeight);
 }
 
-/** One aggregate verification over the vote payload's signing bytes, and for a TC that fails it a second one. */
+/** Verifies the aggregate signature. A TC that does not verify over timeouts is verified again over skips. */
 export function isCertificateSigned(certificate: Certificate, context: CertificateContext): boolean {
   return isAggregateOfPayload(certificate, context) || isMadeOfSkips(certificate, context);
 }
 
-/** FF17: a TC whose signature aggregates skips. It has the form of any TC, so that blocks and records keep their formats. */
+/** True for a TC whose signature aggregates skip votes instead of timeouts. Such a TC has the usual form, so that blocks and records keep
+ *  their formats (FF17). */
 export function isMadeOfSkips(certificate: Certificate, context: CertificateContext): boolean {
-  const { ballot } = certificate;
-  if (ballot.kind !== "timeout") return false;
-  return isAggregateOfPayload({ ...certificate, ballot: skipPayload(ballot) }, context);
+  const payload = certificate.ballot;
+  if (payload.kind !== "timeout") return false;
+  return isAggregateOfPayload({ ...certificate, ballot: skipPayload(payload) }, context);
 }
 
 function isAggregateOfPayload(certificate: Certificate, { domain, validators, bls }: CertificateContext): boolean {
@@ -63,8 +65,8 @@ function isAggregateOfPayload(certificate: Certificate, { domain, validators, bl
   return bls.verifyAggregate(publicKeys, voteSigningBytes(domain, certificate.ballot), certificate.signature);
 }
 
-/** R1: checks the shape of a header's justification, without signatures: the parent's QC or KC (none on the first block of an epoch),
- *  and the newest TCs of the skipped views, without a gap, up to the limit. */
+/** Checks the shape of a header's justification, without signatures: the parent's QC or KC (none on the first block of an epoch), and the
+ *  newest TCs of the skipped views, without a gap, up to the limit (R1). */
 export function isJustificationShaped(header: BlockHeader, justification: Justification, start: EpochStart = GENESIS_START): boolean {
   const { parentCertificate, timeoutCertificates } = justification;
   if (header.parentView === start.view) {
@@ -76,7 +78,8 @@ export function isJustificationShaped(header: BlockHeader, justification: Justif
   const inlineCount = Math.min(skippedCount, INLINE_TIMEOUT_CERTIFICATES_MAX);
   if (timeoutCertificates.length !== inlineCount) return false;
   return timeoutCertificates.every(
-    ({ ballot }, index) => ballot.kind === "timeout" && ballot.epoch === header.epoch && ballot.view === header.view - inlineCount + index,
+    ({ ballot: payload }, index) =>
+      payload.kind === "timeout" && payload.epoch === header.epoch && payload.view === header.view - inlineCount + index,
   );
 }
 
@@ -87,7 +90,7 @@ export function isBlockJustified(block: Block, context: CertificateContext & { r
   return parentCertificate === undefined || isCertificateValid(parentCertificate, context);
 }
 
-function namesParent({ ballot }: Certificate, header: BlockHeader): boolean {
-  const isOfBlock = isParentKind(ballot.kind) && ballot.epoch === header.epoch && ballot.blockHash === header.parentHash;
-  return isOfBlock && ballot.view === header.parentView && ballot.height === header.height - 1;
+function namesParent({ ballot: payload }: Certificate, header: BlockHeader): boolean {
+  const isOfBlock = isParentKind(payload.kind) && payload.epoch === header.epoch && payload.blockHash === header.parentHash;
+  return isOfBlock && payload.view === header.parentView && payload.height === header.height - 1;
 }

@@ -1,6 +1,8 @@
-/** The verified certificates that we hold, all above the last final view (and the QC or KC of the last final block, which the next
- *  proposal needs). R3: known ones are recognised before a signature is looked at. R10: a certificate gets here only after verification,
- *  so a forger cannot fill it; finality prunes it. FF3: an FC fills the slots of both QC and CC. FF12: KCs are held by view and block. */
+/** Stores the verified certificates above the last final view, and the final block's own QC or KC, which the next proposal needs. Only
+ *  verified certificates get here and finality prunes them, so a forger cannot fill the store (R10).
+ *
+ *  A quorum of prepare or fast votes is a QC, of commit votes a CC, of timeouts a TC, and of keep votes a KC. An FC has the fast votes of
+ *  nearly all validators, and counts as both QC and CC (FF3). A view can have KCs for several blocks (FF12). */
 
 import { type BlockHash, type ValidatorIndex, View } from "../types/ids.ts";
 import { isParentKind, isVoteKind, provesFinality } from "../types/votes/fast_finality.ts";
@@ -19,22 +21,23 @@ export interface Certificates {
   /** The QC of this block, or else its KC. */
   ofBlock(view: View, blockHash: BlockHash): Certificate | undefined;
   /** Whether the view has a TC or a KC. */
-  isLost(view: View): boolean;
-  /** held: it proves nothing that ours do not. conflicting: one of its slots holds a certificate of another block. */
+  isFailed(view: View): boolean;
+  /** Compares a certificate with the stored ones. held: it adds nothing. conflicting: one of its slots has a certificate for another
+   *  block. */
   compare(tallied: Tallied): "new" | "held" | "conflicting";
-  /** Fills those of its slots that are empty. */
+  /** Stores the certificate in each of its slots that is still empty. */
   add(certificate: Certificate): void;
   /** QCs and KCs, the highest view first, and a view's QC before its KCs. */
   quorums(): readonly Certificate[];
   /** CCs and FCs not yet acted upon, the highest view first. */
   commits(): readonly Certificate[];
-  /** A QC or KC. */
+  /** The QC or KC of the highest view. */
   readonly highestQuorum: Certificate | undefined;
-  /** The lowest view in (parentView, view) without a TC; undefined when R1's chain is complete. */
+  /** The lowest view in (parentView, view) without a TC. Undefined if every skipped view has one, as a proposal requires (R1). */
   firstMissingTimeout(range: { readonly parentView: View; readonly view: View }): View | undefined;
   /** TCs with views in [fromView, toView], ascending, at most `countMax`. */
   timeouts(range: { readonly fromView: View; readonly toView: View; readonly countMax: number }): readonly Certificate[];
-  /** Those with the signature of `validator`, the newest `countMax` each of `quorums`, `commits` and the TCs. */
+  /** The certificates that `validator` has signed: the newest `countMax` each of `quorums`, `commits` and the TCs. */
   signedBy(validator: ValidatorIndex, countMax: number): readonly Certificate[];
   prune(finalView: View): void;
 }
@@ -57,7 +60,7 @@ export function createCertificates(validators: ValidatorSetContext, recoveredFin
       const quorum = bySlot.vote.get(view);
       return quorum?.ballot.blockHash === blockHash ? quorum : kept.get(view)?.find(({ ballot }) => ballot.blockHash === blockHash);
     },
-    isLost: (view) => bySlot.timeout.has(view) || kept.has(view),
+    isFailed: (view) => bySlot.timeout.has(view) || kept.has(view),
     compare(tallied) {
       const { kind, view, blockHash } = tallied.ballot;
       if (kind === "keep") return certificates.ofBlock(view, blockHash) === undefined ? "new" : "held";

@@ -1,6 +1,6 @@
-/** The consensus core: two-phase HotStuff with broadcast votes and the view change of Simplex, sans I/O. `consensus/SPEC.md`
- *  is its specification; R1 to R12 and R14 are carried by the flows that this dispatcher calls.
- *  Each step takes one input in, then decides what may be signed now. No clock, network, key, storage or randomness. */
+/** The consensus core: two-phase HotStuff with broadcast votes and the view change of Simplex. Each step passes one input to its flow
+ *  (`accept`), and then decides what may be signed now (`decide`). The core has no clock, network, key, storage or randomness. SPEC.md has
+ *  its rules. */
 
 import { unreachable } from "../types/assert.ts";
 import { Height, type Moment, type View } from "../types/ids.ts";
@@ -18,10 +18,10 @@ import { aheadByMs } from "./proposal_check.ts";
 import { onAncestors, onBodyChecked, onBodyRefused, onFetchedBlock, onInheritedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
 import { createMachine, start } from "./recovery.ts";
 import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
-import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
+import { castCommitVotes, castTimeout, castVoteForProposal, clockRecheckAtMs, onBuilt, startBuild } from "./signing.ts";
 import { castSkip, castSkipWithoutRejection } from "./skip_flow.ts";
 import { statusOf } from "./status.ts";
-import { hasTakenOverLostView } from "./takeover.ts";
+import { shouldTimeOutAfterTakeover } from "./takeover.ts";
 import { onVote } from "./vote_flow.ts";
 
 export function createConsensus(options: ConsensusOptions): Consensus {
@@ -75,7 +75,7 @@ class Core implements Consensus {
     return this.#machine.finalCertificate;
   }
 
-  readonly admittedTo: Consensus["admittedTo"] = (view) => {
+  readonly entryCertificateOf: Consensus["entryCertificateOf"] = (view) => {
     const machine = this.#machine;
     const entry = view === machine.view ? machine.admittedBy : machine.records.get(view).admittedBy;
     return entry?.ballot.kind === "commit" ? (machine.certificates.of("vote", entry.ballot.view) ?? entry) : entry;
@@ -96,7 +96,7 @@ function accept(machine: Machine, input: ConsensusInput): void {
       return onVote(machine, input.from, input.vote);
     case "certificate":
       if (isCheckPostponed(machine, input.certificate.ballot)) return;
-      // RS10: the TCs that our signer has kept may be the only copies, however old they are.
+      // A TC from `self` was stored by our remote signer and may be the only copy, so it is accepted however old it is (RS10).
       absorbCertificate(machine, input.certificate, { from: input.from, isAsked: input.from.type === "self" });
       return;
     case "prove":
@@ -130,7 +130,7 @@ function accept(machine: Machine, input: ConsensusInput): void {
   }
 }
 
-/** Timers only wake us up: what is due is read from the clock, so one of an earlier view changes nothing (failure 8). */
+/** A timer only wakes the core. Deadlines are compared with the clock, so a stale timer of an earlier view changes nothing. */
 function onTimer(machine: Machine, timer: ConsensusTimer): void {
   const { pacemaker, nowMs } = machine;
   pacemaker.fired(timer);
@@ -143,7 +143,7 @@ function onTimer(machine: Machine, timer: ConsensusTimer): void {
   }
 }
 
-/** R14: nobody can propose or vote before the genesis time, so the view timer does not run either. */
+/** Nobody can propose or vote before the genesis time, so the view timer does not run either (R14). */
 function isBeforeGenesis(machine: Machine): boolean {
   if (!machine.isAwaitingGenesis) return false;
   const { root } = machine.tree;
@@ -153,10 +153,11 @@ function isBeforeGenesis(machine: Machine): boolean {
     restartViewTimers(machine);
     machine.shouldTimeOut = false;
   }
-  if (earlyMs > 0) armTimer(machine, "propose", lookAgainMs(machine, earlyMs));
+  if (earlyMs > 0) armTimer(machine, "propose", clockRecheckAtMs(machine, earlyMs));
   return earlyMs > 0;
 }
 
+/** Runs after every input. The order matters: finality comes first, and a timeout wins over a vote that is possible in the same step. */
 function decide(machine: Machine): void {
   sendOwedCertificates(machine);
   askWhenDue(machine);
@@ -169,7 +170,7 @@ function decide(machine: Machine): void {
   endDoubleSignCheck(machine);
   castCommitVotes(machine);
   if (isBeforeGenesis(machine)) return;
-  if (hasTakenOverLostView(machine)) castTimeout(machine);
+  if (shouldTimeOutAfterTakeover(machine)) castTimeout(machine);
   if (machine.shouldTimeOut) castTimeout(machine);
   const keepableAtMs = castKeeps(machine);
   castSkip(machine);

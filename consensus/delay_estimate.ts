@@ -1,5 +1,6 @@
-/** The delay of one leader's views: the time from when a proposal was due (or seen, if earlier) to its QC. Smoothed mean plus four
- *  deviations (Jacobson and Karels 1988, RFC 6298), within configured bounds. `leader_times.ts` makes Δ of all leaders' estimates (LT1). */
+/** Estimates the delay of one leader's views: the time from when a proposal was due (or seen, if earlier) to its QC. As for TCP (RFC 6298),
+ *  estimate = smoothed mean + 4 · deviation, within the configured bounds. leader_times.ts derives Δ, the unit of all timeouts, from the
+ *  estimates of all leaders (LT1). */
 
 import { type DelayBounds, leastDeltaMsOf } from "./distance.ts";
 
@@ -19,7 +20,7 @@ export function measureDelay(estimate: DelayEstimate, sampleMs: number, bounds: 
   if (sampleMs < 0) return estimate;
   const sample = Math.min(sampleMs, bounds.deltaMsMax);
   if (estimate.meanMs === undefined) {
-    // One sample says nothing of the deviation, so the guess does not take the estimate above its starting value.
+    // One sample has no deviation, so it is guessed, and capped so that the guess cannot raise the estimate above its initial value.
     const headroomMs = Math.max(0, deltaMsOf(NO_ESTIMATE, bounds) - sample);
     return { meanMs: sample, deviationMs: Math.min(sample / 2, headroomMs / 4) };
   }
@@ -34,7 +35,7 @@ export function deltaMsOf(estimate: DelayEstimate, bounds: DelayBounds): number 
   return Math.min(bounds.deltaMsMax, Math.max(leastMs, Math.ceil(wanted)));
 }
 
-/** LT2: Δ doubled so many times, up to its upper bound: long outages make views longer, never endless. */
+/** Returns min(deltaMsMax, Δ · 2^doublings), so a long outage lengthens views only up to the bound (LT2). */
 export function backedOffDeltaMs(deltaMs: number, doublings: number, bounds: DelayBounds): number {
   return Math.min(bounds.deltaMsMax, deltaMs * 2 ** Math.min(doublings, BACK_OFF_DOUBLINGS_MAX));
 }

@@ -1,4 +1,4 @@
-/** LT6: what follows from a node's setting `roundTripMs`, the longest round trip between two validators. */
+/** Derives timing limits from the node's setting `roundTripMs`, the longest round trip between two validators (LT6). */
 
 export interface DelayBounds {
   readonly deltaMsMin: number;
@@ -7,19 +7,20 @@ export interface DelayBounds {
 }
 
 export const PLANNED_ROUND_TRIP_MS_MAX = 2_000;
-/** Validators this close need no setting. */
+/** Up to this round trip, the default of 0 works. */
 export const NEAR_ROUND_TRIP_MS = 25;
-/** A proposal takes up to two round trips if its parent was withheld, and has 2Δ. A faulty leader can use all that is added. */
+/** Δ ≥ 1.25 · round trip. A proposal has 2Δ, and needs up to two round trips if its parent was withheld. A larger factor would only give a
+ *  faulty leader more time to waste. */
 const DELTA_ROUND_TRIPS = 1.25;
-/** A leader verifies each of them first, which takes about 15 ms for all. */
+/** A leader verifies each transaction before it pushes it, which takes about 15 ms for this many. */
 const PUSHED_TRANSACTIONS_MAX = 256;
 
-/** The least Δ of a node, within the bounds of genesis. */
+/** The lower bound of Δ, the unit of all timeouts, within the bounds of genesis. */
 export function leastDeltaMsOf({ deltaMsMin, deltaMsMax, roundTripMs = 0 }: DelayBounds): number {
   return Math.min(deltaMsMax, Math.max(deltaMsMin, Math.ceil(DELTA_ROUND_TRIPS * roundTripMs)));
 }
 
-/** LT7: the largest block whose transactions a leader sends with its proposal. Among close validators a fetch costs less. */
+/** The most transactions that a leader sends along with its proposal. Close validators send none, since a fetch costs them less (LT7). */
 export function pushedTransactionsMaxFor({ roundTripMs = 0 }: DelayBounds): number {
   return roundTripMs > NEAR_ROUND_TRIP_MS ? PUSHED_TRANSACTIONS_MAX : 0;
 }

@@ -1,7 +1,7 @@
-/** R16, the startup double-sign check. After every start a validator signs nothing until a quorum, counting itself, has reported which of
- *  its signatures they hold, and it has finalized as far as they have proved. A store that lost records is thus detected before it can
- *  cause an equivocation; records that no peer holds any more are in final views, where nothing is signed. A validator answers during its
- *  own startup check, or a full restart would deadlock. */
+/** The startup double-sign check. After every start, a validator asks its peers which of its signatures they hold. It signs nothing until a
+ *  quorum, counting itself, has reported, and it has finalized as far as the reports prove. So a store that lost records is detected before
+ *  it causes an equivocation. A signature that no peer holds any more is of a final view, where nothing is signed. A validator answers
+ *  during its own check, or a full restart would deadlock (R16). */
 
 import { fromHex } from "../types/bytes.ts";
 import type { Epoch, ValidatorIndex } from "../types/ids.ts";
@@ -23,8 +23,8 @@ export function createDoubleSignCheck({ self, validators, harness }: ConsensusOp
   return { responses: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.skipsDoubleSignCheck === true };
 }
 
-/** `held` is undefined if the peer runs an older release without this check. Its report still counts, or a rolling upgrade would be
- *  impossible. */
+/** Handles a peer's report. `held` is undefined if the peer runs an older release without this check. That peer still counts, or a rolling
+ *  upgrade would be impossible. */
 export function onHeldSignatures(machine: Machine, from: Sender, held: HeldSignatures | undefined): void {
   const { self, doubleSignCheck } = machine;
   if (self === undefined || from.type !== "validator" || (held !== undefined && held.epoch !== ownEpochOf(machine))) return;
@@ -75,7 +75,7 @@ export function endDoubleSignCheck(machine: Machine): void {
   }
   if (finalViewOf(machine) < doubleSignCheck.finalView) return;
   doubleSignCheck.isOver = true;
-  // R17: the operator's permission to resume applied to this start only.
+  // The operator's request to resume signing lapses if this start found no reason to stop (R17).
   if (machine.stop === undefined) machine.resumption = undefined;
   restartViewTimers(machine);
   castAgain(machine);
@@ -85,8 +85,8 @@ export function endDoubleSignCheck(machine: Machine): void {
  *  validator that connects later reports unasked. */
 export function askForSignatures(machine: Machine): void {
   const { doubleSignCheck, stop, resumption } = machine;
-  const isComingBack = stop !== undefined && resumption !== undefined && resumption.aboveView === undefined;
-  if (!isComingBack && (doubleSignCheck.isOver || doubleSignCheck.finalView !== undefined)) return;
+  const isResuming = stop !== undefined && resumption !== undefined && resumption.aboveView === undefined;
+  if (!isResuming && (doubleSignCheck.isOver || doubleSignCheck.finalView !== undefined)) return;
   doubleSignCheck.askedAtMs = machine.nowMs;
   emit(machine, { type: "broadcastSignaturesRequest" });
 }

@@ -1,5 +1,5 @@
-/** Where an epoch begins (E8). A consensus core knows one epoch; its root is the closing block of the one before, as genesis is the root of the
- *  first: children of it need no QC, and views go on above its view. */
+/** Where an epoch begins. A consensus core runs one epoch. Its first root is the last block of the previous epoch, or genesis. A child of
+ *  that root needs no QC, and views continue above the root's view (E8). */
 
 import { Height, type ValidatorIndex, View } from "../types/ids.ts";
 
@@ -12,5 +12,5 @@ export interface EpochStart {
 
 export const GENESIS_START: EpochStart = { height: Height.ZERO, view: View.ZERO, newcomers: [] };
 
-/** Newcomers lead after so many rounds of the set. */
+/** New validators lead no view during the epoch's first NEWCOMER_ROUNDS · n views, for n validators. */
 export const NEWCOMER_ROUNDS = 2;

@@ -1,5 +1,8 @@
-/** FF1: which blocks get fast votes. Ask only about a block whose body is valid: we have then executed the height that its header names,
- *  and know whether fast finality is on there (FF15). */
+/** Decides which blocks get fast votes. A fast block is final after one round of votes from nearly all validators, which form a fast
+ *  certificate (FC). An ordinary block needs a second round, for a commit certificate (CC) (FF1).
+ *
+ *  Call these functions only for a block whose body is valid. We have then executed the height that its header names, and know whether fast
+ *  finality is on at that height (FF15). */
 
 import { NO_BID } from "../types/blocks/bid.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
@@ -8,41 +11,45 @@ import { ORDINARY_HEIGHTS_APART, thresholdsOf } from "../types/votes/fast_finali
 import type { ParentFacts } from "./block_tree.ts";
 import type { Machine } from "./machine.ts";
 
-/** The most that a fast block's time is after its parent's. It bounds how long R14 can delay a keep (FF6). */
+/** A fast block has time − parent.time ≤ this gap, which bounds how long a wrong clock can delay a keep vote (FF6, R14). */
 const FAST_GAP_MS_MAX = 2_000;
 
 export function isFastBlock(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
   return mayBeFast(machine, header, parent) && isOnlyFastProposer(machine, header);
 }
 
-/** The conditions on which all validators agree, whatever certificates they hold. */
+/** The conditions for a fast block that all validators evaluate alike, whichever certificates they hold. */
 export function mayBeFast(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
   if (!isSwitchedOn(machine, header) || needsCommitCertificate(machine, header, parent)) return false;
   if (header.end !== undefined || (header.transactionCount === 0 && header.bidHash === NO_BID)) return false;
   return parent.view === header.view - 1 && parent.rules === header.rules && header.timeMs - parent.timeMs <= FAST_GAP_MS_MAX;
 }
 
-/** FF14: clients that know no FC prove state by the CC of this block. */
+/** True if the block must be ordinary, because older light clients cannot verify an FC and need a CC at regular intervals. That applies
+ *  whenever the executed height enters a new interval (FF14). */
 export function needsCommitCertificate(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
   if (!isSwitchedOn(machine, header)) return false;
   return intervalOf(header.executedHeight) !== intervalOf(parent.executedHeight) || isInOrdinaryRun(machine, header);
 }
 
-/** FF1: true until a header names as executed the first block that reached its multiple of 16. No descendant of that block is fast before
- *  it is final, so only a CC can make it final, whoever leads. A voter has finalized the executed height, so it knows that header. */
+/** The first block whose executed height enters a new interval starts a run of ordinary blocks. The run lasts until a header names that
+ *  block as executed, and so as final. Hence only a CC can finalize it, whoever leads. A voter has finalized the executed height, so
+ *  `finalBlocks` has that header (FF1). */
 function isInOrdinaryRun({ finalBlocks, options }: Machine, { executedHeight }: BlockHeader): boolean {
   const executed = finalBlocks[executedHeight - (finalBlocks[0]?.height ?? 0)];
   if (executed === undefined || intervalOf(executed.executedHeight) === intervalOf(executedHeight)) return false;
   return options.changesAt?.(executedHeight).ordinaryRuns === true;
 }
 
+/** Older clients get at least one CC in each interval of executed heights. */
 const intervalOf = (height: Height): number => Math.floor(height / ORDINARY_HEIGHTS_APART);
 
 const isSwitchedOn = ({ options }: Machine, { executedHeight }: BlockHeader): boolean =>
   executedHeight >= (options.fastFromHeight?.() ?? Number.POSITIVE_INFINITY);
 
-/** Under different parents a view can have different leaders, and fast blocks of two honest leaders might both stay unbeaten. So a
- *  substitute leader needs an FC of its parent, which excludes all other parents. Only where F = Q does its proposal carry one. */
+/** All fast blocks of a view must have one proposer. Otherwise two honest leaders, under different parents, could split the fast votes so
+ *  that neither block is provably without an FC, and the view would never end. So a substitute leader's block is fast only if its parent
+ *  has an FC, which excludes other parents. A proposal is sure to carry that FC only where every fast QC is an FC (FF1). */
 function isOnlyFastProposer({ options, certificates }: Machine, { view, proposer, parentView }: BlockHeader): boolean {
   const { validators, harness } = options;
   if (proposer === (harness?.leaderOf?.(view) ?? view % validators.set.validators.length)) return true;

@@ -1,5 +1,6 @@
-/** From a CC or FC to final blocks. R7: a block and its ancestors, in order, exactly once. E6: in an epoch nothing above its closing block. R9: records are forgotten here and nowhere
- *  else, when the CC was handed out. Catch-up may move the root too; then the replica has finalized already. */
+/** Turns a commit certificate (CC) or fast certificate (FC) into final blocks: the certified block and its ancestors, in order and exactly
+ *  once, but nothing above the epoch's closing block (R7, E6). Safety records are pruned only here, after finality (R9). Catch-up also
+ *  moves the root, over blocks that the replica has already finalized. */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, isClosing } from "../types/blocks/block.ts";
@@ -14,7 +15,7 @@ import { armTimer, emit, enterView, type Machine, wantBlock } from "./machine.ts
 import { noteOwnSignature, noteSigners } from "./own_signatures.ts";
 import { connectOrphansOf } from "./proposal_flow.ts";
 
-/** R7: acts on the highest CC whose ancestry is held; for one whose ancestry is not, asks for it. */
+/** Finalizes by the highest CC or FC whose block is connected, and requests the missing ancestors for a higher one (R7). */
 export function finalizeCertified(machine: Machine): void {
   const commits = machine.certificates.commits();
   for (const certificate of commits) {
@@ -29,14 +30,16 @@ export function finalizeCertified(machine: Machine): void {
   if (unresolved !== undefined) seekAncestry(machine, unresolved);
 }
 
-/** FF14: finality ends the collection of commit votes, so an FC waits for the CC that older clients need of an ancestor. That CC
- *  normally comes first, unless commit votes are withheld. Returns false while it waits, which is at most Δ from the ancestor's child. */
+/** Finalizes by their own CCs the ancestors for which older clients need one. An FC of a descendant must wait for those CCs, because
+ *  finality ends the collection of commit votes. Commit votes may be withheld, so the wait ends Δ after the ancestor's child arrived.
+ *  Returns false while it lasts (FF14). */
 function finalizeOrdinaryAncestors(machine: Machine, block: TreeBlock): boolean {
   const { tree, certificates, pacemaker, nowMs } = machine;
   const path = tree.pathTo(block.blockHash);
   for (const [index, ancestor] of path.entries()) {
     const { header } = ancestor.proposal;
-    const [parent, child] = [tree.facts(header.parentHash), path[index + 1]];
+    const parent = tree.facts(header.parentHash);
+    const child = path[index + 1];
     if (parent === undefined || child === undefined || header.end !== undefined || !needsCommitCertificate(machine, header, parent))
       continue;
     const certificate = certificates.of("commit", header.view);
@@ -62,7 +65,8 @@ export function seekAncestry(machine: Machine, certificate: Certificate): void {
   emit(machine, { type: "behind", certificate });
 }
 
-/** Catch-up brought final blocks: ignored unless they extend our last final block and end where the CC says (failure 7). */
+/** Moves the root over final blocks from catch-up. They are ignored unless they extend our last final block and end at the block that the
+ *  certificate proves. */
 export function onSynced(
   machine: Machine,
   {
@@ -75,16 +79,16 @@ export function onSynced(
   const blocks = chainFrom(machine.tree.root, above);
   const last = blocks?.at(-1);
   if (blocks === undefined || last === undefined) return;
-  const { ballot } = certificate;
-  // E6: a tail block names the closing block that it makes final.
+  const payload = certificate.ballot;
+  // A tail block names the closing block that it makes final (E6).
   if (tail !== undefined && tail.end?.closingHash !== last.blockHash) return;
   const proven = tail === undefined ? last : { header: tail, blockHash: hashHeader(tail) };
   const isOfProven =
-    provesFinality(certificate, machine.options.validators) && ballot.epoch === machine.epoch && ballot.blockHash === proven.blockHash;
-  if (!isOfProven || ballot.view !== proven.header.view || ballot.height !== proven.header.height) return;
-  if (machine.self !== undefined && Signers.has(certificate.signers, machine.self)) noteOwnSignature(machine, ballot);
-  // FF3: an FC is also the QC that our next proposal needs.
-  if (ballot.kind === "fastVote") machine.certificates.add(certificate);
+    provesFinality(certificate, machine.options.validators) && payload.epoch === machine.epoch && payload.blockHash === proven.blockHash;
+  if (!isOfProven || payload.view !== proven.header.view || payload.height !== proven.header.height) return;
+  if (machine.self !== undefined && Signers.has(certificate.signers, machine.self)) noteOwnSignature(machine, payload);
+  // An FC is also the QC that our next proposal needs (FF3).
+  if (payload.kind === "fastVote") machine.certificates.add(certificate);
   moveRoot(machine, blocks, { certificate, isRootHeld: machine.tree.get(last.blockHash)?.body === "valid" });
 }
 
@@ -95,8 +99,8 @@ function finalizeBlock(machine: Machine, block: TreeBlock, certificate: Certific
   moveRoot(machine, blocks, { certificate, isRootHeld: block.body === "valid" });
 }
 
-/** E6: the blocks that a certificate over the last of them finalizes, up to the closing block. `tail` is the last block if it is above
- *  the closing block. */
+/** The blocks that a certificate over the last of them finalizes, up to the closing block. `tail` is the last block if it is above the
+ *  closing block (E6). */
 export function upToClosing<Block extends { readonly header: BlockHeader }>(
   path: readonly Block[],
 ): { readonly blocks: readonly Block[]; readonly tail: BlockHeader | undefined } {
@@ -128,7 +132,7 @@ function moveRoot(
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
   forgetUpTo(machine, root.view);
-  // SP14: an unproven block counted as progress when it became final.
+  // An unproven block counted as progress when it became final (SP14).
   if (!machine.unproven.some(({ blockHash }) => blockHash === root.blockHash)) machine.pacemaker.noteProgress(machine.nowMs);
   machine.unproven = machine.unproven.filter(({ view }) => view > root.view);
   if (machine.unproven.length === 0) machine.proofDueMs = undefined;
@@ -139,13 +143,13 @@ function moveRoot(
   connectOrphansOf(machine, root.blockHash);
 }
 
-/** E6: abandons all blocks above the closing block. */
+/** Abandons all blocks above the closing block (E6). */
 function abandonTails(machine: Machine): void {
   const blockHashes = machine.tree.all().map(({ blockHash }) => blockHash);
   if (blockHashes.length > 0) emit(machine, { type: "abandon", blockHashes });
 }
 
-/** R9 and R10: finality is what bounds every map that is keyed by view. */
+/** Prunes every map that is keyed by view. Nothing else bounds these maps (R9, R10). */
 function forgetUpTo(machine: Machine, finalView: View): void {
   machine.records.prune(finalView);
   machine.certificates.prune(finalView);
@@ -156,7 +160,7 @@ function forgetUpTo(machine: Machine, finalView: View): void {
   for (const [validator, view] of machine.accused) if (view < finalView) machine.accused.delete(validator);
 }
 
-/** The headers with their hashes if each extends the one before, the first our root; undefined otherwise. */
+/** Hashes the headers. Returns undefined unless they form a chain that extends our root. */
 function chainFrom(root: ParentFacts, headers: readonly BlockHeader[]): readonly HashedHeader[] | undefined {
   const blocks: HashedHeader[] = [];
   let parent: { readonly blockHash: BlockHash; readonly height: number; readonly view: View } = root;

@@ -1,16 +1,16 @@
-/** R3: who is sent a new certificate, and when. A validator that gets the votes of all honest validators makes the certificate itself. So
- *  it is enough that each of them broadcasts either its vote or the certificate, and that those who have sent neither are sent the
- *  certificate. A few copies leave at once all the same, because votes get lost or are withheld. */
+/** Decides which validators are sent a new certificate, and when. Votes are broadcast, so most validators build the certificate themselves,
+ *  and sending it to all would cost n² messages. A few validators get it at once, because votes may be lost or withheld. After half the
+ *  usual view delay, it also goes to each validator that has sent us neither its vote nor the certificate (R3). */
 
 import { ValidatorIndex, View } from "../types/ids.ts";
 import { provesFinality } from "../types/votes/fast_finality.ts";
 import type { Certificate, VotePayload } from "../types/votes/vote.ts";
 import { armTimer, bestParentOf, emit, leaderUnder, type Machine } from "./machine.ts";
 
-/** So many validators, and the next leader, get a certificate at once. In a set of up to seven that is everybody. */
+/** This many validators, and the next leader, get a certificate at once. In a set of up to seven, that is everybody. */
 export const FORWARD_FAN_OUT = 6;
 
-/** Call with a new certificate, before it moves the view. */
+/** Sends the immediate copies of a new certificate, and schedules the delayed ones. Call it before the certificate advances the view. */
 export function forwardCertificate(machine: Machine, certificate: Certificate): void {
   const { self, options, pacemaker, nowMs } = machine;
   if (self === undefined) return;
@@ -27,7 +27,7 @@ export function forwardCertificate(machine: Machine, certificate: Certificate): 
 }
 
 /** A validator has sent us its own vote, or a certificate, over its link. It needs no copy of that certificate. */
-export function noteShown(machine: Machine, sender: ValidatorIndex, shown: VotePayload | Certificate): void {
+export function noteSentByPeer(machine: Machine, sender: ValidatorIndex, shown: VotePayload | Certificate): void {
   if (machine.owed.length === 0) return;
   const payload = "ballot" in shown ? sufficientPayloadOf(machine, shown) : shown;
   for (const owed of machine.owed) if (payload !== undefined && isSamePayload(owed.payload, payload)) owed.silent.delete(sender);
@@ -47,16 +47,17 @@ export function sendOwedCertificates(machine: Machine): void {
 const isSamePayload = (left: VotePayload, right: VotePayload): boolean =>
   left.kind === right.kind && left.view === right.view && left.blockHash === right.blockHash;
 
-/** The votes from which a peer can make this certificate, or one that proves as much. The honest alone may be too few for an FC, but make
- *  its CC. Undefined for a TC or KC: failed views are rare, and LT4 measures their copies. */
+/** The payload whose votes let a peer build this certificate or an equivalent one. For an FC that is the commit vote, since the honest
+ *  validators alone may be too few for an FC. Undefined for a TC or KC, which goes to everybody at once: failed views are rare, and the
+ *  copies' arrival measures a leader's distance (LT4). */
 function sufficientPayloadOf({ options }: Machine, certificate: Certificate): VotePayload | undefined {
-  const { ballot } = certificate;
-  if (ballot.kind === "timeout" || ballot.kind === "keep") return undefined;
-  return ballot.kind === "fastVote" && provesFinality(certificate, options.validators) ? { ...ballot, kind: "commit" } : ballot;
+  const payload = certificate.ballot;
+  if (payload.kind === "timeout" || payload.kind === "keep") return undefined;
+  return payload.kind === "fastVote" && provesFinality(certificate, options.validators) ? { ...payload, kind: "commit" } : payload;
 }
 
-/** All validators use the same distances, so each also receives that many copies. They are spread over the set and move with the view, so
- *  that no validator depends on the same few peers. */
+/** Picks the receivers of the immediate copies. All validators use the same index offsets, so each also receives FORWARD_FAN_OUT copies.
+ *  The offsets are spread over the set and shift with the view, so that no validator depends on the same few peers. */
 function fanOutOf({ self, count, view }: { readonly self: ValidatorIndex; readonly count: number; readonly view: View }): ValidatorIndex[] {
   const others = count - 1;
   return Array.from({ length: FORWARD_FAN_OUT }, (_, copy) => {

@@ -1,5 +1,8 @@
 /** Inputs and effects of the consensus core. The core is pure: `step(input, moment)` returns effects in order, and `engine/replica/`
- *  performs or forwards them. The core sees only headers and asks the replica to check bodies. */
+ *  performs or forwards them. The core sees only headers and asks the replica to check bodies.
+ *
+ *  Certificates: a QC (prepare votes) certifies a block, a CC (commit votes) finalizes it, and a TC (timeouts) skips a view. With fast
+ *  finality, an FC (fast votes) is both QC and CC, and a KC (keep votes) ends a view with a block that is not final yet. */
 
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
@@ -17,42 +20,42 @@ import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Certificate, SignedVote, VoteKind, VotePayload } from "../types/votes/vote.ts";
 import type { EpochStart } from "./epoch_start.ts";
 
-/** view: R5's timers of the current view (proposal and view deadline share it). propose: leader's heartbeat or pacing.
- *  resend: repetition while stuck. proof: the postponed check of commit votes (SP14). Setting a timer replaces the one of the same name. */
+/** view: the deadline of the current view. propose: the leader's heartbeat or pacing, and other short waits. resend: repeats messages while
+ *  there is no progress. proof: the postponed check of commit votes. Setting a timer replaces the one of the same name (R5, SP14). */
 export type ConsensusTimer = "view" | "propose" | "resend" | "proof";
 
 export type ConsensusInput =
-  /** Once, first: re-sends what the records say and enters the recovered view. */
+  /** The first input. It enters the recovered view, and resends what the safety records contain. */
   | { readonly type: "start" }
   | { readonly type: "proposal"; readonly from: Sender; readonly proposal: Proposal }
   | { readonly type: "vote"; readonly from: Sender; readonly vote: SignedVote }
   | { readonly type: "certificate"; readonly from: Sender; readonly certificate: Certificate }
-  /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
+  /** A validator's report of the signatures of ours that it holds; undefined if its release has no such report (R16). */
   | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
-  /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
+  /** A validator wants to know what we hold of its signatures, or has just been linked with us (R16). */
   | { readonly type: "signaturesRequest"; readonly by: ValidatorIndex }
-  /** A certified or final block's header that we had asked for with `fetchBlock`, at any view; never makes us vote for a view we left. */
+  /** Response to `fetchBlock`: a certified or final block of any view. It never causes a vote in a view that we have left. */
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** Answer to `fetchVotedBlock`. It is checked like a proposal. */
   | { readonly type: "votedBlock"; readonly from: Sender; readonly proposal: Proposal }
-  /** RS19: a block that our validator has voted for on another node, or under another core. It is checked like a proposal. */
+  /** A block that our validator voted for before this core took over, restored from the remote signer (RS19). */
   | { readonly type: "inheritedBlock"; readonly proposal: Proposal }
   /** The replica's validation result for a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
   /** The body gets no vote of ours, but we follow if others certify it (FE13). */
   | { readonly type: "bodyRefused"; readonly blockHash: BlockHash }
-  /** SP14: somebody needs a checked CC for this final height now. Left out: for all final blocks. */
+  /** Requests a verified CC for this final height now or, without a height, for all final blocks (SP14). */
   | { readonly type: "prove"; readonly height?: Height }
-  /** Is there anything to order? The pacemaker proposes at once, or waits for the heartbeat. */
+  /** Whether there is anything to order. With work a leader proposes at once, and otherwise at the heartbeat. */
   | { readonly type: "work"; readonly isAvailable: boolean }
-  /** Answer to `build`. `header` undefined: the build failed (R5 at once). */
+  /** Answer to `build`. Without a header the build failed, and the leader times out at once (R5). */
   | ({ readonly type: "built"; readonly view: View; readonly header: BlockHeader | undefined } & ProposalContents)
   | { readonly type: "timer"; readonly timer: ConsensusTimer }
   /** Catch-up fetched the ancestors of a certified block, ascending from a child of a held block. They are hash-linked to it, so a quorum
    *  has validated them, whatever justification came with them. */
   | { readonly type: "ancestors"; readonly proposals: readonly Proposal[] }
-  /** Catch-up found what is final outside of the tree: headers ascending, the last proven by `certificate` (already verified). `bodyChecked` says when
-   *  the body of the last is held. `tail`: the last is a closing block, and the certificate is of this tail block above it (E6). */
+  /** Catch-up fetched final headers, ascending. `certificate` is verified and proves the last one, whose body `bodyChecked` reports later.
+   *  With `tail`, the last header closes the epoch, and the certificate is for this tail block above it (E6). */
   | {
       readonly type: "synced";
       readonly headers: readonly BlockHeader[];
@@ -61,14 +64,14 @@ export type ConsensusInput =
     };
 
 export type ConsensusEffect =
-  /** R9: record before any later effect of this step is performed. */
+  /** Every `persist…` effect must be durable before a later effect of its step is performed (R9). */
   | { readonly type: "persistRecord"; readonly record: SafetyRecord }
   | { readonly type: "persistEvidence"; readonly evidence: Evidence }
-  /** FF6: before any later effect of this step. */
-  | { readonly type: "persistBeaten"; readonly proof: NoFcProof }
-  /** R17: before any later effect of this step. */
+  /** Proves that the block of our fast vote cannot get an FC, which entitles us to keep another block (FF6). */
+  | { readonly type: "persistNoFcProof"; readonly proof: NoFcProof }
+  /** Signing has stopped or resumed (R17). */
   | { readonly type: "persistStop"; readonly change: StopChange }
-  /** R16: ask all validators what they hold of our signatures. */
+  /** Ask all validators what they hold of our signatures (R16). */
   | { readonly type: "broadcastSignaturesRequest" }
   | { readonly type: "sendSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
   /** Sign with the BLS key, send to all validators, feed back as `vote` from self. `isResend`: a repetition. */
@@ -80,11 +83,11 @@ export type ConsensusEffect =
       readonly blockHash: BlockHash;
       readonly justification: Justification;
     } & ProposalContents)
-  /** R3: forward a certificate, once, to all peers but the validators in `except`. */
+  /** Forward a certificate, once, to all peers but the validators in `except` (R3). */
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
-  /** R3: send a certificate to a validator that was left out, and may lack it. */
+  /** Send a certificate to a validator that was left out, and may lack it (R3). */
   | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }
-  /** Build a block on `parentHash` for `view`; answer with `built` (in the same or a later step). `timeMsMin` is R14's bound. */
+  /** Build a block on `parentHash` for `view`, and answer with `built` in the same or a later step. */
   | {
       readonly type: "build";
       readonly view: View;
@@ -98,18 +101,18 @@ export type ConsensusEffect =
   | { readonly type: "checkBody"; readonly blockHash: BlockHash; readonly proposal: Proposal; readonly from: Sender }
   /** A certificate names a block that we lack. */
   | { readonly type: "fetchBlock"; readonly blockHash: BlockHash; readonly view: View }
-  /** FF7: a fast vote names a block that we lack or have no validation result for; ask `from`. No quorum vouches for its transactions. */
+  /** A fast vote names a block that we lack or have not validated, so ask `from` for it. No quorum vouches for its transactions (FF7). */
   | { readonly type: "fetchVotedBlock"; readonly blockHash: BlockHash; readonly from: Sender }
   | { readonly type: "fetchTimeoutCertificates"; readonly fromView: View; readonly toView: View }
-  /** R7: these blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its epoch (E6);
-   *  `tail`: the certificate is of this tail block above it. */
+  /** These blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its
+   *  epoch (E6); `tail`: the certificate is of this tail block above it (R7). */
   | {
       readonly type: "finalize";
       readonly blocks: readonly { readonly blockHash: BlockHash; readonly header: BlockHeader }[];
       readonly certificate: Certificate;
       readonly tail?: BlockHeader | undefined;
     }
-  /** SP14: this child of the last final block is final, and may be executed. `finalize` names it too, once there is a checked CC. */
+  /** This child of the last final block is final, and may be executed. `finalize` names it too, once there is a checked CC (SP14). */
   | { readonly type: "committed"; readonly blockHash: BlockHash; readonly header: BlockHeader }
   /** A certificate names a block whose ancestors we lack: catch up to at least this height. A QC triggers this only when it is repeated,
    *  since its CC usually follows. */
@@ -122,33 +125,35 @@ export type ConsensusEffect =
   | { readonly type: "setTimer"; readonly timer: ConsensusTimer; readonly afterMs: number }
   | { readonly type: "cancelTimer"; readonly timer: ConsensusTimer };
 
-/** Bounds and paces, from genesis parameters and node configuration. Times in ms. */
+/** Limits and intervals, from genesis parameters and node configuration. */
 export interface ConsensusConfig {
   readonly deltaMsMin: number;
   readonly deltaMsMax: number;
-  /** LT6: the longest round trip between two validators, as our operator states it. Default: 0. */
+  /** The longest round trip between two validators, as our operator states it. Default: 0 (LT6). */
   readonly roundTripMs?: number | undefined;
   readonly heartbeatMs: number;
   /** A leader waits this long after entering a view before it proposes, so that blocks fill under load; 0 proposes at once. Read when a view
    *  begins: a driver may change it from view to view. */
   readonly proposeDelayMs: number;
-  /** SP14: commit votes are checked when no further block has become final for this long, which must be less than `resendMs`. Read for
-   *  each block. Undefined: they are checked before the block is final. */
+  /** Commit votes are checked when no further block has become final for this long, which must be less than `resendMs`. Read for each
+   *  block. Undefined: they are checked before the block is final (SP14). */
   readonly proofDelayMs?: number | undefined;
   /** Interval between resends while there is no progress. */
   readonly resendMs: number;
-  /** R15: from this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are. */
+  /** From this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are (R15). */
   readonly newRulesFromHeight?: Height | undefined;
-  /** FF19: the operator says that a hostile node had our remote signer when the chain halted in this view. */
+  /** The operator declares that a hostile node held our remote signer when the chain halted in this view. The fast votes that it had signed
+   *  then bind us less strictly (FF19). */
   readonly disownedView?: number | undefined;
-  /** E26: the distance between the heights at which every node takes a snapshot. */
+  /** The distance between the heights at which every node takes a snapshot (E26). */
   readonly commonHeightsApart: number;
 }
 
-/** What storage gave back (R9). `headers` are the stored blocks above the final head, any order. */
+/** The state that storage returned at the start. `proposals` are the stored blocks above the final head, in any order (R9). */
 export interface RecoveredConsensus {
   readonly records: readonly SafetyRecord[];
-  /** RS10: a remote signer's records. They bind us like our own, but a faulty node may have made them, so they prove no view. */
+  /** A remote signer's records. They restrict our signing like our own. A faulty node may have caused them, so they do not prove that the
+   *  chain reached their view (RS10). */
   readonly inherited?: readonly SafetyRecord[];
   readonly finalHead: FinalHead;
   /** CC or FC of the final head; undefined at genesis. */
@@ -156,7 +161,7 @@ export interface RecoveredConsensus {
   readonly proposals: readonly Proposal[];
   /** Final headers of the schedule window up to the head, ascending (leaders' activity is computed from them). */
   readonly recentFinalHeaders: readonly BlockHeader[];
-  /** R17: we had stopped signing. */
+  /** Set if signing was stopped before this start (R17). */
   readonly stop?: SigningStop | undefined;
 }
 
@@ -189,15 +194,15 @@ export interface ConsensusOptions {
   readonly verifyEd25519: VerifyEd25519;
   readonly config: ConsensusConfig;
   readonly recovered: RecoveredConsensus;
-  /** R17: the operator confirms that no other process uses our key, and asks to resume signing. */
+  /** The operator confirms that no other process uses our key, and asks to resume signing (R17). */
   readonly resumesSigning?: boolean | undefined;
-  /** RS21: true beside a signer that stores no blocks. */
+  /** True if the remote signer is of an older release, which stores no blocks (RS21). */
   readonly hasOlderSigner?: (() => boolean) | undefined;
-  /** Left out: the epoch begins with genesis. */
+  /** Undefined if the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
-  /** FF15: the executed height from which blocks may be fast, once we have executed it. Left out: never. */
+  /** Returns the height at which fast finality is activated, once we have executed it. Without this option no block is fast (FF15). */
   readonly fastFromHeight?: (() => Height | undefined) | undefined;
-  /** RV3: the changes in force at a height that we have executed, such as a header's `executedHeight`. Left out: revision 0. */
+  /** Returns the rule changes in force at an executed height. Without this option the chain is at revision 0 (RV3). */
   readonly changesAt?: ((height: Height) => Changes) | undefined;
   readonly harness?: ConsensusHarness;
 }
@@ -206,7 +211,7 @@ export interface ConsensusOptions {
 export interface ConsensusHarness {
   /** Names the leader of a view whatever the chain says; undefined: the schedule decides. The same for all validators of a run. */
   readonly leaderOf?: (view: View) => ValidatorIndex | undefined;
-  /** Another instance signs with our key on purpose, so what it signed does not stop us (failure 10). */
+  /** Another instance signs with our key on purpose, so its signatures do not stop our signing (R17). */
   readonly isKeyShared?: boolean;
   /** Skips the startup double-sign check (R16), because no peer could answer it. */
   readonly skipsDoubleSignCheck?: boolean;
@@ -217,20 +222,20 @@ export interface AwaitedVotes {
   readonly kind: VoteKind;
   readonly view: View;
   readonly from: readonly ValidatorIndex[];
-  /** FF16: who rejects the view's fast block. Left out while nobody does. */
+  /** The validators that reject the view's fast block as invalid. Omitted if there are none (FF16). */
   readonly rejecters?: readonly ValidatorIndex[];
-  /** With timeouts: this node has got the leader's proposal. Left out if it has not. */
+  /** Set if this node waits for timeouts although it received the leader's proposal. */
   readonly hasProposal?: true;
 }
 
 /** What this node has measured of a validator as leader. */
 export interface LeaderStatus {
   readonly validator: ValidatorIndex;
-  /** LT1: the smoothed time from when its proposal is due to the QC. Undefined until one of its views was measured. */
+  /** The smoothed time from when its proposal is due to the QC. Undefined until one of its views was measured (LT1). */
   readonly delayMs: number | undefined;
-  /** LT3: it has used up its time budget lately, and loses turns. */
+  /** The leader has recently used up its time budget, and loses turns (LT3). */
   readonly isSlow: boolean;
-  /** R12: this node has stored evidence against it, in this epoch and since its start. */
+  /** This node has stored evidence against it, in this epoch and since its start (R12). */
   readonly hasEquivocated?: true;
 }
 
@@ -243,7 +248,7 @@ export interface ConsensusStatus {
   readonly finalView: View;
   readonly highestCertifiedView: View;
   readonly deltaMs: number;
-  /** LT4: how long the current view's leader has for its proposal, once that is due. */
+  /** How long the current view's leader has for its proposal, once that is due (LT4). */
   readonly proposalWaitMs: number;
   readonly leaders: readonly LeaderStatus[];
   readonly consecutiveTimeouts: number;
@@ -251,10 +256,11 @@ export interface ConsensusStatus {
   readonly heardFrom: readonly ValidatorIndex[];
   /** Votes, commit votes and timeouts that are kept, our own among them (R10). */
   readonly votesHeld: number;
-  /** Our key signed something that our records do not know: another node uses it, or our store was rolled back. Nothing
-   *  more is signed until an operator has looked (R17, failure 10). */
+  /** Our key signed something that our records lack: another node uses the key, or our store was rolled back. Nothing more is signed until
+   *  an operator asks to resume (R17). */
   readonly hasStoppedSigning: boolean;
-  /** idle: nothing to order. start: not started, or R16 is not done. stopped: see `hasStoppedSigning`. Other values name the missing piece. */
+  /** idle: nothing to order. start: not started, or still in the startup double-sign check. stopped: see `hasStoppedSigning`. Other values
+   *  name what is missing. */
   readonly waitingFor:
     | "idle"
     | "proposal"
@@ -266,9 +272,9 @@ export interface ConsensusStatus {
     | "stopped"
     | "genesisTime"
     | "blockTime";
-  /** What a certificate lacks, where it waits for `votes` or `timeouts`. */
+  /** The incomplete certificate, if `waitingFor` is `votes` or `timeouts`. */
   readonly awaitedVotes: AwaitedVotes | undefined;
-  /** R14: what our clock has not reached, where it waits for `genesisTime` or `blockTime`. */
+  /** The time that our clock has yet to reach, if `waitingFor` is `genesisTime` or `blockTime` (R14). */
   readonly awaitedTimeMs: TimestampMs | undefined;
   readonly stop: SigningStop | undefined;
   /** Signing resumes when the chain is final beyond this view. Undefined if nobody asked to resume, or too few validators have reported. */
@@ -283,18 +289,20 @@ export interface Consensus {
   /** The current view, cheaper than the full status. */
   readonly view: View;
   readonly deltaMs: number;
-  /** LT3: U, about one round trip. Unlike Δ it contains no deviations, so the fetches of LT5 are timed by it. */
+  /** The usual delay of a view, about one round trip. Unlike Δ it includes no deviations, so it is used to time fetches (LT3, LT5). */
   readonly usualDelayMs: number;
-  /** LT8: the views of this leader take longer than the usual by more than a round trip between close validators. */
+  /** True if the leader's mean delay > `usualDelayMs` + 25 ms (LT8). */
   readonly isDistant: (leader: ValidatorIndex) => boolean;
-  /** SP14: commit votes wait for their check. If not, a block that is still unproven had a wrong signature. */
+  /** True while commit votes await their signature check. If it is false and a final block still has no CC, a signature was wrong
+   *  (SP14). */
   readonly hasPostponedCheck: boolean;
-  /** E6: the closing block is final, and the core takes no more input. */
+  /** The closing block is final, and the core takes no more input (E6). */
   readonly hasEnded: boolean;
   /** The CC or FC of the last proven block; undefined at the start of an epoch. */
   readonly finalCertificate: Certificate | undefined;
-  /** The certificate by which we entered this view, if we did and it is not final. For a CC its QC, if held, since a child needs that. */
-  admittedTo(view: View): Certificate | undefined;
+  /** The certificate by which we entered `view`, unless that view is final. A CC is replaced by its QC if we hold that, since a child block
+   *  needs the QC. */
+  entryCertificateOf(view: View): Certificate | undefined;
   knownChain(): KnownChain;
   /** Who would lead `view` if it came next, as we see it now. */
   leaderOf(view: View): ValidatorIndex;

@@ -1,7 +1,11 @@
-/** Ends a view in which fast votes prevent a TC. After giving the view up, we fetch each block that a fast vote names (FF7) and sign a
- *  keep for it (FF6). If our own fast vote is for another block, that one needs a no-FC proof first (FF5). */
+/** Ends a view that can get neither a QC nor a TC. A validator that has cast a fast vote may never time out, because its vote may be part
+ *  of a fast certificate (FC) that finalized the block elsewhere. Instead it signs a *keep vote*. A quorum of keep votes (KC) lets the next
+ *  leader build on the block without making it final.
+ *
+ *  After giving up on the view, we fetch, validate and keep each block that has a fast vote. If our own fast vote is for another block, we
+ *  first need a *no-FC proof*: signatures which show that our block cannot have an FC (FF5, FF6, FF7). */
 
-import { hasWeightToBeat, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
+import { hasNoFcWeight, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { SIGNER_UNPROVEN_VIEWS } from "../types/signer/messages.ts";
 import type { SignedHeader } from "../types/votes/evidence.ts";
@@ -16,19 +20,19 @@ import { fastVoteOf, validateKeep } from "./safety_rules.ts";
 import { cast, signingState } from "./signing.ts";
 import { confirmSlot, hasFastVote } from "./vote_flow.ts";
 
-/** Returns when to come back, if a block is missing or too early. */
+/** Signs the keep votes that are possible now. Returns when to retry, if a block is missing or its time is ahead of our clock. */
 export function castKeeps(machine: Machine): number | undefined {
   if (!machine.records.get(machine.view).hasTimedOut || !canSign(machine) || machine.options.fastFromHeight?.() === undefined)
     return undefined;
   const keeping = keepingOf(machine);
-  // The keep for our own block left when we gave up (FF4).
+  // The keep vote for the block of our own fast vote was sent when we gave up (FF4).
   const own = fastVoteOf(machine.records.get(machine.view));
   let againMs: number | undefined;
-  for (const voted of machine.votes.ballots("fastVote", machine.view)) {
+  for (const voted of machine.votes.payloads("fastVote", machine.view)) {
     const isOwn = voted.blockHash === own?.blockHash && voted.height === own.height;
     if (isOwn || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
     const block = machine.tree.get(voted.blockHash);
-    // Without a validation result, transactions may be missing.
+    // A block that is still being validated may lack transactions, so it is fetched too.
     const isLacking = block === undefined || block.body === "asked";
     const atMs = isLacking ? fetchFromVoter(machine, keeping, voted) : keepIfValid(machine, keeping, { block, voted });
     if (atMs !== undefined) againMs = Math.min(atMs, againMs ?? atMs);
@@ -36,14 +40,14 @@ export function castKeeps(machine: Machine): number | undefined {
   return againMs;
 }
 
-/** Call it only once we have given the view up. */
+/** Returns the current view's keep state, and creates it if needed. Call it only after giving up on the view. */
 export function keepingOf(machine: Machine): Keeping {
   machine.keeping ??= { kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
   return machine.keeping;
 }
 
-/** FF7: asks the senders of the view's vote payloads in turn, starting with those that name the block. Any of them may lie, and we may have
- *  no link with its only voter. Returns when the next one is asked. */
+/** Requests the block from the view's voters in turn, starting with those that voted for it. Any of them may lie, and we may have no link
+ *  to the block's only voter. Returns when to ask the next one (FF7). */
 function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: VotePayload): number {
   const { votes, nowMs, options, pacemaker } = machine;
   const { blockHash, view } = voted;
@@ -59,8 +63,8 @@ function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: VotePayload
   return nowMs + waitMs;
 }
 
-/** FF6. A connected block of the current view has passed R2's checks of header, leader and parent's certificate, and a fast one skips
- *  no view. Returns when to come back if the block is too early. */
+/** Signs a keep vote if the block is valid and may be fast. Its header, leader and parent certificate were checked when it was connected,
+ *  and a fast block skips no view, so no TC is needed. Returns when to retry if the block's time is ahead of our clock (FF6). */
 function keepIfValid(
   machine: Machine,
   keeping: Keeping,
@@ -70,6 +74,7 @@ function keepIfValid(
   const parent = machine.tree.facts(header.parentHash);
   if (parent === undefined || block.body !== "valid" || header.view !== voted.view || header.height !== voted.height) return undefined;
   if (!mayBeFast(machine, header, parent)) return undefined;
+  // The clock check is waived once we have held the block for time − parent.time, so a wrong clock cannot block the view.
   const waivedInMs = block.heldSinceMs + (header.timeMs - parent.timeMs) - machine.nowMs;
   const waitMs = Math.min(earlyByMs(header, parent, machine.wallMs), waivedInMs);
   if (waitMs > 0) return machine.nowMs + waitMs;
@@ -81,54 +86,55 @@ function keepIfValid(
   return undefined;
 }
 
-/** Signs a keep, and repeats it while we are stuck (FF7). */
-export function castKeep(machine: Machine, keeping: Keeping, ballot: VotePayload): void {
-  keeping.kept.set(ballot.blockHash, ballot);
-  cast(machine, ballot);
+/** Signs a keep vote, and remembers it for resending (FF7). */
+export function castKeep(machine: Machine, keeping: Keeping, payload: VotePayload): void {
+  keeping.kept.set(payload.blockHash, payload);
+  cast(machine, payload);
 }
 
-/** FF5: one verified vote payload of each validator that is against the block of this fast vote. */
-export function opponentsOf(machine: Machine, ballot: VotePayload): ReadonlyMap<ValidatorIndex, SignedVote> {
+/** The verified votes against the block of this fast vote, one per validator: timeouts, and fast votes for other blocks (FF5). */
+export function votesAgainst(machine: Machine, payload: VotePayload): ReadonlyMap<ValidatorIndex, SignedVote> {
   const against = new Map<ValidatorIndex, SignedVote>();
-  for (const slot of machine.votes.slotsIn(ballot.view)) {
-    if (isAgainst(slot.vote.ballot, ballot) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
+  for (const slot of machine.votes.slotsIn(payload.view)) {
+    if (isAgainst(slot.vote.ballot, payload) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
   }
   return against;
 }
 
-/** More than p have voted against the block of this fast vote, so an FC of it needs an equivocation by one of them. */
-export function isOpposedBeyondSlack(machine: Machine, ballot: VotePayload): boolean {
-  return weightOf(machine, opponentsOf(machine, ballot).keys()) > thresholdsOf(machine.options.validators).slack;
+/** True if the weight against the block exceeds the slack, the weight that an FC may lack. An FC would then need an equivocation. */
+export function isOpposedBeyondSlack(machine: Machine, payload: VotePayload): boolean {
+  return weightOf(machine, votesAgainst(machine, payload).keys()) > thresholdsOf(machine.options.validators).slack;
 }
 
-/** RS10: our fast vote of the current view, if it came with a remote signer's grant. */
+/** Our fast vote of the current view, if we know it from the remote signer's records and did not cast it ourselves (RS10). */
 export function inheritedFastVoteOf({ options, view }: Machine): VotePayload | undefined {
   const record = options.recovered.inherited?.find((each) => each.view === view);
   return record && fastVoteOf(record);
 }
 
-/** FF19: stands for a no-FC proof. By the operator's word this validator is one of the faulty ones here, so no FC relies on it. */
+/** True if the operator has declared that a hostile node cast our inherited fast vote, and enough weight is against its block. This
+ *  replaces a no-FC proof: our validator then counts as faulty in this view, and safety does not rely on its votes (FF19). */
 export function isFastVoteDisowned(machine: Machine): boolean {
   const { disownedView } = machine.options.config;
   if (disownedView === undefined || machine.view < disownedView || machine.view > disownedView + SIGNER_UNPROVEN_VIEWS) return false;
-  const ballot = inheritedFastVoteOf(machine);
-  return ballot !== undefined && isOpposedBeyondSlack(machine, ballot);
+  const payload = inheritedFastVoteOf(machine);
+  return payload !== undefined && isOpposedBeyondSlack(machine, payload);
 }
 
-/** FF5: returns false unless verified signatures beat the block of our fast vote. */
+/** Stores a no-FC proof for the block of our fast vote. Returns false if the verified signatures against it weigh too little (FF5). */
 export function persistNoFcProof(machine: Machine): boolean {
-  const ballot = fastVoteOf(machine.records.get(machine.view));
-  if (ballot === undefined) return false;
-  const against = opponentsOf(machine, ballot);
-  const proof: NoFcProof = { ballot, votes: [...against.values()], headers: twoHeadersOf(machine, ballot.blockHash) };
-  if (!hasWeightToBeat(proof, machine.options.validators)) return false;
+  const payload = fastVoteOf(machine.records.get(machine.view));
+  if (payload === undefined) return false;
+  const against = votesAgainst(machine, payload);
+  const proof: NoFcProof = { ballot: payload, votes: [...against.values()], headers: twoHeadersOf(machine, payload.blockHash) };
+  if (!hasNoFcWeight(proof, machine.options.validators)) return false;
   // The tree also holds blocks whose signature was never checked, because a certificate named them.
   if (!proof.headers.every((signed) => isHeaderSigned(signed, machine.options))) return false;
-  emit(machine, { type: "persistBeaten", proof });
+  emit(machine, { type: "persistNoFcProof", proof });
   return true;
 }
 
-/** The block's header and another one of its proposer and view, or none. */
+/** If the block's proposer equivocated, returns both signed headers, which count its weight against the block. Otherwise returns none. */
 function twoHeadersOf({ tree, view }: Machine, blockHash: BlockHash): readonly SignedHeader[] {
   const block = tree.get(blockHash);
   const other = tree.ofView(view).find((each) => each !== block && each.proposal.header.proposer === block?.proposal.header.proposer);

@@ -1,4 +1,5 @@
-/** What a core knows of the chain, for the core that replaces it within an epoch. Read-only. */
+/** Exports a core's verified blocks and certificates, for the new core that replaces it when the node gains or loses a remote signer's
+ *  lease. It changes nothing. */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
@@ -21,5 +22,5 @@ export function knownChainOf({ tree, certificates, finalBlocks, finalCertificate
   };
 }
 
-/** The start of an epoch, and a final head without a stored header, are in the schedule too. */
+/** `finalBlocks` also has placeholders without a header: the start of the epoch, or a final head whose header was not stored. */
 const isHeader = (block: ScheduleBlock): block is BlockHeader => "parentHash" in block;

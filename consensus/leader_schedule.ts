@@ -1,7 +1,7 @@
 /** The leader of a view, given the block that its proposal extends. Leaders rotate over the set, skipping validators that are paused for
  *  missed views. Pauses are computed from one chain of blocks, so all validators with the same parent agree (R2).
  *
- *  A leader's k-th lost view in a row pauses it for min(2^k, 64)·n views; a block of its own clears the count. Pauses never leave less
+ *  A leader's k-th failed view in a row pauses it for min(2^k, 64)·n views; a block of its own clears the count. Pauses never leave less
  *  than a quorum. Only the last SCHEDULE_FOLD_BLOCKS blocks count, so a restarted node computes the same schedule. */
 
 import { assert } from "../types/assert.ts";
@@ -14,11 +14,11 @@ import { type EpochStart, GENESIS_START, NEWCOMER_ROUNDS } from "./epoch_start.t
 export const SCHEDULE_FOLD_BLOCKS = 256;
 /** Final headers to keep below the root: the fold may end as far below a parent as execution may lag. */
 export const SCHEDULE_WINDOW_BLOCKS = SCHEDULE_FOLD_BLOCKS + EXECUTION_LAG_MAX + 1;
-/** Of a longer row of lost views only the latest are counted. */
+/** Of a longer run of failed views, only the latest are counted. */
 const SKIPPED_VIEWS_COUNTED_MAX = 1_024;
 const PAUSE_ROUNDS_MAX = 64;
 
-/** What the schedule needs of a block; genesis has no proposer. */
+/** The header fields that the schedule reads. Genesis has no proposer. */
 export interface ScheduleBlock {
   readonly height: Height;
   readonly view: View;
@@ -27,7 +27,7 @@ export interface ScheduleBlock {
 }
 
 interface Activity {
-  /** Views lost in a row. */
+  /** Consecutive failed views of this leader. */
   readonly misses: number;
   /** The last view of the pause. */
   readonly pausedUntil: View;
@@ -38,19 +38,20 @@ export type Pauses = ReadonlyMap<ValidatorIndex, Activity>;
 
 export const NO_PAUSES: Pauses = new Map();
 
-/** The height up to which blocks count for children of `parent`: what its proposer had executed, or the oldest allowed. */
+/** The height up to which blocks affect the leaders of the children of `parent`: max(executedHeight, height − EXECUTION_LAG_MAX). */
 export function scheduleHeight(parent: { readonly height: Height; readonly executedHeight: Height }): Height {
   return Height.of(Math.max(parent.executedHeight, parent.height - EXECUTION_LAG_MAX, 0));
 }
 
-/** Pauses after the last of `blocks`, which are consecutive and ascending. At most SCHEDULE_FOLD_BLOCKS of them count.
- *  A lost view is charged to the leader that the schedule named, as far as this fold knows it. With the epoch pauses begin afresh. */
+/** Computes the pauses after the last of `blocks`, which are consecutive and ascending. Only the last SCHEDULE_FOLD_BLOCKS count. Each view
+ *  between a block and its parent has failed, and counts as a miss of that view's leader. Misses do not carry over from an earlier
+ *  epoch. */
 export function foldPauses(blocks: readonly ScheduleBlock[], validators: ValidatorSetContext, start: EpochStart = GENESIS_START): Pauses {
   const window = blocks.slice(-SCHEDULE_FOLD_BLOCKS);
   const [first] = window;
   if (first === undefined) return NO_PAUSES;
   const before = first.height === start.height ? pausesAtStart(start, validators) : NO_PAUSES;
-  // Views increase along a chain, so none was lost if the first and the last are as far apart as their blocks.
+  // Shortcut: no view has failed if the window has as many views as blocks.
   if (before.size === 0 && window.at(-1)?.view === first.view + window.length - 1) return NO_PAUSES;
   const after = new Array<Pauses>(window.length).fill(before);
   let pauses = before;
@@ -68,13 +69,13 @@ export function foldPauses(blocks: readonly ScheduleBlock[], validators: Validat
   return pauses;
 }
 
-/** E8: new validators start paused, so that a slow start of theirs costs no views. */
+/** New validators start paused, so that a slow start of theirs costs no views (E8). */
 function pausesAtStart({ view, newcomers }: EpochStart, { set }: ValidatorSetContext): Pauses {
   const pausedUntil = View.plus(view, NEWCOMER_ROUNDS * set.validators.length);
   return newcomers.length === 0 ? NO_PAUSES : new Map(newcomers.map((newcomer) => [newcomer, { misses: 0, pausedUntil }]));
 }
 
-/** The leader of `view` under `pauses`: its slot's owner, or a substitute for one who is serving a pause. */
+/** The leader of `view`: validator (view mod n), or a substitute while that validator is paused. */
 export function leaderOf(view: View, pauses: Pauses, validators: ValidatorSetContext): ValidatorIndex {
   const count = validators.set.validators.length;
   const owner = ValidatorIndex.of(view % count);
@@ -99,6 +100,7 @@ interface Transition {
   readonly block: ScheduleBlock;
 }
 
+/** Charges each view between `previous` and `block` to its leader, and clears the misses of the proposer of `block`. */
 function advance({ pauses, known, previous, block }: Transition, validators: ValidatorSetContext): Pauses {
   const next = new Map(pauses);
   const firstCounted = Math.max(previous.view + 1, block.view - SKIPPED_VIEWS_COUNTED_MAX);

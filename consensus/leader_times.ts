@@ -1,6 +1,11 @@
-/** What this validator has measured of each leader, and what follows from it: Δ (LT1), its back-off (LT2), each leader's time budget
- *  (LT3) and the deadlines of its views (LT4). The views of less than a third of the weight never lift Δ above all other estimates.
- *  All of it is local and decides only when we time out, so validators need not agree on it, and it is not stored. */
+/** Adaptive timeouts. Each validator measures how long each leader's views take, and derives from that:
+ *  - Δ, the unit of all timeouts. It is the largest estimate that more than a third of the weight reaches, so faulty leaders alone cannot
+ *    raise it (LT1).
+ *  - A back-off, which doubles Δ while the views of more than a third of the weight fail in a row (LT2).
+ *  - A time budget per leader, charged with the time beyond the usual delay. A leader that has used it up is timed out at once (LT3).
+ *  - The deadlines of each view, which are longer for a distant leader (LT4).
+ *
+ *  All of this decides only when we time out, so validators need not agree on it, and it is not stored. */
 
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
@@ -8,37 +13,38 @@ import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIM
 import type { DelayBounds } from "./distance.ts";
 import type { LeaderStatus } from "./interface.ts";
 
-/** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
+/** Budgets are renewed after this many rotations. The view number decides, so all validators renew them together (LT3). */
 export const BUDGET_ROUNDS = 16;
-/** LT3: each rotation adds at least this part of the median estimate, or of twice `deltaMsMin`, to a budget. */
+/** Each rotation adds at least max(median estimate, 2 · deltaMsMin) / 3 to a budget (LT3). */
 const ALLOWANCE_DELTAS = 1 / 3;
-/** LT6: and at least this many round trips. */
+/** Each rotation also adds at least this many round trips to a budget (LT6). */
 const ALLOWANCE_ROUND_TRIPS = 4 / 3;
-/** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
+/** A view that ends in a KC uses at least this part of the budget, however short it was (LT3). */
 const KEPT_VIEW_COST = 1 / 4;
-/** Parts of the total weight, as divisors. */
+/** Fractions of the total weight, written as divisors: weight > total / THIRD means more than a third. */
 const THIRD = 3;
 const HALF = 2;
 const TWO_THIRDS = 3 / 2;
+/** A view normally waits 2Δ for its proposal, and 3Δ for its QC. */
 const PROPOSAL_DELTAS = 2;
 const VIEW_DELTAS = 3;
-/** LT4: a leader's view takes one round trip, and another if it has to fetch what its predecessor has withheld. */
+/** A leader's view takes one round trip, and another if it has to fetch what its predecessor has withheld (LT4). */
 const VIEW_ROUND_TRIPS = 2;
 
-/** The terms of one view, fixed on entry. Waits count from when its proposal is due. */
+/** The deadlines and the budget of one view, fixed on entry. Waits count from when its proposal is due. */
 export interface Turn {
   readonly view: View;
   readonly leader: ValidatorIndex;
   readonly deltaMs: number;
-  /** Δ without its back-off, or the leader's estimate if that is larger. It limits this view's sample (LT1). */
+  /** max(Δ without back-off, the leader's estimate). It caps this view's sample (LT1). */
   readonly measuredMs: number;
   readonly proposalWaitMs: number;
   readonly quorumWaitMs: number;
-  /** A view that takes longer has waited for a quorum, not for its leader. */
+  /** The most time that the leader is charged for. A longer view has waited for a quorum, not for its leader. */
   readonly chargedMsMax: number;
   /** The leader has used up its budget: we time out on entry. */
   readonly isSkipped: boolean;
-  /** The usual delay U of LT3. Only time beyond it is charged. */
+  /** The usual delay of a view. Only time beyond it is charged to the budget (LT3). */
   readonly usualMs: number;
   readonly budgetMs: number;
 }
@@ -54,15 +60,16 @@ export interface TurnEnd {
 interface Leader {
   readonly weight: number;
   estimate: DelayEstimate;
-  /** What its views have cost in this period: as a time, and as parts of the budget that applied to each. */
+  /** What the leader's views have cost in this budget period: in ms, and as the sum of cost / budget over those views. */
   spentMs: number;
   spentPart: number;
-  /** It used up the budget of the period before, or an earlier one and has lost its last view: a pause can outlast a period. */
+  /** For the status: the leader used up its budget in the previous period, or did so earlier and its last view failed. A pause can outlast
+   *  a period. */
   wasSlow: boolean;
-  hasLost: boolean;
-  /** The latest turn that we waited for, if that was lost and no proposal has come for it. */
+  hasLastViewFailed: boolean;
+  /** The leader's latest view that we waited for, if it failed and its proposal has not arrived since. */
   missed: { readonly turn: Turn; readonly sinceMs: number; readonly endMs: number } | undefined;
-  /** From the end of its last missed turn until it showed that it had left that view too. Undefined while it has not. */
+  /** The time from the end of `missed` until the leader forwarded that view's certificate. Undefined until it does. */
   roundTripMs: number | undefined;
 }
 
@@ -71,8 +78,8 @@ export class LeaderTimes {
   readonly #leaders: readonly Leader[];
   readonly #totalWeight: number;
   readonly #budgetRounds: number;
-  /** The leaders of the views that were lost since the last QC. */
-  readonly #losers = new Set<Leader>();
+  /** The leaders of the views that have failed since the last QC. */
+  readonly #failedLeaders = new Set<Leader>();
   #doublings = 0;
   #period = 0;
   #budgetMs = Number.POSITIVE_INFINITY;
@@ -85,7 +92,7 @@ export class LeaderTimes {
       spentMs: 0,
       spentPart: 0,
       wasSlow: false,
-      hasLost: false,
+      hasLastViewFailed: false,
       missed: undefined,
       roundTripMs: undefined,
     }));
@@ -94,6 +101,7 @@ export class LeaderTimes {
     this.#budgetRounds = BUDGET_ROUNDS * Math.min(1, weights.length / (3 * faultyCountMax(weights)));
   }
 
+  /** Computes the deadlines and the budget of a view that we enter. */
   begin(view: View, leader: ValidatorIndex): Turn {
     this.#renewBudgets(view);
     const bounds = this.#bounds;
@@ -110,11 +118,11 @@ export class LeaderTimes {
     const estimateMs = estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
     const ownMs = Math.max(missed === undefined ? estimateMs : 0, VIEW_ROUND_TRIPS * roundTripMs);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
-    // LT6: what the round trip adds to a budget pays for more views, not for longer ones.
+    // The round trip's share of a budget pays for more slow views, not for longer ones, so it is left out here (LT6).
     const baseBudgetMs = this.#budgetRounds * Math.max(usualMs - plannedMs, allowanceMs);
     const ownWaitMsMax = Math.min(leftMs, Math.max(VIEW_DELTAS * deltaMs, Math.floor(usualMs + baseBudgetMs)));
     const isSkipped = spent >= 1 && this.#doublings === 0;
-    // LT3: the view that uses up a budget ends with it.
+    // Outside a back-off, no wait exceeds the remaining budget (LT3).
     const waitMsMax = isSkipped || this.#doublings > 0 ? Number.POSITIVE_INFINITY : leftMs;
     const waitMs = (deltas: number): number => Math.min(waitMsMax, Math.max(deltas * deltaMs, Math.min(deltas * ownMs, ownWaitMsMax)));
     return {
@@ -124,7 +132,7 @@ export class LeaderTimes {
       measuredMs: Math.max(baseDeltaMs, deltaMsOf(estimate, bounds)),
       proposalWaitMs: waitMs(PROPOSAL_DELTAS),
       quorumWaitMs: waitMs(VIEW_DELTAS),
-      // Validators that got its last proposal give it the longer wait of LT4, and the view may need their timeouts.
+      // Validators that received the leader's last proposal wait longer than we do, and the TC may need their timeouts (LT4).
       chargedMsMax: Math.max(waitMs(VIEW_DELTAS), Math.min(VIEW_DELTAS * estimateMs, ownWaitMsMax)) + deltaMs,
       isSkipped,
       usualMs,
@@ -132,41 +140,43 @@ export class LeaderTimes {
     };
   }
 
+  /** Charges the view to its leader's budget, and updates the leader's estimate and the back-off. */
   end(turn: Turn, { by, sinceMs, nowMs, hasProposal }: TurnEnd): void {
     const leader = this.#leaders[turn.leader] as Leader;
     const tookMs = nowMs - sinceMs;
-    const isLost = by === "TC" || by === "KC";
+    const isFailed = by === "TC" || by === "KC";
     const extraMs = Math.max(0, Math.min(tookMs, turn.chargedMsMax) - turn.usualMs);
-    // Others may have had less left of this budget, and timed out just before us.
-    const isOutOfBudget = isLost && turn.quorumWaitMs < VIEW_DELTAS * turn.deltaMs;
+    // A view that fails under a wait shortened by the budget costs the whole budget. Other validators may have had less of it left, and
+    // timed out just before us.
+    const isOutOfBudget = isFailed && turn.quorumWaitMs < VIEW_DELTAS * turn.deltaMs;
     const chargedMs = by === "KC" ? Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs) : extraMs;
     const costMs = isOutOfBudget ? turn.budgetMs : chargedMs;
-    leader.hasLost = isLost;
+    leader.hasLastViewFailed = isFailed;
     leader.spentMs += costMs;
     leader.spentPart += costMs / turn.budgetMs;
     if (!turn.isSkipped) {
-      leader.missed = isLost && !hasProposal ? { turn, sinceMs, endMs: nowMs } : undefined;
+      leader.missed = isFailed && !hasProposal ? { turn, sinceMs, endMs: nowMs } : undefined;
       // A view with a proposal takes at least a round trip, so it corrects a measurement that included an outage.
       leader.roundTripMs = leader.missed === undefined ? Math.min(leader.roundTripMs ?? 0, tookMs) : undefined;
     }
-    if (hasProposal) this.#measure(turn, { tookMs, isLost });
-    if (isLost) this.#losers.add(leader);
-    else this.#losers.clear();
-    const isNetworkSlow = this.#isOver(THIRD, sum([...this.#losers].map(({ weight }) => weight)));
+    if (hasProposal) this.#measure(turn, { tookMs, isFailed });
+    if (isFailed) this.#failedLeaders.add(leader);
+    else this.#failedLeaders.clear();
+    const isNetworkSlow = this.#isOver(THIRD, sum([...this.#failedLeaders].map(({ weight }) => weight)));
     this.#doublings = isNetworkSlow ? this.#doublings + 1 : 0;
   }
 
-  /** LT4: a proposal that comes after its view was lost shows how long that leader needs. */
+  /** A proposal that arrives after its view has failed shows how long that leader needs (LT4). */
   noteLateProposal({ view, proposer }: { readonly view: View; readonly proposer: ValidatorIndex }, nowMs: number): void {
     const leader = this.#leaders[proposer];
     if (leader?.missed?.turn.view !== view) return;
     const { turn, sinceMs } = leader.missed;
     leader.missed = undefined;
-    this.#measure(turn, { tookMs: nowMs - sinceMs, isLost: true });
+    this.#measure(turn, { tookMs: nowMs - sinceMs, isFailed: true });
   }
 
-  /** LT4: a leader that loses its view while it fetches never proposes. But it forwards the certificate that ended the view (R3), which
-   *  shows that it is up, and how far away. */
+  /** A leader whose view fails while it fetches never proposes. But it forwards the certificate that ended the view, which shows that it is
+   *  up, and how far away (LT4). */
   noteForwarded({ view, sender }: { readonly view: View; readonly sender: ValidatorIndex }, nowMs: number): void {
     const leader = this.#leaders[sender];
     if (leader?.missed?.turn.view === view) leader.roundTripMs ??= nowMs - leader.missed.endMs;
@@ -184,16 +194,16 @@ export class LeaderTimes {
     }));
   }
 
-  #measure(turn: Turn, { tookMs, isLost }: { readonly tookMs: number; readonly isLost: boolean }): void {
+  #measure(turn: Turn, { tookMs, isFailed }: { readonly tookMs: number; readonly isFailed: boolean }): void {
     const leader = this.#leaders[turn.leader] as Leader;
     const { meanMs } = leader.estimate;
-    // A lost view shows only that the leader needs at least this long.
-    if (isLost && tookMs <= (meanMs ?? turn.deltaMs)) return;
+    // A failed view shows only that the leader needs at least this long.
+    if (isFailed && tookMs <= (meanMs ?? turn.deltaMs)) return;
     // A late QC shows that the timeout was too short, but not by how much: it may have waited for a validator that was down.
     // A first turn also includes the start of processes and links.
     const sampleMsMax = meanMs === undefined ? Math.max(turn.deltaMs, deltaMsOf(NO_ESTIMATE, this.#bounds)) : turn.quorumWaitMs;
-    // A lost view lasts as long as we wait. With the back-off in its sample, the next view would apply all doublings a second time.
-    const stepMsMax = VIEW_DELTAS * (isLost ? turn.measuredMs : Math.max(turn.measuredMs, turn.deltaMs));
+    // A failed view lasts as long as we wait. If its sample included the back-off, the next view would apply the doublings twice.
+    const stepMsMax = VIEW_DELTAS * (isFailed ? turn.measuredMs : Math.max(turn.measuredMs, turn.deltaMs));
     leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax, stepMsMax), this.#bounds);
   }
 
@@ -201,22 +211,23 @@ export class LeaderTimes {
     return this.#reachedBy(part, (estimate) => deltaMsOf(estimate, bounds));
   }
 
-  /** LT3: the least that a rotation adds to a budget, whatever the round trip. */
+  /** The least that a rotation adds to a budget, whatever the round trip (LT3). */
   #allowanceMs(): number {
     const { deltaMsMin, deltaMsMax } = this.#bounds;
     const bounds = { deltaMsMin, deltaMsMax };
-    // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
+    // The median is used because Δ is easier to raise: a faulty leader's estimate and one delayed view of an honest leader suffice.
     const medianMs = Math.max(2 * deltaMsMin, backedOffDeltaMs(this.#estimateMs(HALF, bounds), this.#doublings, bounds));
     return ALLOWANCE_DELTAS * medianMs;
   }
 
-  /** LT6: faulty leaders can add a round trip to the views of their successors, which must not raise their own budgets. */
+  /** The usual delay: max(mean that 2/3 of the weight reach, mean that 1/3 reach − round trip). Faulty leaders can add a round trip to
+   *  their successors' views, and that must not raise their own budgets (LT6). */
   #usualMs(): number {
     const meanMsOf = (estimate: DelayEstimate): number => estimate.meanMs ?? deltaMsOf(estimate, this.#bounds);
     return Math.max(this.#reachedBy(TWO_THIRDS, meanMsOf), this.#reachedBy(THIRD, meanMsOf) - (this.#bounds.roundTripMs ?? 0));
   }
 
-  /** The used part of a budget, by the measure that favours the leader. So it does not pay for a network that has changed its speed. */
+  /** The used fraction of a budget, by whichever measure favours the leader, so that a change of the network's speed costs it nothing. */
   #spentBy({ spentMs, spentPart }: Leader): number {
     return Math.min(spentPart, spentMs / this.#budgetMs);
   }
@@ -226,13 +237,13 @@ export class LeaderTimes {
     if (period === this.#period) return;
     this.#period = period;
     for (const leader of this.#leaders) {
-      leader.wasSlow = this.#spentBy(leader) >= 1 || (leader.wasSlow && leader.hasLost);
+      leader.wasSlow = this.#spentBy(leader) >= 1 || (leader.wasSlow && leader.hasLastViewFailed);
       leader.spentMs = 0;
       leader.spentPart = 0;
     }
   }
 
-  /** The largest value that leaders with more than this part of the weight reach. It lies between two values of honest leaders. */
+  /** The largest value that leaders with weight > total / `part` reach or exceed. It lies between the values of two honest leaders. */
   #reachedBy(part: number, msOf: (estimate: DelayEstimate) => number): number {
     const descending = this.#leaders
       .map(({ weight, estimate }) => ({ weight, ms: msOf(estimate) }))

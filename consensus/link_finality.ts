@@ -1,7 +1,7 @@
-/** SP14: commit votes that a quorum sent over their own links make a block final before their signatures are checked. Such a block is
- *  *unproven* until a checked CC of it or of a descendant is held. This file only postpones the check, and tells the replica that it may
- *  decrypt and execute the block. Root, records and certificates change with the checked CC alone, so nothing that we sign or store rests
- *  on an unchecked signature. */
+/** Takes the signature check of commit votes off the critical path. Links are authenticated, so commit votes that a quorum sent over their
+ *  own links already make a block final, and the replica may decrypt and execute it. The block is *unproven* until we hold a verified
+ *  commit certificate (CC) for it or a descendant. The root, the records and the certificates change only with that CC, so nothing that we
+ *  sign or store rests on an unverified signature (SP14). */
 
 import type { BlockHeader } from "../types/blocks/block.ts";
 import type { Height } from "../types/ids.ts";
@@ -10,20 +10,21 @@ import { certifyVotes } from "./certificate_flow.ts";
 import { needsCommitCertificate } from "./fast_blocks.ts";
 import { emit, type Machine } from "./machine.ts";
 
-/** The CC of every height that this divides is checked at once. All validators then prove the same heights, which headers name. */
+/** At multiples of this height the votes are verified without delay. So all validators prove the same heights, and a header can name those
+ *  as executed. */
 export const PROVEN_HEIGHTS_APART = 4;
-/** Only wrong signatures let so many blocks stay unproven. */
+/** The most unproven blocks. Only wrong signatures let the count get this high. */
 export const UNPROVEN_MAX = 2 * PROVEN_HEIGHTS_APART;
 /** A larger block costs far more than the check, which is then made first. */
 const TRANSACTIONS_MAX = 1_024;
 
-/** Call when `ballot` has a quorum and no certificate. Returns true if the check of its signatures can wait. */
+/** Call when `payload` has a quorum of votes and no certificate. Returns true if their signature check can wait. */
 export function postponeCheck(machine: Machine, payload: VotePayload): boolean {
   if (payload.kind !== "commit") return false;
   if (isUnproven(machine, payload)) return machine.proofDueMs !== undefined;
   const { unproven, nowMs } = machine;
   const header = unproven.length < UNPROVEN_MAX ? nextFinalHeader(machine, payload) : undefined;
-  if (header === undefined || !isPlain(header) || machine.votes.isVerified(payload)) return false;
+  if (header === undefined || !allowsPostponedCheck(header) || machine.votes.isVerified(payload)) return false;
   const parent = machine.tree.facts(header.parentHash);
   if (parent !== undefined && needsCommitCertificate(machine, header, parent)) return false;
   const { proofDelayMs } = machine.options.config;
@@ -36,12 +37,13 @@ export function postponeCheck(machine: Machine, payload: VotePayload): boolean {
   return true;
 }
 
-/** True while a quorum's commit votes for this vote payload wait for their check. A peer's CC would only cost that check sooner. */
+/** True while our own quorum of commit votes for `payload` awaits its check. A peer's CC is then dropped, since verifying it would only
+ *  bring that cost forward. */
 export function isCheckPostponed(machine: Machine, payload: VotePayload): boolean {
   return machine.proofDueMs !== undefined && isUnproven(machine, payload) && machine.votes.hasQuorum(payload);
 }
 
-/** Checks the commit votes of the newest unproven block. R11 blames wrong signatures, and the blocks below are tried then. */
+/** Verifies the commit votes of the newest unproven block. If wrong signatures leave no quorum, it tries the blocks below. */
 export function proveAll(machine: Machine): void {
   machine.proofDueMs = undefined;
   machine.unproven.toReversed().some((payload) => certifyVotes(machine, payload));
@@ -56,8 +58,7 @@ export function proveHeight(machine: Machine, height: Height): void {
 const isUnproven = ({ unproven }: Machine, { kind, view, blockHash }: VotePayload): boolean =>
   kind === "commit" && unproven.some((payload) => payload.view === view && payload.blockHash === blockHash);
 
-/** The header of the vote payload's block, if that is valid, certified, and a child of the last final block. With its QC we can extend
- *  it. */
+/** The header of the voted block, if the block is valid, is a child of the last final block, and has a QC, which we need to extend it. */
 function nextFinalHeader({ tree, certificates, unproven }: Machine, { view, height, blockHash }: VotePayload): BlockHeader | undefined {
   const block = tree.get(blockHash);
   if (block?.body !== "valid" || certificates.of("vote", view)?.ballot.blockHash !== blockHash) return undefined;
@@ -65,8 +66,9 @@ function nextFinalHeader({ tree, certificates, unproven }: Machine, { view, heig
   return header.height === height && header.parentHash === (unproven.at(-1) ?? tree.root).blockHash ? header : undefined;
 }
 
-/** Nobody waits for an empty block. The end of an epoch needs a CC that can be shown (E7), and so does a bundle's builder. */
-function isPlain(header: BlockHeader): boolean {
+/** An empty block gains nothing, since nobody waits for it. The end of an epoch and a builder's bundle need a CC that others can verify
+ *  (E7). */
+function allowsPostponedCheck(header: BlockHeader): boolean {
   const { transactionCount, end } = header;
   return transactionCount > 0 && transactionCount <= TRANSACTIONS_MAX && header.bundleCount === 0 && end === undefined;
 }

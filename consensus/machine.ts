@@ -1,6 +1,5 @@
-/** The state that the flows of the consensus core share, and their common transitions: entering a view, requesting a block, choosing the
- *  best parent and its leader. Flows process inputs; `signing.ts` decides what to sign at the end of each step. R6 any certificate at or
- *  above our view advances it; R9 that certificate is recorded on entry. */
+/** The state that all flows of the consensus core share, and their common transitions: entering a view, requesting a block, and choosing
+ *  the best parent and its leader. The flows process inputs, and signing.ts decides what to sign at the end of each step. */
 
 import type { BoundedMap } from "../types/collections/bounded_map.ts";
 import type { BlockHash, Epoch, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../types/ids.ts";
@@ -26,7 +25,7 @@ import type { Slot, VoteCollector } from "./vote_collector.ts";
 const WANTED_MAX = 64;
 export const WANTED_HEIGHTS_MAX = 32;
 
-/** Proposals are remembered for this many views back, when finality does not forget them earlier. */
+/** Proposals are remembered for this many past views, unless finality prunes them earlier. */
 export const SEEN_VIEWS_MAX = 64;
 
 export interface SeenProposal {
@@ -36,13 +35,13 @@ export interface SeenProposal {
 
 export interface BestParent {
   readonly facts: ParentFacts;
-  /** Its QC or KC. Undefined over genesis, and where we hold only a CC of the parent. */
+  /** The parent's QC or KC. Undefined if the parent is the epoch's first root, or if we hold only its CC. */
   readonly quorum: Certificate | undefined;
-  /** R1: the lowest skipped view whose TC we lack. */
+  /** The lowest skipped view whose TC we lack (R1). */
   readonly missingTimeout: View | undefined;
 }
 
-/** R16: what a validator waits for before its first signature. */
+/** The progress of the startup double-sign check, which precedes our first signature (R16). */
 export interface DoubleSignCheck {
   /** Validators that have reported; false for an older release, whose report carries no proof. */
   readonly responses: Map<ValidatorIndex, boolean>;
@@ -52,7 +51,8 @@ export interface DoubleSignCheck {
   isOver: boolean;
 }
 
-/** FF6, FF7: what we have done about the fast votes of others since we gave up the current view. A restart does it all again. */
+/** The keep votes that we have signed (`kept`) and the blocks that we have requested (`asked`) since we gave up on the current view. This
+ *  is not stored, so a restart repeats the work (FF6, FF7). */
 export interface Keeping {
   readonly kept: Map<BlockHash, VotePayload>;
   readonly asked: Map<BlockHash, { readonly count: number; readonly againMs: number }>;
@@ -60,11 +60,11 @@ export interface Keeping {
   hasOwnNoFcProof: boolean;
 }
 
-/** R3: a certificate that not every validator has been sent. */
+/** A certificate that some validators get only after a delay, if they still seem to lack it (R3). */
 export interface OwedCertificate {
   readonly certificate: Certificate;
   readonly payload: VotePayload;
-  /** Those that have not been sent it, and have sent us neither a vote for `payload` nor the certificate. They get it at `dueMs`. */
+  /** The validators that have sent us neither a vote for `payload` nor the certificate, and have had no copy. They get one at `dueMs`. */
   readonly silent: Set<ValidatorIndex>;
   readonly dueMs: number;
 }
@@ -78,53 +78,58 @@ export interface Machine {
   readonly tree: BlockTree;
   readonly certificates: Certificates;
   readonly votes: VoteCollector;
-  /** FF12: keeps that came before any fast vote for their block, by view and validator. None is of a view that we have left. */
+  /** Keep votes that arrived before any fast vote for their block, by view and validator. Past views are pruned (FF12). */
   readonly earlyKeeps: Map<View, Map<ValidatorIndex, Slot>>;
   readonly pacemaker: Pacemaker;
+  /** The first proposal of each view and proposer. */
   readonly seen: SeenProposals<SeenProposal>;
   /** Final blocks of the schedule window, ascending, the root last. */
   readonly finalBlocks: ScheduleBlock[];
-  /** QCs whose commit vote is still to be considered (R4). */
+  /** The views with a QC in which we may still have to sign a commit vote (R4). */
   readonly pendingCommits: Set<View>;
+  /** Blocks that we have requested by hash, with their views. */
   readonly wanted: Map<BlockHash, View>;
   /** Offenders already reported, with the view of the fault. */
   readonly accused: Map<ValidatorIndex, View>;
-  /** All that were reported in this epoch since the start. Only the status reads it. */
+  /** All validators reported in this epoch since the start. Only the status reads this. */
   readonly equivocators: Set<ValidatorIndex>;
-  /** Validators that once sent a wrong signature: theirs are verified one by one from then on. */
+  /** Validators that once sent a wrong signature. Their votes are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
   readonly lastVoteViews: Map<ValidatorIndex, View>;
   readonly pausesByParent: BoundedMap<BlockHash, Pauses>;
   view: View;
+  /** The certificate by which we entered the current view. */
   admittedBy: Certificate | undefined;
   hasStarted: boolean;
-  /** E6: the closing block is final. Nothing more is signed in this epoch. */
+  /** The closing block is final. Nothing more is signed in this epoch (E6). */
   hasEnded: boolean;
-  /** R14: since the start, the chain's genesis time has been ahead of our clock. */
+  /** Since the start, the chain's genesis time has been ahead of our clock (R14). */
   isAwaitingGenesis: boolean;
   readonly doubleSignCheck: DoubleSignCheck;
   /** The newest certificate with each validator's signature. */
   readonly lastSigned: Map<ValidatorIndex, Certificate>;
   /** The CC or FC that made the root final, or a descendant of it; undefined over genesis. */
   finalCertificate: Certificate | undefined;
-  /** SP14: the commit payloads of the blocks above the root that are final without a checked CC, ascending. */
+  /** The commit payloads of the blocks above the root that are final without a checked CC, ascending (SP14). */
   unproven: VotePayload[];
-  /** When their votes are checked; undefined if there are none, or the check has failed. */
+  /** When the votes of `unproven` are verified. Undefined if there are none, or if the check has failed. */
   proofDueMs: number | undefined;
-  /** R17: undefined while we may sign. */
+  /** Why we have stopped signing: a signature of our key that our records lack. Undefined while we may sign (R17). */
   stop: SigningStop | undefined;
-  /** R17: an operator asked us to sign again; `aboveView`: when the chain is final beyond it. */
+  /** Set if an operator asked to resume signing. We resume when final view > `aboveView` (R17). */
   resumption: { aboveView: View | undefined } | undefined;
-  /** R5: time out of this view at once. */
+  /** Set when there is a reason to give up on the current view. The end of the step acts on it (R5). */
   shouldTimeOut: boolean;
-  /** R5: this core was made for a remote signer's lease, and has not voted for a block yet. */
+  /** This node has just taken over a remote signer's lease, and has not voted for a block yet (R5). */
   isTakingOver: boolean;
   keeping: Keeping | undefined;
   /** The build under way: view and parent. */
   building: { readonly view: View; readonly parentHash: BlockHash } | undefined;
+  /** The range of the open request for TCs. */
   timeoutsAsked: { readonly fromView: View; readonly toView: View } | undefined;
   /** View of the last CC for which `behind` was emitted. */
   behindView: View;
+  /** The cached result of `bestParentOf`. Reset it whenever a block or a certificate changes. */
   bestParent: BestParent | undefined;
   owed: OwedCertificate[];
   /** When we last sent a certificate to a lagging validator. */
@@ -133,7 +138,7 @@ export interface Machine {
   askedAtMs: number;
   /** Monotonic time, for durations. */
   nowMs: MonotonicMs;
-  /** R14: wall-clock time, for block timestamps. It may jump. */
+  /** Wall-clock time, for block timestamps. It may jump (R14). */
   wallMs: TimestampMs;
   effects: ConsensusEffect[];
 }
@@ -145,7 +150,7 @@ export function unfinalHeightsOf({ certificates, tree }: Machine): number {
   return Math.max(0, (certificates.highestQuorum?.ballot.height ?? 0) - tree.root.height);
 }
 
-/** R16, R17: may we sign at all? Each signature has its own rule besides. */
+/** True if this validator may sign at all. Each kind of signature also has its own safety rule (R16, R17). */
 export const canSign = ({ self, stop, doubleSignCheck }: Machine): boolean =>
   self !== undefined && stop === undefined && doubleSignCheck.isOver;
 
@@ -159,7 +164,7 @@ export function emit(machine: Machine, effect: ConsensusEffect): void {
   machine.effects.push(effect);
 }
 
-/** R9: extends a safety record and emits it for storage before the signature that it covers. An observer keeps no records. */
+/** Extends a safety record and emits it for storage before the signature that it covers. An observer keeps no records (R9). */
 export function persist(machine: Machine, view: View, gain: RecordGain): void {
   if (machine.self === undefined) return;
   emit(machine, { type: "persistRecord", record: machine.records.add(view, gain) });
@@ -169,19 +174,19 @@ export function penalize(machine: Machine, sender: Sender, reason: Extract<Conse
   if (sender.type !== "self") emit(machine, { type: "penalize", sender, reason });
 }
 
-/** R11: the vote in this slot has a wrong signature. */
+/** Penalizes the sender of a vote with a wrong signature, and marks it as a suspect (R11). */
 export function blame(machine: Machine, slot: Slot): void {
   if (slot.from.type === "validator") machine.suspects.add(slot.from.validator);
   penalize(machine, slot.from, "invalidSignature");
 }
 
-/** R10: the votes of this view are of no use any more: it has a TC or a KC, so no CC (R8), and it is far behind. */
+/** True if the view's votes can be dropped: it is far behind, and has a TC or KC, so it can never get a CC (R8, R10). */
 export function isViewOver(machine: Machine, view: View): boolean {
-  return view < machine.view - FUTURE_VIEWS_MAX && machine.certificates.isLost(view);
+  return view < machine.view - FUTURE_VIEWS_MAX && machine.certificates.isFailed(view);
 }
 
-/** R6: leaves the current view by a certificate. The record of the new view names the certificate, so that the TCs we passed
- *  survive a restart. FF10: outside catch-up, an FC is written only with our first signature in the view, which saves a sync. */
+/** Enters the view that a certificate opens. The certificate goes into the new view's safety record, so that the TCs we passed survive a
+ *  restart (R6, R9). Outside catch-up, an FC is written only with our first signature in the view, which saves a disk sync (FF10). */
 export function enterView(
   machine: Machine,
   entry: { readonly view: View; readonly by: "QC" | "TC" | "CC" | "KC"; readonly certificate: Certificate },
@@ -214,8 +219,8 @@ export function restartViewTimers(machine: Machine): void {
 const isFastCertificate = ({ options }: Machine, certificate: Certificate): boolean =>
   certificate.ballot.kind === "fastVote" && provesFinality(certificate, options.validators);
 
-/** The block that a proposal of the current view should extend: the highest certified one whose chain of TCs is complete.
- *  FF8: a view with both a KC and a TC is skipped if it can be, so that its leader is paused. */
+/** The block that a proposal of the current view should extend: the highest certified one whose chain of TCs is complete. A view with both
+ *  a KC and a TC is skipped if it can be, so that its leader is paused (FF8). */
 export function bestParentOf(machine: Machine): BestParent {
   machine.bestParent ??= findBestParent(machine);
   return machine.bestParent;
@@ -280,16 +285,14 @@ export function wantBlock(machine: Machine, block: { readonly blockHash: BlockHa
   emit(machine, { type: "fetchBlock", blockHash, view });
 }
 
-/** Too far up to be fetched block by block. */
+/** True if the height is too far above our highest connected block to be fetched block by block. */
 export const isFar = ({ tree }: Machine, height: Height): boolean => height - tree.connectedHeight > WANTED_HEIGHTS_MAX;
 
-/** R12: emits evidence once per offender, until the fault's view is final. One proof is enough, and an offender could otherwise make us
- *  verify and store without limit. The caller has verified both signatures. */
+/** Emits evidence once per offender, until the fault's view is final. One proof is enough, and an offender could otherwise make us verify
+ *  and store without limit. The caller has verified both signatures (R12). */
 export function reportEvidence(machine: Machine, evidence: Evidence): void {
-  const [offender, view] =
-    evidence.type === "doubleVote"
-      ? [evidence.first.validator, evidence.first.ballot.view]
-      : [evidence.first.header.proposer, evidence.first.header.view];
+  const offender = evidence.type === "doubleVote" ? evidence.first.validator : evidence.first.header.proposer;
+  const view = evidence.type === "doubleVote" ? evidence.first.ballot.view : evidence.first.header.view;
   if (offender === machine.self || machine.accused.has(offender)) return;
   machine.accused.set(offender, view);
   machine.equivocators.add(offender);

@@ -1,8 +1,7 @@
-/** Compares our own signatures, as others show them to us, with our records.
- *
- *  R17 A signature of ours that the records lack (failure 10) means that another process uses our key, or that the store is an old copy.
- *  Further signing could contradict it, so we stop signing, durably, but keep following the chain. We resume only when an operator asks
- *  for it, a quorum of the others has reported its position, and the chain is final beyond every view that our key can have signed in. */
+/** Detects a second process with our key, or a rolled-back store: either shows as a signature of ours that our safety records lack. Further
+ *  signing could contradict that signature, so we stop signing, durably, but keep following the chain. We resume only when an operator asks
+ *  for it, a quorum of the others has reported its position, and the chain is final beyond every view in which our key can have signed
+ *  (R17). */
 
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
@@ -14,27 +13,27 @@ import { type CertificateContext, isMadeOfSkips } from "./certificate_check.ts";
 import { emit, finalViewOf, type Machine, weightOf } from "./machine.ts";
 import type { Records } from "./records.ts";
 
-/** A signature of ours over `ballot` was verified. */
-export function noteOwnSignature(machine: Machine, ballot: VotePayload): void {
-  if (lacks(machine.records, finalViewOf(machine), ballot)) stopSigning(machine, ballot);
+/** Call with a verified vote of our key. Stops signing if our records lack it. */
+export function noteOwnSignature(machine: Machine, payload: VotePayload): void {
+  if (isUnrecorded(machine.records, finalViewOf(machine), payload)) stopSigning(machine, payload);
 }
 
-/** A signature of ours under a proposal was verified. */
+/** Call with a verified proposal of our key. Stops signing if our records lack it. */
 export function noteOwnProposal(machine: Machine, { view, blockHash }: { readonly view: View; readonly blockHash: BlockHash }): void {
   if (view <= finalViewOf(machine) || machine.records.get(view).proposedHash === blockHash) return;
   stopSigning(machine, { kind: "proposal", view });
 }
 
-/** Would this certificate, if it is valid, show a signature of ours that our records lack? */
-export function isForeignIn(machine: Machine, certificate: Certificate): boolean {
+/** True if the certificate, which is not verified here, claims a signature of ours that our records lack. */
+export function hasUnrecordedSignature(machine: Machine, certificate: Certificate): boolean {
   const { self, records, options } = machine;
-  const { ballot, signers } = certificate;
-  const isLacking = self !== undefined && Signers.has(signers, self) && lacks(records, finalViewOf(machine), ballot);
+  const { ballot: payload, signers } = certificate;
+  const isLacking = self !== undefined && Signers.has(signers, self) && isUnrecorded(records, finalViewOf(machine), payload);
   return isLacking && !isOwnSkip(certificate, { records, options });
 }
 
 /** The same check on stored certificates, before the machine exists: they may carry signatures of ours that the records lack. */
-export function foreignAmong(
+export function findUnrecordedSignature(
   certificates: readonly Certificate[],
   own: {
     readonly self: ValidatorIndex | undefined;
@@ -45,17 +44,18 @@ export function foreignAmong(
 ): SigningStop | undefined {
   const { self, records, finalView } = own;
   if (self === undefined) return undefined;
-  const lacking = certificates.filter(({ ballot, signers }) => Signers.has(signers, self) && lacks(records, finalView, ballot));
+  const lacking = certificates.filter(({ ballot, signers }) => Signers.has(signers, self) && isUnrecorded(records, finalView, ballot));
   const foreign = lacking.find((certificate) => !isOwnSkip(certificate, own));
   if (foreign === undefined) return undefined;
   const { kind, view } = foreign.ballot;
   return { kind, view };
 }
 
-/** At or below the last final view records are gone, and nothing is signed there any more (R9). */
-const lacks = (records: Records, finalView: View, ballot: VotePayload): boolean => ballot.view > finalView && !records.hasSigned(ballot);
+/** Views up to the final one are exempt: their records are pruned, and nothing is signed there any more (R9). */
+const isUnrecorded = (records: Records, finalView: View, payload: VotePayload): boolean =>
+  payload.view > finalView && !records.hasSigned(payload);
 
-/** FF17: after a fast vote, our signature in a TC is foreign unless that TC is made of skips. */
+/** A fast voter never signs a timeout, but may sign a skip. So its signature in a TC is expected only if the TC is made of skips (FF17). */
 function isOwnSkip(
   certificate: Certificate,
   { records, options }: { readonly records: Records; readonly options: CertificateContext },
@@ -75,9 +75,9 @@ function stopSigning(machine: Machine, { kind, view }: SigningStop): void {
   emit(machine, { type: "persistStop", change: { type: "stopped", stop: machine.stop } });
 }
 
-/** R17: resumes signing. Whoever signed with our key in view s entered it by a certificate of view s - 1 or higher. Its signers share an
- *  honest validator with the quorum that reported to us, so a report proved view s - 1 or higher and moved us there (R6). Hence s is at
- *  most one above our current view. Once the chain is final beyond that, the missing records would have been pruned anyway (R9). */
+/** Resumes signing once that is safe. Suppose our key signed in view s. That took a certificate of a view ≥ s − 1, whose signers share an
+ *  honest validator with the quorum that reported to us. So a report has moved us on, and s ≤ current view + 1. Once the chain is final
+ *  beyond that view, the missing records would have been pruned anyway (R6, R9, R17). */
 export function resumeSigning(machine: Machine): void {
   const { resumption, doubleSignCheck, options } = machine;
   if (machine.stop === undefined || resumption === undefined) return;

@@ -2,7 +2,7 @@
  *  proposal, or 3Δ after that with one. `leader_times.ts` measures Δ and fixes both waits on entry (LT1 to LT4).
  *
  *  Deadlines are data, and timers only wake the machine. A timer is armed only if none fires early enough, and one that fires too early
- *  is armed again. So a stale timer does nothing, and a busy chain hardly touches its timers (failure 8). All times are monotonic.
+ *  is armed again. So a stale timer does nothing, and a busy chain hardly touches its timers. All times are monotonic.
  *
  *  Blocks above the execution lag are empty, and more of them cannot make up for missing commit votes. So the heartbeat slows down as the
  *  unfinalized chain grows. Otherwise a validator that withholds commit votes while another is down could grow that chain without bound. */
@@ -13,12 +13,13 @@ import { NEAR_ROUND_TRIP_MS } from "./distance.ts";
 import type { ConsensusConfig, ConsensusTimer, LeaderStatus } from "./interface.ts";
 import { LeaderTimes, type Turn, type TurnEnd } from "./leader_times.ts";
 
-/** The resend interval backs off to this multiple. */
+/** The resend interval backs off up to this multiple of `resendMs`. */
 export const RESEND_BACK_OFF_MAX = 8;
 /** The heartbeat interval doubles for each run of this many unfinalized blocks, up to the maximum below. */
 export const UNFINAL_HEIGHTS_PACED = EXECUTION_LAG_MAX;
 export const PACED_HEARTBEAT_MS_MAX = 60_000;
-/** FF14: an idle view proposes this long after the first of a run of fast blocks. That block is empty, so it gets a CC. */
+/** An idle leader proposes at most this long after the first of a run of fast blocks. That block is empty and therefore not fast, so older
+ *  clients get the CC that they need (FF14). */
 export const FAST_RUN_MS_MAX = 2_000;
 
 export interface ViewEntry {
@@ -40,9 +41,9 @@ export interface Pacemaker {
   noteForwarded: LeaderTimes["noteForwarded"];
   /** A block was certified or finalized: restarts the heartbeat and the resend interval. */
   noteProgress(nowMs: number): void;
-  /** The kind of a new highest QC. */
+  /** Call with each new highest QC, to track how long the chain has had only fast blocks. */
   noteHighestQuorum(quorum: { readonly isFast: boolean; readonly nowMs: number }): void;
-  /** Heights from the last final block to the highest certified one. */
+  /** Sets the highest certified height − the final height, which slows the heartbeat. */
   setUnfinal(heights: number): void;
   /** A vote or request was sent: the next resend waits a full interval. */
   noteSent(nowMs: number): void;
@@ -50,7 +51,7 @@ export interface Pacemaker {
   isDistant(leader: ValidatorIndex): boolean;
   /** When the leader should propose, and when followers begin to wait for it. */
   readonly proposalDueMs: number;
-  /** When the view is given up. */
+  /** When we give up on the view. */
   readonly deadlineMs: number;
   readonly resendDueMs: number;
   readonly enteredAtMs: number;
@@ -82,6 +83,7 @@ class ViewPacemaker implements Pacemaker {
   #sentAtMs = 0;
   #workSinceMs: number | undefined;
   #unfinalHeights = 0;
+  /** When an idle leader proposes a block to end a run of fast blocks. Infinite outside such a run. */
   #ordinaryDueMs = Number.POSITIVE_INFINITY;
   #isProposalDue = false;
   /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
@@ -102,7 +104,7 @@ class ViewPacemaker implements Pacemaker {
     this.enteredAtMs = nowMs;
     this.#proposeDelayMs = this.#config.proposeDelayMs;
     this.#proposedAtMs = undefined;
-    // FF8: only a child can make a kept block final, so it is due even without work.
+    // A KC does not finalize its block, and only a child can. So the next proposal is due even without work (FF8).
     this.#isProposalDue = by === "KC";
     this.#resendRounds = 0;
   }

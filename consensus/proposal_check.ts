@@ -1,6 +1,6 @@
-/** Cheap header checks without signatures (R2): first alone, then against the parent. Certificates, body and root are validated
- *  elsewhere. R14: time grows by at least 1 ms; its distance from our clock is checked only when we vote. R15: the protocol version never
- *  decreases; whether a block may raise it is checked only when we vote. */
+/** Cheap header checks without signatures: first of the header alone, then against its parent. Certificates, body and state root are
+ *  validated elsewhere (R2). A block's time must increase and its protocol version must not decrease. A time ahead of our clock or an early
+ *  upgrade only withholds our vote, and does not make the block invalid (R14, R15). */
 
 import { NO_BID } from "../types/blocks/bid.ts";
 import { type BlockHeader, isTail } from "../types/blocks/block.ts";
@@ -35,7 +35,7 @@ export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoc
   if (header.parentView >= header.view || header.view === View.ZERO) return "viewOrder";
   if (header.executedHeight >= header.height) return "executionOrder";
   const isLagging = header.height - header.executedHeight > EXECUTION_LAG_MAX;
-  // B5: a built block pays its proposer when it is executed, so it counts as one with content.
+  // A builder's block pays its proposer when it is executed, so a bid counts as content (B5).
   if (isLagging && (header.transactionCount > 0 || header.bidHash !== NO_BID)) return "executionLag";
   if (header.transactionCount > BLOCK_TRANSACTIONS_MAX || header.bodyBytes > BLOCK_BODY_BYTES_MAX) return "bodyBounds";
   const hasContent = header.transactionCount > 0 || header.bidHash !== NO_BID || (header.listsRoot as string) !== ZERO_HASH;
@@ -43,7 +43,7 @@ export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoc
   return undefined;
 }
 
-/** Checks against the parent. E26 applies only under rules 2: nodes of the first release may skip snapshot heights. */
+/** Checks the header against its parent. Snapshot heights may be skipped under the first protocol version, as its nodes do (E26). */
 export function faultUnderParent(
   header: BlockHeader,
   parent: ParentFacts,
@@ -56,18 +56,18 @@ export function faultUnderParent(
   if (header.rules < parent.rules) return "rulesBelowParent";
   if (header.rules > FIRST_RULES && header.executedHeight > nameableAbove(parent.executedHeight, commonHeightsApart))
     return "commonHeightSkipped";
-  return isEndUnder(header, parent) ? undefined : "wrongEnd";
+  return isEpochEndValid(header, parent) ? undefined : "wrongEnd";
 }
 
-/** E5: only tail blocks may follow a closing block, they repeat its epoch end, and they appear nowhere else. */
-function isEndUnder(header: BlockHeader, parent: ParentFacts): boolean {
+/** Only tail blocks may follow a closing block, they repeat its epoch end, and they appear nowhere else (E5). */
+function isEpochEndValid(header: BlockHeader, parent: ParentFacts): boolean {
   if (parent.end === undefined) return !isTail(header);
   const closingHash = parent.end.closingHash === ZERO_HASH ? parent.blockHash : parent.end.closingHash;
   const isSameEnd = header.end?.closingHash === closingHash && header.end.nextSetHash === parent.end.nextSetHash;
   return isSameEnd && header.executedHeight === parent.executedHeight;
 }
 
-/** R15: the protocol rules for a block that we propose at this height. */
+/** The protocol rules for a block that we propose at this height (R15). */
 export function rulesOfChild(
   { height, rules }: Pick<ParentFacts, "height" | "rules">,
   newRulesFromHeight: Height | undefined,
@@ -75,24 +75,24 @@ export function rulesOfChild(
   return newRulesFromHeight !== undefined && Height.next(height) >= newRulesFromHeight && rules < SWITCHED_RULES ? SWITCHED_RULES : rules;
 }
 
-/** R14: by how much a block's time exceeds our clock plus the allowed drift; 0 if it does not. A child that is just 1 ms after its parent
- *  is exempt, because its proposer had no choice: the chain then continues as soon as a quorum's clocks are correct again. The genesis
- *  time is set by operators and marks the start of the chain. */
+/** By how much a block's time exceeds our clock plus the allowed drift; 0 if it does not. A child that is just 1 ms after its parent is
+ *  exempt, because its proposer had no choice: the chain then continues as soon as a quorum's clocks are correct again. The genesis time is
+ *  set by operators and marks the start of the chain (R14). */
 export function earlyByMs(header: BlockHeader, parent: Pick<ParentFacts, "height" | "timeMs">, wallMs: TimestampMs): number {
   const isLeastTime = parent.height !== Height.ZERO && header.timeMs === parent.timeMs + 1;
   return isLeastTime ? 0 : aheadByMs(header.timeMs, wallMs);
 }
 
-/** R14: by how much a time exceeds our clock plus the allowed drift. */
+/** By how much a time exceeds our clock plus the allowed drift (R14). */
 export function aheadByMs(timeMs: TimestampMs, wallMs: TimestampMs): number {
   return Math.max(0, timeMs - BLOCK_TIME_DRIFT_MS_MAX - wallMs);
 }
 
-/** The first proposal of each (view, proposer) whose signature was verified: duplicates are dropped by it, and a second one
- *  with another hash is evidence (R12). Bounded by validators and by the views that are kept (R10). */
+/** The first verified proposal of each view and proposer. It identifies duplicates, and together with a different second proposal it is
+ *  evidence of equivocation (R10, R12). */
 export interface SeenProposals<T> {
   get(view: View, proposer: ValidatorIndex): T | undefined;
-  /** Of one proposer, ascending by view. */
+  /** The proposals of one proposer, ascending by view. */
   of(proposer: ValidatorIndex): readonly T[];
   put(view: View, proposer: ValidatorIndex, seen: T): void;
   /** Forgets views below `view`. */

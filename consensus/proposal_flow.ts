@@ -1,7 +1,8 @@
-/** Processes proposals and fetched blocks, cheap checks before signatures (R2). The proposer signs only the header. A relayer can replace
- *  the justification or the transaction list, so a fault in those is blamed on the proposer only if the proposer sent it. R1
- *  justification; R5 an invalid proposal of the leader ends the view; R6 its certificates advance the view; R12 two headers in one view
- *  are evidence. */
+/** Processes proposals and fetched blocks, with cheap checks before signatures. A proposal's certificates may advance the view, an invalid
+ *  proposal of the leader ends the view, and two headers in one view are evidence (R1, R2, R5, R6, R12).
+ *
+ *  The proposer signs only the header. A relayer can replace the justification (the parent's certificate and the TCs) or the transaction
+ *  list, so a fault in those is blamed on whoever sent the proposal. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader, listsRootOf } from "../crypto/hashes.ts";
@@ -26,10 +27,10 @@ import {
 import { noteOwnProposal } from "./own_signatures.ts";
 import { faultOfHeader, faultUnderParent } from "./proposal_check.ts";
 
-/** Who is blamed for a bad proposal: the signer of the header, or only its sender. */
+/** signed: the fault is in the header, which the proposer signed. sent: it is in an unsigned attachment, so only the sender is to blame. */
 type Fault = "signed" | "sent";
 
-/** `body`: valid when storage held the block because we voted for it. */
+/** A block on its way into the tree. `body` is "valid" for a stored block that we voted for before a restart. */
 type Arrived = Pick<TreeBlock, "blockHash" | "proposal" | "from"> & { readonly body?: TreeBlock["body"] };
 
 export function onProposal(machine: Machine, from: Sender, proposal: Proposal): void {
@@ -40,9 +41,9 @@ export function onProposal(machine: Machine, from: Sender, proposal: Proposal): 
   const blockHash = hashHeader(header);
   const seen = machine.seen.get(header.view, header.proposer);
   if (seen?.blockHash === blockHash || machine.tree.get(blockHash) !== undefined) return;
-  if (isByAnother(machine, header, blockHash)) return penalizeProposer(machine, from, header);
+  if (isFromWrongLeader(machine, header, blockHash)) return penalizeProposer(machine, from, header);
   if (from.type !== "self" && !isHeaderSigned(proposal, machine.options)) return penalize(machine, from, "invalidSignature");
-  if (header.proposer === machine.self && isForeign(machine, from, { blockHash, header })) return;
+  if (header.proposer === machine.self && isUnrecordedProposal(machine, from, { blockHash, header })) return;
   if (seen !== undefined) return onSecondProposal(machine, from, { seen, proposal });
   // Hashing the list costs more than the signature check, so the list of an unsigned proposal is never hashed.
   const fault = faultOfProposal(machine, proposal);
@@ -65,11 +66,12 @@ export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposa
   const seen = machine.seen.get(header.view, header.proposer);
   if (isSigned && seen !== undefined && seen.blockHash !== blockHash) onSecondProposal(machine, from, { seen, proposal });
   const isJustified = isSigned && isJustificationShaped(header, proposal, machine.start) && isParentCertified(machine, proposal);
-  if (header.view > finalViewOf(machine)) insertBlock(machine, { blockHash, proposal: isJustified ? proposal : bare(proposal), from });
+  if (header.view > finalViewOf(machine))
+    insertBlock(machine, { blockHash, proposal: isJustified ? proposal : unjustified(proposal), from });
 }
 
-/** FF7: handles a block that we requested because a fast vote names it. It passes the checks of a proposal, but may be its proposer's
- *  second one. We have given the view up, so it gets no vote. */
+/** Handles a block that we requested because a fast vote names it. It passes the checks of a proposal, but may be its proposer's second
+ *  one. We have given the view up, so it gets no vote (FF7). */
 export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
   const blockHash = hashHeader(header);
@@ -77,7 +79,8 @@ export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal)
   insertVotedBlock(machine, { blockHash, proposal, from });
 }
 
-/** RS19: as at a restart, the block is taken even if we have seen another proposal of its view. */
+/** Handles a block that our validator voted for before a takeover. As at a restart, the block is accepted even if we have seen another
+ *  proposal of its view (RS19). */
 export function onInheritedBlock(machine: Machine, proposal: Proposal): void {
   const { header } = proposal;
   if (header.epoch !== machine.epoch || header.view <= finalViewOf(machine)) return;
@@ -88,7 +91,7 @@ function insertVotedBlock(machine: Machine, { blockHash, proposal, from }: Arriv
   const { header } = proposal;
   if (machine.tree.get(blockHash) !== undefined) return;
   if (!isHeaderSigned(proposal, machine.options) || faultOfProposal(machine, proposal) !== undefined) return;
-  if (header.proposer === machine.self && isForeign(machine, from, { blockHash, header })) return;
+  if (header.proposer === machine.self && isUnrecordedProposal(machine, from, { blockHash, header })) return;
   if (!absorbJustification(machine, from, proposal)) return;
   if (header.view > machine.view || header.view <= finalViewOf(machine)) return;
   const first = machine.seen.get(header.view, header.proposer);
@@ -97,16 +100,16 @@ function insertVotedBlock(machine: Machine, { blockHash, proposal, from }: Arriv
   insertBlock(machine, { blockHash, proposal, from });
 }
 
-/** Also stores the parent's certificate, which may be useful by itself. */
+/** Verifies the parent's certificate and stores it, since it may be useful by itself. */
 function isParentCertified(machine: Machine, { parentCertificate }: Proposal): boolean {
   if (parentCertificate === undefined) return true;
   return isUsable(absorbCertificate(machine, parentCertificate, { from: { type: "self" }, isAsked: false }));
 }
 
-/** The proposal without the parts that its hash does not cover. The quorum that built on it has checked its justification. */
-const bare = (proposal: Proposal): Proposal => ({ ...proposal, parentCertificate: undefined, timeoutCertificates: [] });
+/** The proposal without its justification, which its hash does not cover. The quorum that certified the block has checked that. */
+const unjustified = (proposal: Proposal): Proposal => ({ ...proposal, parentCertificate: undefined, timeoutCertificates: [] });
 
-/** Each proposal must extend the previous one, and the first a block that we hold; the rest is ignored otherwise. */
+/** Inserts the ancestors of a certified block, which catch-up has fetched. It stops at the first one whose parent is not connected. */
 export function onAncestors(machine: Machine, proposals: readonly Proposal[]): void {
   const { tree } = machine;
   const hashes = proposals.map(({ header }) => hashHeader(header));
@@ -121,18 +124,18 @@ export function onAncestors(machine: Machine, proposals: readonly Proposal[]): v
     if (header.view <= finalViewOf(machine) || tree.get(blockHash) !== undefined) continue;
     if (tree.facts(header.parentHash) === undefined || header.epoch !== machine.epoch) return;
     machine.wanted.set(blockHash, header.view);
-    insertBlock(machine, { blockHash, proposal: bare(proposal), from: { type: "self" } });
+    insertBlock(machine, { blockHash, proposal: unjustified(proposal), from: { type: "self" } });
   }
 }
 
-/** R12: another header of one view and proposer, both with a good signature. */
+/** Reports a proposer that has signed two headers for one view. Both signatures are verified (R12). */
 function onSecondProposal(machine: Machine, from: Sender, second: { readonly seen: SeenProposal; readonly proposal: Proposal }): void {
   const { header, signature } = second.proposal;
   reportEvidence(machine, { type: "doubleProposal", first: second.seen.signed, second: { header, signature } });
   if (isFromProposer(from, header)) penalize(machine, from, "equivocation");
 }
 
-/** The replica's validation result for a body. R2 a valid one may be voted for; R5 an invalid one of the leader ends the view. */
+/** Records the replica's validation result for a body. A valid block may get our vote, and an invalid one ends its view (R2, R5). */
 export function onBodyChecked(machine: Machine, result: { readonly blockHash: BlockHash; readonly isValid: boolean }): void {
   const { tree } = machine;
   if (result.blockHash === tree.root.blockHash) {
@@ -148,7 +151,7 @@ export function onBodyChecked(machine: Machine, result: { readonly blockHash: Bl
   if (isFromProposer(block.from, block.proposal.header)) penalize(machine, block.from, "invalidBlock");
 }
 
-/** FF16: like an invalid body, a refused one is a reason to reject its block. */
+/** Records a body with too much gas. Like an invalid body, it is a reason to reject a fast block (FF16). */
 export function onBodyRefused({ tree }: Machine, blockHash: BlockHash): void {
   const block = tree.get(blockHash);
   if (block?.body === "asked") block.body = "refused";
@@ -168,7 +171,7 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
     isConnected: parent !== undefined,
     isCertified,
   };
-  if (parent !== undefined && !isSoundUnder(machine, block, parent)) return;
+  if (parent !== undefined && !checkAgainstParent(machine, block, parent)) return;
   if (!makeRoom(machine, block)) return;
   machine.tree.insert(block);
   machine.wanted.delete(block.blockHash);
@@ -179,8 +182,8 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
   } else wantBlock(machine, { blockHash: header.parentHash, view: header.parentView, height: parentHeightOf(header) });
 }
 
-/** A relayer may swap a justification for another one of the same vote payloads, and known vote payloads are not verified again. So the
- *  proposal that we store and serve carries our own verified certificates. */
+/** Replaces the proposal's certificates with our own verified copies before we store and serve it. A certificate that we already hold is
+ *  not verified again, so a relayer could have attached a forged copy. */
 function withHeldCertificates(machine: Machine, proposal: Proposal): Proposal {
   const held = (certificate: Certificate): Certificate => {
     const { kind, view, blockHash } = certificate.ballot;
@@ -201,7 +204,7 @@ export function connectOrphansOf(machine: Machine, parentHash: BlockHash): void 
     const parent = machine.tree.facts(hash);
     if (parent === undefined) continue;
     for (const orphan of machine.tree.orphansOf(hash)) {
-      if (isSoundUnder(machine, orphan, parent)) {
+      if (checkAgainstParent(machine, orphan, parent)) {
         connect(machine, orphan);
         connected.push(orphan.blockHash);
       } else machine.tree.remove(orphan.blockHash);
@@ -221,20 +224,20 @@ function connect(machine: Machine, block: TreeBlock): void {
   if (machine.certificates.ofBlock(view, blockHash) !== undefined) emit(machine, { type: "certified", blockHash, view });
 }
 
-/** R2 against the parent: height, time, executed height, and the leader of the view under that parent. A quorum has already checked the
- *  leader of a certified block. A fault in a signed header is blamed on its proposer and ends the leader's view. */
-function isSoundUnder(machine: Machine, block: TreeBlock, parent: ParentFacts): boolean {
+/** Checks height, time, executed height and leader against the parent. A quorum has already checked the leader of a certified block. On a
+ *  fault it returns false and penalizes the proposer. A faulty header of the current leader also ends the view (R2). */
+function checkAgainstParent(machine: Machine, block: TreeBlock, parent: ParentFacts): boolean {
   const { header } = block.proposal;
   const isFaulty = faultUnderParent(header, parent, machine.options.config) !== undefined;
-  const isForeignSlot = !block.isCertified && isByAnother(machine, header, block.blockHash);
-  if (!isFaulty && !isForeignSlot) return true;
-  if (!isForeignSlot && header.view === machine.view) machine.shouldTimeOut = true;
+  const isWrongLeader = !block.isCertified && isFromWrongLeader(machine, header, block.blockHash);
+  if (!isFaulty && !isWrongLeader) return true;
+  if (!isWrongLeader && header.view === machine.view) machine.shouldTimeOut = true;
   penalizeProposer(machine, block.from, header);
   return false;
 }
 
-/** Is the proposer, under a known parent, not the leader of the view? A certified block's leader was checked by a quorum. */
-function isByAnother(machine: Machine, header: BlockHeader, blockHash: BlockHash): boolean {
+/** True if the parent is known and the proposer does not lead the view under it. A quorum has checked a certified block's leader. */
+function isFromWrongLeader(machine: Machine, header: BlockHeader, blockHash: BlockHash): boolean {
   const parent = machine.tree.facts(header.parentHash);
   if (parent === undefined || machine.certificates.ofBlock(header.view, blockHash) !== undefined) return false;
   return leaderUnder(machine, parent, header.view) !== header.proposer;
@@ -244,7 +247,7 @@ function penalizeProposer(machine: Machine, from: Sender, header: BlockHeader): 
   if (isFromProposer(from, header)) penalize(machine, from, "invalidProposal");
 }
 
-/** All checks that do not verify a certificate's signature. */
+/** Runs all checks of a proposal that need no signature verification. */
 function faultOfProposal(machine: Machine, proposal: Proposal): Fault | undefined {
   const { header, transactionHashes, lists, bid } = proposal;
   const count = machine.options.validators.set.validators.length;
@@ -257,13 +260,14 @@ function faultOfProposal(machine: Machine, proposal: Proposal): Fault | undefine
   return areRootsRight && bidHashOf(bid) === header.bidHash ? undefined : "sent";
 }
 
-/** R2: a parent at the last final view is the last final block. A lower one would need the TC of a view that has a CC (R8). */
+/** The parent must be the last final block or of a later view. An earlier parent would need a TC for a view that has a CC (R2, R8). */
 function canExtendRoot(machine: Machine, header: BlockHeader): boolean {
   const { root } = machine.tree;
   return header.parentView > root.view || (header.parentView === root.view && header.parentHash === root.blockHash);
 }
 
-/** R5: an invalid proposal of this view's leader ends the view at once. One that was altered in transit does not. */
+/** Penalizes the sender of an invalid proposal if it is to blame. An invalid proposal of the current leader ends the view at once, unless a
+ *  relayer may have altered it (R5). */
 function refuse(
   machine: Machine,
   from: Sender,
@@ -285,7 +289,7 @@ function remember(machine: Machine, { header, signature }: Proposal, blockHash: 
   machine.seen.put(header.view, header.proposer, { blockHash, signed: { header, signature } });
 }
 
-/** R1 and R6: the parent's QC and the inline TCs, each like any certificate. False when one of them does not hold. */
+/** Processes the parent's certificate and the inline TCs like any other certificate. Returns false if one is invalid (R1, R6). */
 function absorbJustification(machine: Machine, from: Sender, proposal: Proposal): boolean {
   const { header, parentCertificate, timeoutCertificates } = proposal;
   if (parentCertificate !== undefined && !isUsable(absorbCertificate(machine, parentCertificate, { from, isAsked: false }))) return false;
@@ -296,8 +300,12 @@ function absorbJustification(machine: Machine, from: Sender, proposal: Proposal)
 
 const isUsable = (absorbed: ReturnType<typeof absorbCertificate>): boolean => absorbed === "held" || absorbed === "accepted";
 
-/** A proposal in our name that we did not record: our key is used elsewhere (failure 10). */
-function isForeign(machine: Machine, from: Sender, own: { readonly blockHash: BlockHash; readonly header: BlockHeader }): boolean {
+/** True for a proposal of our key that our records lack. Another process then uses the key, so this also stops our signing (R17). */
+function isUnrecordedProposal(
+  machine: Machine,
+  from: Sender,
+  own: { readonly blockHash: BlockHash; readonly header: BlockHeader },
+): boolean {
   if (from.type === "self" || machine.options.harness?.isKeyShared === true) return false;
   noteOwnProposal(machine, { view: own.header.view, blockHash: own.blockHash });
   return machine.records.get(own.header.view).proposedHash !== own.blockHash;
@@ -307,16 +315,16 @@ function isFromProposer(from: Sender, header: BlockHeader): boolean {
   return from.type === "validator" && from.validator === header.proposer;
 }
 
-/** R10: at the bound, evicts the oldest uncertified block of a finished view. An uncertified orphan may only evict other orphans. Any
- *  other block is always accepted, since a view has at most one per proposer and one per fast vote. */
+/** At the bound, evicts the oldest uncertified block of a finished view. An uncertified orphan may only evict other orphans. Any other
+ *  block is always accepted, since a view has at most one per proposer and one per fast vote (R10). */
 function makeRoom(machine: Machine, arriving: TreeBlock): boolean {
   const { tree } = machine;
-  const isIdle = ({ isConnected, isCertified }: TreeBlock): boolean => !isConnected && !isCertified;
-  const orphans = isIdle(arriving) ? tree.doubtful().filter(isIdle) : [];
+  const isUncertifiedOrphan = ({ isConnected, isCertified }: TreeBlock): boolean => !isConnected && !isCertified;
+  const orphans = isUncertifiedOrphan(arriving) ? tree.uncertified().filter(isUncertifiedOrphan) : [];
   const isOrphanTooMany = orphans.length >= ORPHANS_MAX;
   if (!isOrphanTooMany && tree.count < BLOCKS_MAX) return true;
   let victim: TreeBlock | undefined;
-  for (const block of isOrphanTooMany ? orphans : tree.doubtful()) {
+  for (const block of isOrphanTooMany ? orphans : tree.uncertified()) {
     const { view } = block.proposal.header;
     // Marks certified blocks so that the next search skips them.
     if (machine.certificates.ofBlock(view, block.blockHash) !== undefined) tree.certify(block);

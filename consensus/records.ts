@@ -1,5 +1,5 @@
-/** R9: the safety records, which say what we signed in each view. Every change is persisted before the signature that it covers. A record
- *  only grows, and is pruned only after a CC at or above its view was finalized. R13: records of other epochs are ignored. */
+/** The safety records, which say what we signed in each view. Every change is persisted before the signature that it covers. A record only
+ *  grows, and is pruned only when its view is final. Records of other epochs are ignored (R9, R13). */
 
 import { assert } from "../types/assert.ts";
 import { type BlockHash, type Epoch, type View, ZERO_HASH } from "../types/ids.ts";
@@ -12,7 +12,7 @@ export interface Records {
   get(view: View): SafetyRecord;
   /** Adds to the record of `view` and returns it whole, to be persisted. Asserts that nothing is taken back. */
   add(view: View, gain: RecordGain): SafetyRecord;
-  /** Did we sign this vote payload, as far as the records go? Only meaningful above the last final view. */
+  /** True if the records show that we signed this payload. Only meaningful above the last final view. */
   hasSigned(payload: VotePayload): boolean;
   /** All records, ascending by view. */
   all(): readonly SafetyRecord[];
@@ -57,7 +57,7 @@ export function createRecords(options: {
         case "timeout":
           return record.hasTimedOut && !record.isVoteFast;
         case "keep":
-          // FF10: keeps are not recorded one by one, since no two of them conflict.
+          // Keeps are not recorded one by one, since no two of them conflict (FF10).
           return record.hasTimedOut;
       }
     },

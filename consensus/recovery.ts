@@ -1,5 +1,5 @@
 /** Rebuilds the running state from storage (R9): all records, the highest entered view, the certificates that the records name, and the
- *  blocks above the final head. R13: records of other epochs are ignored. */
+ *  blocks above the final head. Records of other epochs are ignored (R13). */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
@@ -18,7 +18,7 @@ import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
 import type { ConsensusOptions, RecoveredConsensus } from "./interface.ts";
 import type { ScheduleBlock } from "./leader_schedule.ts";
 import { emit, finalViewOf, leaderOfView, type Machine, PAUSES_KEPT_MAX, restartViewTimers, SEEN_VIEWS_MAX } from "./machine.ts";
-import { foreignAmong, noteSigners } from "./own_signatures.ts";
+import { findUnrecordedSignature, noteSigners } from "./own_signatures.ts";
 import { createPacemaker } from "./pacemaker.ts";
 import { aheadByMs, createSeenProposals } from "./proposal_check.ts";
 import { insertBlock } from "./proposal_flow.ts";
@@ -37,13 +37,15 @@ export function createMachine(options: ConsensusOptions): Machine {
   const records = createRecords({ epoch: domain.epoch, finalView: finalHead.view, recovered: recovered.records });
   const certificates = recoverCertificates(records.all(), options);
   const view = recoverView(records.all(), recovered);
-  // RS10: these come after the view is chosen, since the chain may never have reached theirs.
+  // A remote signer's records are added after the view is chosen, since the chain may never have reached their views (RS10).
   for (const record of recovered.inherited ?? [])
     if (record.epoch === domain.epoch && record.view > finalHead.view) records.add(record.view, record);
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
-  const foreign = options.harness?.isKeyShared ? undefined : foreignAmong(held, { self, records, finalView: finalHead.view, options });
+  const foreign = options.harness?.isKeyShared
+    ? undefined
+    : findUnrecordedSignature(held, { self, records, finalView: finalHead.view, options });
   return {
     options,
     epoch: domain.epoch,
@@ -106,7 +108,7 @@ export function start(machine: Machine): void {
   machine.pacemaker.noteHighestQuorum({ isFast: machine.admittedBy?.ballot.kind === "fastVote", nowMs: machine.nowMs });
   machine.isAwaitingGenesis = machine.tree.root.height === Height.ZERO && aheadByMs(machine.tree.root.timeMs, machine.wallMs) > 0;
   emit(machine, { type: "enteredView", view: machine.view, by: "start", leader: leaderOfView(machine) });
-  // R17: a foreign signature found in our own store is persisted like one that a peer shows.
+  // An unrecorded signature found in our own store stops signing durably, like one that a peer shows (R17).
   const { stop } = machine;
   if (stop !== undefined && machine.options.recovered.stop === undefined)
     emit(machine, { type: "persistStop", change: { type: "stopped", stop } });
@@ -115,8 +117,8 @@ export function start(machine: Machine): void {
   castAgain(machine);
 }
 
-/** A block that we voted for was stored as valid before the vote; others are checked again. FF16: so is the block of our fast vote in
- *  the current view, since the software may have been corrected. */
+/** Puts the stored blocks back into the tree. A block that we voted for counts as valid, and the others are validated again. So is the
+ *  block of our fast vote in the current view, since the software may have been corrected (FF16). */
 function recoverBlocks(machine: Machine): void {
   const from = { type: "self" } as const;
   const proposals = [...machine.options.recovered.proposals];
@@ -128,8 +130,8 @@ function recoverBlocks(machine: Machine): void {
     if (parentCertificate !== undefined) absorbCertificate(machine, parentCertificate, { from, isAsked: true });
     for (const certificate of timeoutCertificates) absorbCertificate(machine, certificate, { from, isAsked: true });
     const record = machine.records.get(header.view);
-    const isInDoubt = record.isVoteFast === true && header.view === machine.view;
-    const isKnownValid = !isInDoubt && (record.votedHash === blockHash || record.committedHash === blockHash);
+    const mustRevalidate = record.isVoteFast === true && header.view === machine.view;
+    const isKnownValid = !mustRevalidate && (record.votedHash === blockHash || record.committedHash === blockHash);
     // Blocks from catch-up may carry any signature; only verified ones are reported to others.
     const isRemembered = header.view > machine.view - SEEN_VIEWS_MAX && machine.seen.get(header.view, header.proposer) === undefined;
     if (isRemembered && isHeaderSigned(proposal, machine.options)) {
@@ -145,23 +147,24 @@ function recoverCertificates(records: readonly SafetyRecord[], { validators, rec
   const certificates = createCertificates(validators, finalHead.view);
   // The final certificate may be of a later block whose body was still missing, and is then acted on again. An FC is also a QC (FF3).
   for (const certificate of [...records.map(({ admittedBy }) => admittedBy), finalCertificate])
-    if (certificate !== undefined && isOfUse(certificate, finalHead.view, finalHead.blockHash)) certificates.add(certificate);
+    if (certificate !== undefined && isStillNeeded(certificate, finalHead.view, finalHead.blockHash)) certificates.add(certificate);
   return certificates;
 }
 
-/** All that storage had, of any kind. */
+/** All recovered certificates, of any kind. */
 function heldCertificates(certificates: Certificates, finalCertificate: Certificate | undefined): readonly Certificate[] {
   const range = { fromView: View.ZERO, toView: View.of(Number.MAX_SAFE_INTEGER), countMax: Number.POSITIVE_INFINITY };
   const final = finalCertificate === undefined ? [] : [finalCertificate];
   return [...certificates.quorums(), ...certificates.commits(), ...certificates.timeouts(range), ...final];
 }
 
-function isOfUse({ ballot }: Certificate, finalView: View, finalHash: BlockHash): boolean {
-  return ballot.view > finalView || (isParentKind(ballot.kind) && ballot.view === finalView && ballot.blockHash === finalHash);
+function isStillNeeded({ ballot: payload }: Certificate, finalView: View, finalHash: BlockHash): boolean {
+  return payload.view > finalView || (isParentKind(payload.kind) && payload.view === finalView && payload.blockHash === finalHash);
 }
 
-/** The highest view on record, or the one after the final certificate: an entry by an FC may have left no record (FF10), and a
- *  certificate that we hold does not move us again. R17 relies on our view being above all of them. */
+/** Returns max(highest recorded view, view of the final certificate + 1). An entry by an FC may have left no record, and a certificate that
+ *  we already hold does not advance the view again. Resuming after a signing stop relies on our view being above all held certificates
+ *  (FF10, R17). */
 function recoverView(records: readonly SafetyRecord[], { finalHead, finalCertificate }: RecoveredConsensus): View {
   const highest = records.at(-1)?.view ?? View.ZERO;
   const provenView = View.of(Math.max(finalHead.view, finalCertificate?.ballot.view ?? 0));

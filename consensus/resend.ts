@@ -1,5 +1,5 @@
-/** Resending. After a restart (R9) and while there is no progress (R5), we resend what the records say we signed, byte for byte, with the
- *  certificates that others may lack, and request again what is missing. Nothing unrecorded is signed here. */
+/** After a restart, and while there is no progress, we resend what the safety records say we signed, byte for byte. We also resend the
+ *  certificates that others may lack, and request again what is missing. Nothing unrecorded is signed here (R5, R9). */
 
 import { type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -32,7 +32,7 @@ export function repeatAll(machine: Machine): void {
   machine.pacemaker.noteResend(machine.nowMs);
 }
 
-/** Our signatures that may still be missing somewhere: those of the current view and commit votes without a CC. */
+/** Resends our signatures that a peer may still need: those of the current view, and commit votes without a CC. */
 export function castAgain(machine: Machine): void {
   if (!canSign(machine)) return;
   const { epoch, view } = machine;
@@ -40,15 +40,15 @@ export function castAgain(machine: Machine): void {
   if (!record.hasTimedOut) proposeAgain(machine, record);
   if (record.votedHash !== ZERO_HASH) emit(machine, { type: "castVote", ballot: voteOf(record), isResend: true });
   if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: payloadOnGivingUp(record), isResend: true });
-  for (const ballot of machine.keeping?.kept.values() ?? []) emit(machine, { type: "castVote", ballot, isResend: true });
-  for (const committed of unansweredCommits(machine)) {
+  for (const payload of machine.keeping?.kept.values() ?? []) emit(machine, { type: "castVote", ballot: payload, isResend: true });
+  for (const committed of pendingCommitRecords(machine)) {
     const { committedHash: blockHash, committedHeight: height } = committed;
-    const ballot = { kind: "commit", epoch, view: committed.view, height, blockHash } as const;
-    emit(machine, { type: "castVote", ballot, isResend: true });
+    const payload = { kind: "commit", epoch, view: committed.view, height, blockHash } as const;
+    emit(machine, { type: "castVote", ballot: payload, isResend: true });
   }
 }
 
-function unansweredCommits(machine: Machine): readonly SafetyRecord[] {
+function pendingCommitRecords(machine: Machine): readonly SafetyRecord[] {
   const committed = machine.records
     .all()
     .filter(({ committedHash, view }) => committedHash !== ZERO_HASH && view + RESENT_VIEWS_MAX > machine.view)
@@ -56,7 +56,7 @@ function unansweredCommits(machine: Machine): readonly SafetyRecord[] {
   return committed.slice(-RESENT_COMMITS_MAX);
 }
 
-/** R1: the same proposal, never another one for the same view. When its block did not survive, the view passes without us. */
+/** Resends the recorded proposal. If its block was lost, the view passes without one, since a second would be an equivocation (R1). */
 function proposeAgain(machine: Machine, record: SafetyRecord): void {
   const block = record.proposedHash === ZERO_HASH ? undefined : machine.tree.get(record.proposedHash);
   if (block === undefined) return;
@@ -93,7 +93,7 @@ function askAgain(machine: Machine): void {
   machine.timeoutsAsked = undefined;
   machine.behindView = 0 as View;
   for (const [blockHash, view] of machine.wanted) emit(machine, { type: "fetchBlock", blockHash, view });
-  for (const { ballot } of machine.certificates.quorums()) wantBlock(machine, ballot);
+  for (const { ballot: payload } of machine.certificates.quorums()) wantBlock(machine, payload);
   for (const { proposal } of machine.tree.orphans()) {
     const certificate: Certificate | undefined = proposal.parentCertificate;
     if (certificate !== undefined) wantBlock(machine, certificate.ballot);

@@ -1,9 +1,9 @@
-/** Safety rules: may this validator sign? Pure: no clock, network, key or storage; the caller records before it sends (R9).
- *  R1 one proposal per view. R2 one vote per view, in the current view only. R4 no commit vote after a timeout or for another
- *  block. R5 no timeout after a commit vote. R8 is R4 and R5 together: never CommitVote(v) and Timeout(v).
- *  FF4 no timeout after a fast vote. FF6 a keep only after giving up, and for another block only when that of our fast vote cannot be
- *  fast-finalized.
- *  R9 nothing at or below the last final view, where records may be gone already. */
+/** Safety rules: may this validator sign? Pure: no clock, network, key or storage. The caller records before it sends.
+ *  - One proposal and one vote per view, in the current view only (R1, R2).
+ *  - Never both a commit vote and a timeout in one view, and no commit vote for another block than our vote's (R4, R5, R8).
+ *  - No timeout after a fast vote. A keep vote takes its place, and offers the block as the next parent (FF4).
+ *  - A keep vote for another block only with proof that the block of our fast vote cannot be fast-finalized (FF6).
+ *  - Nothing at or below the last final view, where records may be pruned already (R9). */
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -18,7 +18,7 @@ export type SigningRefusal =
   | "alreadyCommitted"
   | "hasTimedOut"
   | "notTimedOut"
-  | "notBeaten";
+  | "lacksNoFcProof";
 
 export type SigningDecision = { readonly ok: true } | { readonly ok: false; readonly reason: SigningRefusal };
 
@@ -30,7 +30,7 @@ export interface SigningState {
   readonly finalView: View;
 }
 
-/** R1: at most one proposal per view, and none after giving the view up. */
+/** At most one proposal per view, and none after giving the view up (R1). */
 export function validatePropose({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
@@ -39,7 +39,7 @@ export function validatePropose({ record, currentView, finalView }: SigningState
   return GRANTED;
 }
 
-/** R2, FF2: in the current view, one vote of either kind, and none after giving the view up. */
+/** In the current view, one vote of either kind, and none after giving the view up (R2, FF2). */
 export function validateVote({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
@@ -49,7 +49,7 @@ export function validateVote({ record, currentView, finalView }: SigningState): 
   return GRANTED;
 }
 
-/** R4, FF9: at any time after QC(view, blockHash), unless we gave that view up or voted for another block of it. */
+/** At any time after QC(view, blockHash), unless we gave that view up or voted for another block of it (R4, FF9). */
 export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.hasTimedOut) return refuse("hasTimedOut");
@@ -58,7 +58,7 @@ export function validateCommit({ record, finalView }: SigningState, blockHash: B
   return GRANTED;
 }
 
-/** R5: may we give the view up? Only the current one (so never after its QC moved us on), never after CommitVote; allowed after a vote. */
+/** Only the current view may be given up, so never after its QC. A commit vote forbids it, and a prepare vote does not (R5). */
 export function validateTimeout({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
@@ -67,13 +67,14 @@ export function validateTimeout({ record, currentView, finalView }: SigningState
   return GRANTED;
 }
 
-/** FF4: what we sign when we give the view up. A fast vote may be part of an FC, so its view must not be skipped. */
+/** What we sign when we give up on the view: a timeout or, after a fast vote, a keep vote. The fast vote may have helped to finalize its
+ *  block, so its view must not be skipped (FF4). */
 export function payloadOnGivingUp(record: SafetyRecord): VotePayload {
   const fastVote = fastVoteOf(record);
   return fastVote === undefined ? timeoutPayload(record.epoch, record.view) : { ...fastVote, kind: "keep" };
 }
 
-/** FF6: in the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF5). */
+/** In the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF6, FF5). */
 export function validateKeep(
   { record, currentView, finalView }: SigningState,
   { blockHash, hasOwnNoFcProof }: { readonly blockHash: BlockHash; readonly hasOwnNoFcProof: boolean },
@@ -81,7 +82,7 @@ export function validateKeep(
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (!record.hasTimedOut) return refuse("notTimedOut");
-  if (record.isVoteFast && record.votedHash !== blockHash && !hasOwnNoFcProof) return refuse("notBeaten");
+  if (record.isVoteFast && record.votedHash !== blockHash && !hasOwnNoFcProof) return refuse("lacksNoFcProof");
   return GRANTED;
 }
 

@@ -1,5 +1,5 @@
-/** What the end of each step decides: commit votes (R4), the timeout (R5), the vote (R2), the own proposal (R1). Each asks
- *  the safety rules, records, then casts (R9); nothing here trusts that the other decisions were taken. */
+/** Decides what to sign at the end of each step: commit votes, the timeout, the vote and our own proposal. Each decision consults the
+ *  safety rules by itself, then persists the record, and only then casts (R1, R2, R4, R5, R9). */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
@@ -15,11 +15,11 @@ import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, 
 import { isCommitInherited, isFastVotePostponed } from "./takeover.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
-const CLOCK_LOOK_MS_MAX = 1_000;
+const CLOCK_RECHECK_MS_MAX = 1_000;
 
-/** R4: for every QC whose block is held and valid by now, however far the network has moved on. */
+/** Signs a commit vote for each QC whose block is now held and valid, however far the view has advanced (R4). */
 export function castCommitVotes(machine: Machine): void {
-  // R16: commit votes stay pending until we may sign, since finality may need them and nothing else would trigger them again.
+  // Commit votes stay pending until we may sign, since finality may need them and nothing else would trigger them again (R16).
   if (machine.self !== undefined && !machine.doubleSignCheck.isOver) return;
   for (const view of machine.pendingCommits) {
     const quorum = machine.certificates.of("vote", view);
@@ -32,23 +32,23 @@ export function castCommitVotes(machine: Machine): void {
     if (block?.isConnected !== true || block.body !== "valid" || block.proposal.header.height !== quorum.ballot.height) continue;
     machine.pendingCommits.delete(view);
     const { blockHash, height } = quorum.ballot;
-    const ballot = { kind: "commit", epoch: machine.epoch, view, height, blockHash } as const;
-    if (isCommitInherited(machine, ballot)) emit(machine, { type: "castVote", ballot, isResend: true });
+    const payload = { kind: "commit", epoch: machine.epoch, view, height, blockHash } as const;
+    if (isCommitInherited(machine, payload)) emit(machine, { type: "castVote", ballot: payload, isResend: true });
     if (!validateCommit(signingState(machine, view), blockHash).ok) continue;
     persist(machine, view, { committedHash: blockHash, committedHeight: height });
-    cast(machine, ballot);
+    cast(machine, payload);
   }
 }
 
-/** R5, FF4: the caller has a reason to give the current view up; the rules decide whether we may, and with which vote payload. */
+/** Gives up on the current view if the safety rules allow it, with a timeout or, after a fast vote, a keep vote (R5, FF4). */
 export function castTimeout(machine: Machine): void {
   if (!canSign(machine) || !validateTimeout(signingState(machine, machine.view)).ok) return;
   persist(machine, machine.view, { hasTimedOut: true });
   cast(machine, payloadOnGivingUp(machine.records.get(machine.view)));
 }
 
-/** R2: the first valid proposal of the current view, once its body is held and valid and every skipped view has its TC.
- *  R14: returns when to come back if its time is too far ahead of our clock now; until then, and while the view lasts, it waits. */
+/** Votes for the current view's first connected proposal, once its body is valid and every view that it skips has a TC. Returns when to
+ *  retry if the block's time is too far ahead of our clock (R2, R14). */
 export function castVoteForProposal(machine: Machine): number | undefined {
   if (!canSign(machine) || !validateVote(signingState(machine, machine.view)).ok) return undefined;
   const block = candidateOf(machine);
@@ -61,7 +61,7 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   }
   if (block.body !== "valid") return undefined;
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
-  if (earlyMs > 0) return lookAgainMs(machine, earlyMs);
+  if (earlyMs > 0) return clockRecheckAtMs(machine, earlyMs);
   if (isRaiseRefused(machine, block)) return undefined;
   machine.isTakingOver = false;
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
@@ -77,13 +77,13 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** R15: true if the block raises the protocol rules before our configuration allows it. We do not vote for it, but we accept a QC or CC
- *  for it. */
+/** True if the block raises the protocol rules before our configuration allows it. We do not vote for it, but we accept a QC or CC for it
+ *  (R15). */
 function isRaiseRefused(machine: Machine, block: TreeBlock): boolean {
   return block.proposal.header.rules > rulesOfChild(parentOf(machine, block), machine.options.config.newRulesFromHeight);
 }
 
-/** R14: the time of the current view's proposal, if it is too far ahead of our clock to vote for. */
+/** The time of the current view's proposal, if it is too far ahead of our clock to vote for (R14). */
 export function earlyTimeOf(machine: Machine): TimestampMs | undefined {
   const block = candidateOf(machine);
   if (block === undefined || earlyByMs(block.proposal.header, parentOf(machine, block), machine.wallMs) === 0) return undefined;
@@ -91,8 +91,8 @@ export function earlyTimeOf(machine: Machine): TimestampMs | undefined {
 }
 
 /** When to retry something that is `earlyMs` too early by our clock: soon, since the clock may be corrected before then. */
-export function lookAgainMs({ nowMs }: Machine, earlyMs: number): number {
-  return nowMs + Math.min(earlyMs, CLOCK_LOOK_MS_MAX);
+export function clockRecheckAtMs({ nowMs }: Machine, earlyMs: number): number {
+  return nowMs + Math.min(earlyMs, CLOCK_RECHECK_MS_MAX);
 }
 
 function parentOf(machine: Machine, block: TreeBlock): ParentFacts {
@@ -106,7 +106,7 @@ export function candidateOf(machine: Machine): TreeBlock | undefined {
   return machine.tree.ofView(machine.view).find(({ isConnected }) => isConnected);
 }
 
-/** R1: starts building as leader, once per view, when a proposal is due. Returns the time to retry if it is not due yet. */
+/** Starts building as leader, once per view, when a proposal is due. Returns the time to retry if it is not due yet (R1). */
 export function startBuild(machine: Machine): number | undefined {
   if (!canSign(machine) || machine.building !== undefined) return undefined;
   if (!validatePropose(signingState(machine, machine.view)).ok) return undefined;
@@ -118,7 +118,7 @@ export function startBuild(machine: Machine): number | undefined {
   }
   const isHeld = facts === machine.tree.root ? machine.tree.isRootHeld : machine.tree.get(facts.blockHash)?.body === "valid";
   if (!isHeld || (quorum === undefined && facts.view !== machine.start.view)) return undefined;
-  const dueMs = dueOver(machine, facts);
+  const dueMs = proposalDueOn(machine, facts);
   if (dueMs > machine.nowMs) return dueMs;
   machine.building = { view: machine.view, parentHash: facts.blockHash };
   const { height, view: parentView, blockHash: parentHash } = facts;
@@ -128,8 +128,9 @@ export function startBuild(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** E5: the closing block usually becomes final by itself, so a tail block waits Δ for that. */
-function dueOver({ pacemaker }: Machine, { end }: ParentFacts): number {
+/** When a proposal on this parent is due. An epoch's closing block usually becomes final by itself, so the leader waits Δ before it adds an
+ *  empty tail block (E5). */
+function proposalDueOn({ pacemaker }: Machine, { end }: ParentFacts): number {
   const { proposalDueMs, enteredAtMs, deltaMs } = pacemaker;
   return end === undefined ? proposalDueMs : Math.max(proposalDueMs, enteredAtMs + deltaMs);
 }
@@ -156,7 +157,7 @@ export function onBuilt(
   emit(machine, { type: "castProposal", header, blockHash, justification, transactionHashes, lists, bid });
 }
 
-/** R1: the parent's QC or KC, and the newest TCs of the skipped views inline. */
+/** The parent's QC or KC, and the newest TCs of the skipped views inline (R1). */
 function justificationOf(machine: Machine, header: BlockHeader): Justification {
   const { certificates, start } = machine;
   const firstInline = Math.max(header.parentView + 1, header.view - INLINE_TIMEOUT_CERTIFICATES_MAX);
@@ -171,7 +172,7 @@ function justificationOf(machine: Machine, header: BlockHeader): Justification {
   return { parentCertificate, timeoutCertificates };
 }
 
-/** R1: TCs that are neither held nor inline are fetched by range, a response's worth at a time, from the first gap on. */
+/** Requests missing TCs as a range that starts at the first gap and fits one response (R1). */
 export function askForTimeouts(machine: Machine, fromView: View, lastView: View): void {
   const asked = machine.timeoutsAsked;
   if (asked !== undefined && fromView >= asked.fromView && fromView <= asked.toView) return;
@@ -181,9 +182,9 @@ export function askForTimeouts(machine: Machine, fromView: View, lastView: View)
   emit(machine, { type: "fetchTimeoutCertificates", fromView, toView });
 }
 
-export function cast(machine: Machine, ballot: VotePayload): void {
+export function cast(machine: Machine, payload: VotePayload): void {
   machine.pacemaker.noteSent(machine.nowMs);
-  emit(machine, { type: "castVote", ballot, isResend: false });
+  emit(machine, { type: "castVote", ballot: payload, isResend: false });
 }
 
 export function signingState(machine: Machine, view: View): SigningState {

@@ -1,6 +1,10 @@
-/** Ends a view whose fast block has turned out invalid, after its voters were restarted with other software. They may never time out,
- *  and nobody else keeps the block. FF16 each validator says that it rejects the block; FF17 a quorum of skips then counts as the TC.
- *  FF18 skips also end a view in which a faulty node has had its remote signer record a fast vote that nobody can keep. */
+/** Ends a view in which a fast vote names a block that nobody can keep. A fast voter may never time out, so such a view would get no
+ *  certificate. Validators sign *skip votes* instead, and a quorum of skips counts as the view's timeout certificate (TC).
+ *  - The block proves invalid after its voters restart with corrected software. Validators sign a *rejection*, then skip (FF16, FF17).
+ *  - A faulty node made its remote signer record a fast vote for a block that does not exist. Its successor skips (FF18).
+ *
+ *  Rejections and skips are encoded as keep votes for reserved hashes. A fast voter skips only with evidence that its block has no fast
+ *  certificate (FC). */
 
 import { ValidatorIndex } from "../types/ids.ts";
 import { rejectionPayload, skipPayload } from "../types/votes/skip.ts";
@@ -10,11 +14,12 @@ import { canSign, type Machine } from "./machine.ts";
 import { fastVoteOf } from "./safety_rules.ts";
 import { confirmSlot } from "./vote_flow.ts";
 
-/** Call after `castKeeps`, which begins `keeping` once we have given the view up. */
+/** Signs a rejection and then a skip, each once it is allowed. Call after `castKeeps`, which creates `keeping` when we have given up. */
 export function castSkip(machine: Machine): void {
   const { keeping, self } = machine;
   if (keeping === undefined || self === undefined || !canSign(machine)) return;
-  const [rejection, skip] = [rejectionPayload(machine, self), skipPayload(machine)];
+  const rejection = rejectionPayload(machine, self);
+  const skip = skipPayload(machine);
   const own = fastVoteOf(machine.records.get(machine.view));
   if (!keeping.kept.has(rejection.blockHash)) {
     if (!mayReject(machine, own)) return;
@@ -22,14 +27,14 @@ export function castSkip(machine: Machine): void {
   }
   if (keeping.kept.has(skip.blockHash)) return;
   if (isSkipAllowedByAll(machine, own)) return castKeep(machine, keeping, skip);
-  // Every validator has this release once revision 1 is in force. One that lacks it would refuse the TC.
+  // A skip without everyone's rejection needs revision 1, because validators of earlier releases would refuse the TC.
   if (machine.options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll !== true) return;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   if (own === undefined || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);
 }
 
-/** FF18: the heir of a fast vote begins, and those that have timed out join. A signer cannot tell whether fast finality is on, so this
- *  also applies where it is off. */
+/** A node that inherited a fast vote from its remote signer signs the first skip. Validators that timed out follow. This also applies with
+ *  fast finality off, because a signer cannot tell whether it is on (FF18). */
 export function castSkipWithoutRejection(machine: Machine): void {
   const { options, view } = machine;
   const { hasTimedOut, isVoteFast } = machine.records.get(view);
@@ -49,18 +54,19 @@ export function rejectersOf(machine: Machine): readonly ValidatorIndex[] {
   return all.filter((validator) => machine.votes.slotsFor(rejectionPayload(machine, validator)).length > 0);
 }
 
-/** FF16: a fast voter begins, when its own block is invalid. The others only join, so a view that can get a TC needs no rejections. */
+/** A fast voter rejects when its own block is invalid. Any other validator also needs to hold a rejection, so that a view which can get a
+ *  normal TC has none (FF16). */
 function mayReject(machine: Machine, own: VotePayload | undefined): boolean {
   const isRejected = ({ blockHash }: VotePayload): boolean => {
     const body = machine.tree.get(blockHash)?.body;
     return body === "invalid" || body === "refused";
   };
   if (own !== undefined) return isRejected(own);
-  return machine.votes.ballots("fastVote", machine.view).some(isRejected) && rejectersOf(machine).length > 0;
+  return machine.votes.payloads("fastVote", machine.view).some(isRejected) && rejectersOf(machine).length > 0;
 }
 
-/** FF17: all validators reject, so none has finalized a block of this view. More than p are against ours, so an FC of it would need an
- *  equivocation. */
+/** True if all validators have rejected, which shows that none has finalized a block of this view. If we cast a fast vote, enough weight
+ *  must also be against its block that an FC would need an equivocation (FF17). */
 function isSkipAllowedByAll(machine: Machine, own: VotePayload | undefined): boolean {
   const { validators } = machine.options;
   const rejecters = rejectersOf(machine);

@@ -10,7 +10,7 @@ import { rejectersOf } from "./skip_flow.ts";
 export function statusOf(machine: Machine): ConsensusStatus {
   const { certificates, pacemaker } = machine;
   const oldest = machine.view - FUTURE_VIEWS_MAX;
-  const first = waitingFor(machine);
+  const reason = waitingFor(machine);
   const final = lastFinalOf(machine);
   return {
     epoch: machine.epoch,
@@ -32,41 +32,42 @@ export function statusOf(machine: Machine): ConsensusStatus {
     stop: machine.stop,
     resumesAbove: machine.resumption?.aboveView,
     isResuming: machine.resumption !== undefined,
-    awaitedVotes: awaitedVotes(machine, first),
-    ...waiting(machine, first),
+    awaitedVotes: awaitedVotes(machine, reason),
+    ...waiting(machine, reason),
   };
 }
 
-/** SP14: the last final block, proven or not. */
+/** The last final block, proven or not (SP14). */
 const lastFinalOf = ({ unproven, tree }: Machine) => unproven.at(-1) ?? tree.root;
 
-/** In the current view a vote or, once we gave it up, a timeout or keep; between views the commit votes of the last certified one. */
-function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): AwaitedVotes | undefined {
-  if (first !== "votes" && first !== "timeouts") return undefined;
+/** The incomplete certificate that we wait for: the current view's votes, or its timeouts or keep votes once we have given up. Before the
+ *  view has a proposal, it is the commit votes for the last certified block. */
+function awaitedVotes(machine: Machine, reason: ConsensusStatus["waitingFor"]): AwaitedVotes | undefined {
+  if (reason !== "votes" && reason !== "timeouts") return undefined;
   const certifiedView = machine.certificates.highestQuorum?.ballot.view;
-  const isBetween = first === "votes" && machine.tree.ofView(machine.view).length === 0 && certifiedView !== undefined;
-  const view = isBetween ? certifiedView : machine.view;
-  const kind = isBetween ? "commit" : awaitedKindOf(machine);
+  const awaitsCommit = reason === "votes" && machine.tree.ofView(machine.view).length === 0 && certifiedView !== undefined;
+  const view = awaitsCommit ? certifiedView : machine.view;
+  const kind = awaitsCommit ? "commit" : awaitedKindOf(machine);
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
   const from = all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined);
-  const rejecters = first === "timeouts" ? rejectersOf(machine) : [];
-  // After a restart only the record may be left of the proposal.
+  const rejecters = reason === "timeouts" ? rejectersOf(machine) : [];
+  // After a restart, our recorded vote may be the only trace of the proposal.
   const hasProposal = kind === "timeout" && (machine.tree.ofView(view).length > 0 || machine.records.get(view).votedHash !== ZERO_HASH);
   return { kind, view, from, ...(rejecters.length > 0 && { rejecters }), ...(hasProposal && { hasProposal }) };
 }
 
-/** Keeps of others show that they voted and cannot time out, also where we find their block invalid and keep nothing. */
+/** Others' keep votes show that the view has fast votes and may get no TC, even if we find the block invalid and keep nothing. */
 function awaitedKindOf({ records, view, keeping, votes }: Machine): AwaitedVotes["kind"] {
   const { hasTimedOut, isVoteFast } = records.get(view);
   if (!hasTimedOut) return isVoteFast ? "fastVote" : "vote";
-  return isVoteFast || (keeping?.kept.size ?? 0) > 0 || votes.ballots("keep", view).length > 0 ? "keep" : "timeout";
+  return isVoteFast || (keeping?.kept.size ?? 0) > 0 || votes.payloads("keep", view).length > 0 ? "keep" : "timeout";
 }
 
-function waiting(machine: Machine, first: ConsensusStatus["waitingFor"]): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {
-  if (machine.isAwaitingGenesis && first !== "stopped") return { waitingFor: "genesisTime", awaitedTimeMs: machine.tree.root.timeMs };
+function waiting(machine: Machine, reason: ConsensusStatus["waitingFor"]): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {
+  if (machine.isAwaitingGenesis && reason !== "stopped") return { waitingFor: "genesisTime", awaitedTimeMs: machine.tree.root.timeMs };
   const hasVoted = machine.records.get(machine.view).votedHash !== ZERO_HASH;
-  const awaitedTimeMs = first === "votes" && !hasVoted ? earlyTimeOf(machine) : undefined;
-  return { waitingFor: awaitedTimeMs === undefined ? first : "blockTime", awaitedTimeMs };
+  const awaitedTimeMs = reason === "votes" && !hasVoted ? earlyTimeOf(machine) : undefined;
+  return { waitingFor: awaitedTimeMs === undefined ? reason : "blockTime", awaitedTimeMs };
 }
 
 function waitingFor(machine: Machine): ConsensusStatus["waitingFor"] {

@@ -1,4 +1,5 @@
-/** What a node with a remote signer's lease concludes from the votes of others. */
+/** Rules for a takeover. Several nodes can serve one validator through a remote signer, which signs only for the holder of its lease. A
+ *  node that takes over the lease inherits the signer's records of what was signed, but may lack the blocks and the timers' state. */
 
 import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -6,26 +7,29 @@ import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
-/** R5, reason 7. A node that has just got the lease (RS10) has measured no leader, and its waits begin anew. If the leader is down and
- *  the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
-export function hasTakenOverLostView(machine: Machine): boolean {
+/** True if a node that has just taken over should time out at once: the view has no block, and an honest validator has timed out. The new
+ *  node's timers start from their initial values. If the leader is down and the TC needs our timeout, the chain would otherwise wait 8 ·
+ *  Δmin for it (R5, RS10). */
+export function shouldTimeOutAfterTakeover(machine: Machine): boolean {
   const { epoch, view } = machine;
   if (!machine.isTakingOver || !canSign(machine) || machine.tree.ofView(view).length > 0) return false;
   return hasHonestVote(machine, timeoutPayload(epoch, view));
 }
 
-/** RS19: a CC may have died with the nodes that made it, and later blocks cannot be validated without it (SP14). So a recorded commit
- *  vote is sent again as soon as its block is valid here. */
+/** True if a node that took over has this commit vote on record. It resends the vote as soon as the block is valid here: the CC may have
+ *  been lost with the nodes that built it, and later blocks cannot be validated without it (RS19, SP14). */
 export function isCommitInherited({ options, records }: Machine, { view, height, blockHash }: VotePayload): boolean {
   const { committedHash, committedHeight } = records.get(view);
   return options.recovered.inherited !== undefined && committedHash === blockHash && committedHeight === height;
 }
 
-/** RS19: false for an inherited commit vote whose block is not valid here. It must not take the place of the older ones that it waits for. */
+/** After a takeover, a commit vote is resent only if its block is valid here. Only the newest few are resent, and a block that cannot be
+ *  validated yet must not crowd out the older votes that it waits for (RS19). */
 export const isCommitResendable = ({ options, tree }: Machine, { committedHash }: SafetyRecord): boolean =>
   options.recovered.inherited === undefined || tree.get(committedHash)?.body === "valid";
 
-/** RS21: true while only we may have this block of ours, and our signer would record the fast vote without it. */
+/** True if the fast vote for our own block must wait for another validator's. An older remote signer records the vote but not the block. If
+ *  this node then failed before anyone had the block, its successor could neither time out nor keep the block (RS21). */
 export function isFastVotePostponed(machine: Machine, { blockHash, proposal }: TreeBlock): boolean {
   const { epoch, view, height, proposer } = proposal.header;
   const { hasOlderSigner, validators } = machine.options;
@@ -34,11 +38,11 @@ export function isFastVotePostponed(machine: Machine, { blockHash, proposal }: T
   return !isVotedByAnother && weightOf(machine, [proposer]) < thresholdsOf(validators).quorum;
 }
 
-/** More than a third of the weight includes an honest validator. Only votes that came over their signer's own link count, since their
- *  signatures are not verified yet. */
-function hasHonestVote(machine: Machine, ballot: VotePayload): boolean {
+/** True if more than a third of the weight, and so an honest validator, has voted for `payload`. Only votes that came over their signer's
+ *  own link count, since their signatures are not verified yet. */
+function hasHonestVote(machine: Machine, payload: VotePayload): boolean {
   const voters = machine.votes
-    .slotsFor(ballot)
+    .slotsFor(payload)
     .flatMap(({ vote, from }) => (from.type === "validator" && from.validator === vote.validator ? vote.validator : []));
   return 3 * weightOf(machine, voters) > machine.options.validators.totalWeight;
 }

@@ -1,7 +1,6 @@
-/** Vote payloads on their way to a certificate. R10: one slot per (validator, view, kind); FF12: for keeps, one per block.
- *  R11: votes wait unverified under their authenticated sender and are verified
- *  once, as an aggregate, at quorum; when that fails, bisection finds the bad ones, which are dropped and blamed, and the
- *  aggregate is made anew from the rest. R3: a quorum is counted by weight. Never decides which views are kept. */
+/** Collects votes and aggregates a quorum, by weight, into a certificate. Each validator has one slot per view and kind, and for keep votes
+ *  one per block (R3, R10, FF12). Votes wait unverified under their authenticated sender, and are verified once, as an aggregate. If that
+ *  fails, bisection finds the wrong signatures, and the rest is aggregated again (R11). */
 
 import { assert } from "../types/assert.ts";
 import type { ValidatorIndex, View } from "../types/ids.ts";
@@ -28,25 +27,25 @@ export interface Certified {
 }
 
 export interface VoteCollector {
-  /** Of several keeps, any one. */
+  /** The validator's vote of this kind and view. Of several keep votes, it returns any one. */
   slot(kind: VoteKind, view: View, validator: ValidatorIndex): Slot | undefined;
-  /** What fills the slot that this vote would take. */
+  /** The vote that already occupies this vote's slot, if any. */
   slotOf(vote: SignedVote): Slot | undefined;
-  slotsFor(ballot: VotePayload): readonly Slot[];
+  slotsFor(payload: VotePayload): readonly Slot[];
   slotsIn(view: View): readonly Slot[];
-  /** One for each block that has had a vote of this kind. */
-  ballots(kind: VoteKind, view: View): readonly VotePayload[];
-  /** What is held of one validator, the newest `countMax` of each kind. */
+  /** One payload for each block that has had a vote of this kind. */
+  payloads(kind: VoteKind, view: View): readonly VotePayload[];
+  /** The votes of one validator: the newest `countMax` of each kind. */
   of(validator: ValidatorIndex, countMax: number): readonly SignedVote[];
   /** Fills an empty slot. */
   put(slot: Slot): void;
   /** Empties a slot whose signature proved wrong. */
   drop(slot: Slot): void;
-  hasQuorum(ballot: VotePayload): boolean;
+  hasQuorum(payload: VotePayload): boolean;
   /** True if no signature for this vote payload is still to be checked. */
-  isVerified(ballot: VotePayload): boolean;
-  /** R3: makes the certificate of a vote payload that has a quorum. */
-  certify(ballot: VotePayload): Certified;
+  isVerified(payload: VotePayload): boolean;
+  /** Makes the certificate of a vote payload that has a quorum (R3). */
+  certify(payload: VotePayload): Certified;
   verify(vote: SignedVote): boolean;
   /** Prunes whole views. The caller decides which votes may fill their slots again. */
   forgetWhere(isOver: (view: View) => boolean): void;
@@ -57,7 +56,7 @@ export interface VoteCollector {
 
 /** The votes for one block. */
 interface Tally {
-  readonly ballot: VotePayload;
+  readonly payload: VotePayload;
   readonly slots: Map<ValidatorIndex, Slot>;
   weight: number;
 }
@@ -74,18 +73,19 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return known.blsPublicKey;
   };
   const talliesIn = (view: View): readonly Tally[] => views.get(view) ?? [];
-  const tallyOf = (ballot: VotePayload): Tally | undefined => talliesIn(ballot.view).find((tally) => isSameInView(tally.ballot, ballot));
-  const slotsFor = (ballot: VotePayload): readonly Slot[] => [...(tallyOf(ballot)?.slots.values() ?? [])];
+  const tallyOf = (payload: VotePayload): Tally | undefined =>
+    talliesIn(payload.view).find((tally) => isSameInView(tally.payload, payload));
+  const slotsFor = (payload: VotePayload): readonly Slot[] => [...(tallyOf(payload)?.slots.values() ?? [])];
 
-  function openTally(ballot: VotePayload): Tally {
-    const tally = { ballot, slots: new Map(), weight: 0 };
-    views.set(ballot.view, [...talliesIn(ballot.view), tally]);
+  function openTally(payload: VotePayload): Tally {
+    const tally = { payload, slots: new Map(), weight: 0 };
+    views.set(payload.view, [...talliesIn(payload.view), tally]);
     return tally;
   }
 
   function drop(slot: Slot): void {
-    const { ballot, validator } = slot.vote;
-    const tally = tallyOf(ballot);
+    const { ballot: payload, validator } = slot.vote;
+    const tally = tallyOf(payload);
     if (tally?.slots.get(validator) !== slot) return;
     tally.slots.delete(validator);
     collector.count--;
@@ -107,7 +107,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return bls.certify(publicKeys, message, signatures) !== undefined;
   }
 
-  /** Finds wrong signatures by halving; a half that holds as an aggregate is left alone. */
+  /** Finds wrong signatures by bisection. A half whose aggregate verifies is not searched. */
   function findBad(slots: readonly Slot[], message: Uint8Array): readonly Slot[] {
     const [first] = slots;
     if (first === undefined) return [];
@@ -120,18 +120,18 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return [...findBad(slots.slice(0, middle), message), ...findBad(slots.slice(middle), message)];
   }
 
-  function certify(ballot: VotePayload): Certified {
-    const message = voteSigningBytes(domain, ballot);
+  function certify(payload: VotePayload): Certified {
+    const message = voteSigningBytes(domain, payload);
     const bad: Slot[] = [];
-    while (hasQuorum(ballot)) {
-      const slots = slotsFor(ballot);
+    while (hasQuorum(payload)) {
+      const slots = slotsFor(payload);
       const signatures = slots.map(({ vote }) => vote.signature);
       const publicKeys = slots.map(({ vote }) => publicKeyOf(vote.validator));
       const isTrusted = slots.every(({ isVerified }) => isVerified);
       const signature = isTrusted ? bls.aggregate(signatures) : bls.certify(publicKeys, message, signatures);
       if (signature !== undefined) {
         const signers = Signers.of(slots.map(({ vote }) => vote.validator));
-        return { certificate: { ballot, signers, signature }, bad };
+        return { certificate: { ballot: payload, signers, signature }, bad };
       }
       const middle = slots.length >> 1;
       const found = [...findBad(slots.slice(0, middle), message), ...findBad(slots.slice(middle), message)];
@@ -142,21 +142,21 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return { certificate: undefined, bad };
   }
 
-  function hasQuorum(ballot: VotePayload): boolean {
-    return isQuorum(tallyOf(ballot)?.weight ?? 0, validators.totalWeight);
+  function hasQuorum(payload: VotePayload): boolean {
+    return isQuorum(tallyOf(payload)?.weight ?? 0, validators.totalWeight);
   }
 
   const collector: Writable<VoteCollector> = {
     count: 0,
     slot(kind, view, validator) {
-      const tally = talliesIn(view).find(({ ballot, slots }) => ballot.kind === kind && slots.has(validator));
+      const tally = talliesIn(view).find(({ payload, slots }) => payload.kind === kind && slots.has(validator));
       return tally?.slots.get(validator);
     },
-    slotOf: ({ ballot, validator }) =>
-      ballot.kind === "keep" ? tallyOf(ballot)?.slots.get(validator) : collector.slot(ballot.kind, ballot.view, validator),
+    slotOf: ({ ballot: payload, validator }) =>
+      payload.kind === "keep" ? tallyOf(payload)?.slots.get(validator) : collector.slot(payload.kind, payload.view, validator),
     slotsFor,
     slotsIn: (view) => talliesIn(view).flatMap(({ slots }) => [...slots.values()]),
-    ballots: (kind, view) => talliesIn(view).flatMap(({ ballot }) => (ballot.kind === kind ? ballot : [])),
+    payloads: (kind, view) => talliesIn(view).flatMap(({ payload }) => (payload.kind === kind ? payload : [])),
     of(validator, countMax) {
       const newestFirst = [...views.keys()].sort((left, right) => right - left);
       return VOTE_KINDS.flatMap((kind) => {
@@ -165,16 +165,16 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
       });
     },
     put(slot) {
-      const { ballot, validator } = slot.vote;
+      const { ballot: payload, validator } = slot.vote;
       assert(collector.slotOf(slot.vote) === undefined, "R10: a slot is filled once");
       collector.count++;
-      const tally = tallyOf(ballot) ?? openTally(ballot);
+      const tally = tallyOf(payload) ?? openTally(payload);
       tally.slots.set(validator, slot);
       tally.weight += weightOf(validator);
     },
     drop,
     hasQuorum,
-    isVerified: (ballot) => slotsFor(ballot).every((slot) => slot.isVerified),
+    isVerified: (payload) => slotsFor(payload).every((slot) => slot.isVerified),
     certify,
     verify,
     forgetWhere(isOver) {

@@ -1,7 +1,6 @@
-/** Processes incoming votes. R10 only views from the last final one to FUTURE_VIEWS_MAX above ours are kept. R11 a direct link
- *  authenticates its own validator's votes, so their verification is deferred; a relayed vote is verified before it takes a slot, and
- *  never replaces one. R12 two vote payloads of one validator become evidence when both signatures verify. R5 we time out when the leader
- *  does. */
+/** Processes incoming votes, for views from the last final one to the current one + FUTURE_VIEWS_MAX (R10). A direct link authenticates its
+ *  validator's votes, so their verification is deferred. A relayed vote is verified before it takes a slot (R11). Two conflicting votes of
+ *  one validator become evidence if both signatures verify (R12). We time out when the leader does (R5). */
 
 import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
@@ -12,41 +11,42 @@ import { isRejection, isSkip, namesBlock, rejectionPayload, skipPayload } from "
 import { Signers } from "../types/votes/validator_set.ts";
 import { type SignedVote, VOTE_KINDS, type VotePayload } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
-import { noteShown } from "./forwarding.ts";
+import { noteSentByPeer } from "./forwarding.ts";
 import { postponeCheck } from "./link_finality.ts";
 import { blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize, reportEvidence } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";
 import type { Slot } from "./vote_collector.ts";
 
 export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
-  const { ballot, validator } = vote;
-  if (ballot.epoch !== machine.epoch || !isPayloadShaped(ballot)) return;
+  const { ballot: payload, validator } = vote;
+  if (payload.epoch !== machine.epoch || !isPayloadShaped(payload)) return;
   if (!isReservedKeepShaped(vote)) return;
   if (validator >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
-  if (isDirect(from, vote)) noteShown(machine, validator, ballot);
-  if (ballot.view < finalViewOf(machine) || ballot.view > machine.view + FUTURE_VIEWS_MAX) return;
-  if (isViewOver(machine, ballot.view)) return;
+  if (isDirect(from, vote)) noteSentByPeer(machine, validator, payload);
+  if (payload.view < finalViewOf(machine) || payload.view > machine.view + FUTURE_VIEWS_MAX) return;
+  if (isViewOver(machine, payload.view)) return;
   if (validator === machine.self && from.type !== "self") return void onOwnVote(machine, from, vote);
   if (isDirect(from, vote)) helpLaggard(machine, vote);
-  // FF12: otherwise a validator could fill our memory with keeps.
-  if (ballot.kind === "keep" && namesBlock(ballot) && !hasFastVote(machine, ballot)) return holdEarlyKeep(machine, from, vote);
+  // A keep vote takes a slot only if its block has a fast vote, or a validator could fill our memory with keep votes (FF12).
+  if (payload.kind === "keep" && namesBlock(payload) && !hasFastVote(machine, payload)) return holdEarlyKeep(machine, from, vote);
   countVote(machine, from, vote);
-  if (ballot.kind === "fastVote") countEarlyKeeps(machine, ballot);
+  if (payload.kind === "fastVote") countEarlyKeeps(machine, payload);
 }
 
 function countVote(machine: Machine, from: Sender, vote: SignedVote): void {
-  const { ballot, validator } = vote;
+  const { ballot: payload, validator } = vote;
   const slot = fillSlot(machine, from, vote);
   if (slot === undefined) return;
-  machine.lastVoteViews.set(validator, ballot.view);
+  machine.lastVoteViews.set(validator, payload.view);
   considerLeadersTimeout(machine, vote);
-  if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
-  if (isRejection(ballot)) return;
-  if (ballot.kind === "fastVote" && !addsCertificate(machine, ballot)) return;
-  if (!postponeCheck(machine, ballot)) certifyVotes(machine, ballot);
+  if (isCertificateHeld(machine, payload) || !machine.votes.hasQuorum(payload)) return;
+  if (isRejection(payload)) return;
+  if (payload.kind === "fastVote" && !addsCertificate(machine, payload)) return;
+  if (!postponeCheck(machine, payload)) certifyVotes(machine, payload);
 }
 
-/** FF12: gossip hides a repetition of the same bytes for a long time, so a keep that overtakes its fast vote must not be lost. */
+/** Holds a keep vote that has overtaken the fast vote for its block. Dropping it could lose it, because gossip discards a resent copy as a
+ *  duplicate (FF12). */
 function holdEarlyKeep(machine: Machine, from: Sender, vote: SignedVote): void {
   const { view } = vote.ballot;
   const held = machine.earlyKeeps.get(view) ?? new Map<ValidatorIndex, Slot>();
@@ -66,34 +66,34 @@ function countEarlyKeeps(machine: Machine, fastVote: VotePayload): void {
 }
 
 /** Whether a verified fast vote names the block of this vote payload. */
-export function hasFastVote(machine: Machine, ballot: VotePayload): boolean {
-  return machine.votes.slotsFor({ ...ballot, kind: "fastVote" }).some((slot) => confirmSlot(machine, slot));
+export function hasFastVote(machine: Machine, payload: VotePayload): boolean {
+  return machine.votes.slotsFor({ ...payload, kind: "fastVote" }).some((slot) => confirmSlot(machine, slot));
 }
 
-/** Verifies the signature in a slot unless that is done. A wrong one is dropped. */
+/** Returns whether the slot's signature is valid, and verifies it only once. A wrong one is dropped. */
 export function confirmSlot(machine: Machine, slot: Slot): boolean {
   if (!slot.isVerified && !verifySlot(machine, slot)) machine.votes.drop(slot);
   return slot.isVerified;
 }
 
-/** FF3: fast votes are aggregated at a quorum, and again at the weight of an FC. */
-function addsCertificate({ votes, certificates }: Machine, ballot: VotePayload): boolean {
-  const signers = Signers.of(votes.slotsFor(ballot).map(({ vote }) => vote.validator));
-  return certificates.compare({ ballot, signers }) === "new";
+/** True if the fast votes held would give a new certificate. That happens at a quorum (QC), and again at the weight of an FC (FF3). */
+function addsCertificate({ votes, certificates }: Machine, payload: VotePayload): boolean {
+  const signers = Signers.of(votes.slotsFor(payload).map(({ vote }) => vote.validator));
+  return certificates.compare({ ballot: payload, signers }) === "new";
 }
 
 /** Puts the vote into its slot; undefined when it is dropped. */
 function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | undefined {
-  const { ballot, validator } = vote;
+  const { ballot: payload, validator } = vote;
   const direct = isDirect(from, vote);
   const known = machine.votes.slotOf(vote);
   if (known !== undefined) {
-    // FF7 asks the sender for the block, so a relayer that came first must not hide the voter.
+    // A missing block is requested from the slot's sender, so the voter itself replaces a relayer that came first (FF7).
     if (direct) known.from = from;
     if (!isEvidence(machine, known.vote, vote)) return undefined;
     return resolveConflict(machine, known, { vote, from, isVerified: false });
   }
-  if (!direct && isCertificateHeld(machine, ballot)) return undefined;
+  if (!direct && isCertificateHeld(machine, payload)) return undefined;
   const slot: Slot = { vote, from, isVerified: from.type === "self" };
   const mustVerify = !slot.isVerified && (!direct || machine.suspects.has(validator));
   if (mustVerify && !verifySlot(machine, slot)) return undefined;
@@ -127,7 +127,7 @@ function verifySlot(machine: Machine, slot: Slot): boolean {
   return slot.isVerified;
 }
 
-/** R12, FF11: a vote payload of another kind by the same validator that contradicts this one. */
+/** Finds a vote of the same validator and view that contradicts this one (R12, FF11). */
 function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
   for (const kind of VOTE_KINDS) {
     const other = machine.votes.slot(kind, vote.ballot.view, vote.validator);
@@ -136,17 +136,18 @@ function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
   return undefined;
 }
 
-/** FF15: a validator is reported only once, so a pair that the chain does not take yet would shield it from slashing. */
+/** True for two conflicting votes that the chain would accept as evidence. Fast and keep votes count only once fast finality is on: a
+ *  validator is reported only once, so an unusable pair would shield it from slashing (FF15). */
 function isEvidence({ options }: Machine, first: SignedVote, second: SignedVote): boolean {
   if (!areVotesConflicting(first, second)) return false;
   return options.fastFromHeight?.() !== undefined || ![first, second].some(({ ballot }) => isFastKind(ballot.kind));
 }
 
 /** True if further votes for this vote payload can add nothing. */
-function isCertificateHeld(machine: Machine, ballot: VotePayload): boolean {
-  if (ballot.view <= finalViewOf(machine)) return true;
-  const { kind, view, blockHash } = ballot;
-  if (isSkip(ballot)) return machine.certificates.of("timeout", view) !== undefined;
+function isCertificateHeld(machine: Machine, payload: VotePayload): boolean {
+  if (payload.view <= finalViewOf(machine)) return true;
+  const { kind, view, blockHash } = payload;
+  if (isSkip(payload)) return machine.certificates.of("timeout", view) !== undefined;
   if (kind === "keep") return machine.certificates.ofBlock(view, blockHash) !== undefined;
   return machine.certificates.of(kind === "fastVote" ? "commit" : kind, view)?.ballot.blockHash === blockHash;
 }
@@ -156,40 +157,41 @@ function isDirect(from: Sender, vote: SignedVote): boolean {
   return from.type === "self" || (from.type === "validator" && from.validator === vote.validator);
 }
 
-function isPayloadShaped(ballot: VotePayload): boolean {
-  const namesNothing = ballot.blockHash === ZERO_HASH && ballot.height === Height.ZERO;
-  return (ballot.kind === "timeout") === namesNothing && ballot.view > 0;
+function isPayloadShaped(payload: VotePayload): boolean {
+  const namesNothing = payload.blockHash === ZERO_HASH && payload.height === Height.ZERO;
+  return (payload.kind === "timeout") === namesNothing && payload.view > 0;
 }
 
-/** FF12: a validator has one rejection and one skip in a view. */
-function isReservedKeepShaped({ ballot, validator }: SignedVote): boolean {
-  if (isRejection(ballot)) return ballot.height === rejectionPayload(ballot, validator).height;
-  return !isSkip(ballot) || ballot.height === skipPayload(ballot).height;
+/** Rejections and skips are keep votes for reserved hashes. Their height is fixed too, so that a validator can fill only one slot with each
+ *  in a view (FF12). */
+function isReservedKeepShaped({ ballot: payload, validator }: SignedVote): boolean {
+  if (isRejection(payload)) return payload.height === rejectionPayload(payload, validator).height;
+  return !isSkip(payload) || payload.height === skipPayload(payload).height;
 }
 
-/** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never report ourselves. Returns
+/** Handles a vote with our key from the network: an echo, or another process has our key (R17). We never report ourselves. Returns
  *  false if it is forged. */
 export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boolean {
-  const { ballot } = vote;
-  if (ballot.view <= finalViewOf(machine) || machine.records.hasSigned(ballot)) return true;
-  const isSigned = ballot.epoch === machine.epoch && machine.votes.verify(vote);
-  if (isSigned) noteOwnSignature(machine, ballot);
+  const payload = vote.ballot;
+  if (payload.view <= finalViewOf(machine) || machine.records.hasSigned(payload)) return true;
+  const isSigned = payload.epoch === machine.epoch && machine.votes.verify(vote);
+  if (isSigned) noteOwnSignature(machine, payload);
   else penalize(machine, from, "invalidSignature");
   return isSigned;
 }
 
 const showsGivingUp = ({ kind }: VotePayload): boolean => kind === "timeout" || kind === "keep";
 
-function considerLeadersTimeout(machine: Machine, { ballot, validator }: SignedVote): void {
-  if (!showsGivingUp(ballot) || ballot.view !== machine.view || validator === machine.self) return;
+function considerLeadersTimeout(machine: Machine, { ballot: payload, validator }: SignedVote): void {
+  if (!showsGivingUp(payload) || payload.view !== machine.view || validator === machine.self) return;
   if (validator === leaderOfView(machine)) machine.shouldTimeOut = true;
 }
 
-/** A timeout or keep of a view that we left shows that its sender lacks our certificate: send it again, but not to the
- *  stragglers of a normal view change, and at most once per repetition interval. */
-function helpLaggard(machine: Machine, { ballot }: SignedVote): void {
+/** A timeout or keep vote for a past view shows that its sender lacks the certificate by which we entered ours, so we resend that. It
+ *  happens only after `resendMs` in the view, to ignore the stragglers of a normal view change, and at most once per `resendMs`. */
+function helpLaggard(machine: Machine, { ballot: payload }: SignedVote): void {
   const { pacemaker, admittedBy, nowMs, options } = machine;
-  if (!showsGivingUp(ballot) || ballot.view >= machine.view || admittedBy === undefined) return;
+  if (!showsGivingUp(payload) || payload.view >= machine.view || admittedBy === undefined) return;
   const idleSinceMs = Math.max(pacemaker.enteredAtMs, machine.helpedAtMs);
   if (nowMs - idleSinceMs < options.config.resendMs) return;
   machine.helpedAtMs = nowMs;

@@ -42,7 +42,7 @@ export function isAgainst(ballot: VotePayload, fastVote: VotePayload): boolean {
 }
 
 /** FF5: the proof's signers, each counted once, outweigh the Byzantine validators and those that an FC may lack together. */
-export function hasWeightToBeat({ votes, headers }: NoFcProof, validators: ValidatorSetContext): boolean {
+export function hasNoFcWeight({ votes, headers }: NoFcProof, validators: ValidatorSetContext): boolean {
   const signers = Signers.of([...votes.map(({ validator }) => validator), ...headers.map(({ header }) => header.proposer)]);
   const { faulty, slack } = thresholdsOf(validators);
   return weightOfSigners(validators.set, signers) > faulty + slack;
@@ -52,13 +52,13 @@ export function hasWeightToBeat({ votes, headers }: NoFcProof, validators: Valid
 export function isNoFcProofValid(proof: NoFcProof, context: EvidenceContext): boolean {
   const { ballot, votes, headers } = proof;
   if (ballot.kind !== "fastVote" || ballot.epoch !== context.domain.epoch) return false;
-  const [beaten, other] = headers;
-  if (beaten !== undefined) {
-    const isOfVotePayload = hashHeader(beaten.header) === ballot.blockHash && beaten.header.view === ballot.view;
-    if (other === undefined || headers.length > 2 || !isOfVotePayload || validateProposals(beaten, other, context) === undefined)
+  const [voted, other] = headers;
+  if (voted !== undefined) {
+    const isOfVotePayload = hashHeader(voted.header) === ballot.blockHash && voted.header.view === ballot.view;
+    if (other === undefined || headers.length > 2 || !isOfVotePayload || validateProposals(voted, other, context) === undefined)
       return false;
   }
-  return votes.every((vote) => isAgainst(vote.ballot, ballot) && isVoteSigned(vote, context)) && hasWeightToBeat(proof, context.validators);
+  return votes.every((vote) => isAgainst(vote.ballot, ballot) && isVoteSigned(vote, context)) && hasNoFcWeight(proof, context.validators);
 }
 
 /** Validates evidence using only the validator set. Returns the offender. */

@@ -9,7 +9,7 @@ export interface Example {
   readonly formula: string;
   /** The one premise that need not hold. */
   readonly without?: PremiseId;
-  /** Besides genesis. They are called b1, b2 and so on, and a parent has a lower number than its child. */
+  /** The number of blocks besides genesis. They are called b1, b2 and so on, and a parent has a lower number than its child. */
   readonly blocks: number;
   readonly epochs: number;
   /** The axioms about all groups are large and the same for every history, so one example checks them for all. */

@@ -2,7 +2,7 @@
 
 export interface Lemma {
   readonly name: string;
-  /** Only a theorem has it. */
+  /** The claim in words. Only theorems have it. */
   readonly says?: string;
   /** The variables of the claim, which holds for all their values. */
   readonly of: string;
@@ -159,7 +159,7 @@ const CHAIN: readonly Lemma[] = [
   },
 ];
 
-/** Who is to blame for a contest. */
+/** Accountability: which validators are to blame when a decided block is contested. */
 const CONVICTION: readonly Lemma[] = [
   {
     name: "twoQCs",
@@ -222,7 +222,7 @@ const CONVICTION: readonly Lemma[] = [
   },
 ];
 
-/** SP14: the same for blocks that are final before the check. Commit votes that were only sent are no evidence. */
+/** The same theorems for blocks that are final before their commit votes are verified. An unsigned commit vote is no evidence (SP14). */
 const UNPROVEN: readonly Lemma[] = [
   {
     name: "earlyHasQC",

@@ -111,16 +111,16 @@ export const DEFINITIONS = {
   decided: { of: "(b Block)", means: "(or (CC b) (FC b))" },
   /** What is final under R7, FF3 and E6, whether or not anybody has collected the certificate. */
   proven: { of: "(b Block)", means: "(exists ((d Block)) (and (decided d) (isAncestor b (head d))))" },
-  /** SP14: an honest validator has taken the block for final before the check. No CC of it need ever exist. */
+  /** An honest validator took the block for final before it verified the commit votes. No CC of it need ever exist (SP14). */
   finalEarly: { of: "(b Block)", means: "(exists ((n Node)) (and (isHonest n b) (in n (earlyFinalizers b))))" },
   /** What an honest node may execute and report as final. */
   final: { of: "(b Block)", means: "(or (proven b) (exists ((d Block)) (and (finalEarly d) (isAncestor b d))))" },
   provenFork: { of: "", means: "(exists ((a Block) (b Block)) (and (proven a) (proven b) (not (isAncestor a b)) (not (isAncestor b a))))" },
   fork: { of: "", means: "(exists ((a Block) (b Block)) (and (final a) (final b) (not (isAncestor a b)) (not (isAncestor b a))))" },
 
-  /** Those who have voted against a block. */
+  /** The validators that voted against a block. */
   dissenters: { of: "(b Block)", holds: "(or (timedOut n b) (exists ((a Block)) (and (compete a b) (in n (fastVotes a)))))" },
-  /** Those who count in a no-FC proof (FF5). */
+  /** The validators that count in a no-FC proof (FF5). */
   opponents: {
     of: "(b Block)",
     holds: "(or (in n (dissenters b)) (exists ((a Block)) (and (compete a b) (proposed n a) (proposed n b))))",
@@ -153,7 +153,7 @@ export const DEFINITIONS = {
   unavoidable: { of: "(b Block)", means: "(and (certified b) (not (contested b)))" },
   noContest: { of: "", means: "(forall ((b Block)) (=> (decided b) (not (contested b))))" },
 
-  /** Those who have signed a pair of R12 or FF11 in the epoch. Others may hold such a signature only as part of a certificate. */
+  /** The validators that signed conflicting messages in the epoch, even if a signature is known only within a certificate (R12, FF11). */
   offenders: {
     of: "(e Epoch)",
     holds: `(exists ((a Block) (b Block)) (and (= (epoch b) e) (sameView a b) (or

@@ -246,7 +246,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
     case "persistEvidence":
       durable.evidence.push(effect.evidence);
       return noteEvidence(context, effect.evidence);
-    case "persistBeaten":
+    case "persistNoFcProof":
       durable.beaten = [...(durable.beaten ?? []), effect.proof];
       return;
     case "persistStop":

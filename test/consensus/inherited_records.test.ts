@@ -9,18 +9,18 @@ import { A, fastDriver, SEVEN } from "./fast_support.ts";
 
 const FAST_A = payloadOf("fastVote", A);
 const INVENTED = { ...emptySafetyRecord(0, 1), votedHash: "cd".repeat(32), votedHeight: 1, isVoteFast: true };
-const ballotsOf = ({ effects }) => of(effects, "castVote").flatMap(({ ballot, isResend }) => (isResend ? [] : ballot));
+const payloadsOf = ({ effects }) => of(effects, "castVote").flatMap(({ ballot, isResend }) => (isResend ? [] : ballot));
 
 t.test("RS10: an inherited record does not choose the view, and binds in its own", async (t) => {
   const votesWith = (view: number) => {
     const driver = fastDriver({ recovered: { inherited: [{ ...emptySafetyRecord(0, view), hasTimedOut: true }] } });
     driver.offer(A);
-    return ballotsOf(driver);
+    return payloadsOf(driver);
   };
   t.same([votesWith(20), votesWith(1)], [[FAST_A], []]);
 });
 
-t.test("FF18: the heir of a fast vote skips only with a stored no-FC proof, from revision 1 on", async (t) => {
+t.test("FF18: a node that inherited a fast vote skips only with a stored no-FC proof, from revision 1 on", async (t) => {
   const cases = [
     ["four of seven", { weights: SEVEN }, [3, 4, 5, 6], 1],
     ["three of seven", { weights: SEVEN }, [4, 5, 6], 0],
@@ -32,7 +32,7 @@ t.test("FF18: the heir of a fast vote skips only with a stored no-FC proof, from
     const driver = fastDriver({ recovered: { inherited: [INVENTED] }, ...options });
     driver.giveUp();
     for (const validator of timeouts) feedBack(driver, driver.vote(validator, timeoutOf(1)), 0);
-    t.same([ballotsOf(driver).filter(isSkip).length, of(driver.effects, "persistBeaten").length], [count, count], name);
+    t.same([payloadsOf(driver).filter(isSkip).length, of(driver.effects, "persistNoFcProof").length], [count, count], name);
   }
 });
 
@@ -42,7 +42,7 @@ t.test("FF18: another validator joins a skip only after its own timeout", async 
   for (const driver of [timedOut, voter]) driver.giveUp();
   const joins = (driver) => {
     driver.vote(3, skipPayload(FAST_A));
-    return ballotsOf(driver).some(isSkip);
+    return payloadsOf(driver).some(isSkip);
   };
   t.same([waiting, timedOut, voter].map(joins), [false, true, false]);
 });
@@ -52,17 +52,17 @@ t.test("FF6: an inherited fast vote with a wrong height does not prevent the kee
   driver.offer(A);
   driver.giveUp();
   driver.vote(2, FAST_A);
-  t.same(ballotsOf(driver).at(-1), { ...FAST_A, kind: "keep" });
+  t.same(payloadsOf(driver).at(-1), { ...FAST_A, kind: "keep" });
 });
 
 t.test("FF19: a disowned fast vote is skipped in five views only, if it is inherited and more than p oppose it", async (t) => {
   const record = { ...INVENTED, view: 6 };
-  const heir = { records: [emptySafetyRecord(0, 6)], inherited: [record] };
-  function skips(disownedView: number | undefined, timeouts = [2, 3], recovered: object = heir): boolean {
+  const takeover = { records: [emptySafetyRecord(0, 6)], inherited: [record] };
+  function skips(disownedView: number | undefined, timeouts = [2, 3], recovered: object = takeover): boolean {
     const driver = fastDriver({ recovered, config: { disownedView } });
     driver.giveUp();
     for (const validator of timeouts) driver.vote(validator, timeoutOf(6));
-    return ballotsOf(driver).some(isSkip);
+    return payloadsOf(driver).some(isSkip);
   }
   t.same(
     [undefined, 1, 2, 6, 7].filter((view) => skips(view)),
@@ -77,8 +77,8 @@ t.test("FF19: after a disowned fast vote, the block of the others is kept", asyn
     driver.offer(A);
     driver.giveUp();
     for (const validator of [1, 2]) driver.vote(validator, FAST_A);
-    return ballotsOf(driver).some(({ kind, blockHash }) => kind === "keep" && blockHash === FAST_A.blockHash);
+    return payloadsOf(driver).some(({ kind, blockHash }) => kind === "keep" && blockHash === FAST_A.blockHash);
   }
-  const heir = { inherited: [INVENTED] };
-  t.same([keeps(1, heir), keeps(undefined, heir), keeps(1, { records: [INVENTED] })], [true, false, false]);
+  const takeover = { inherited: [INVENTED] };
+  t.same([keeps(1, takeover), keeps(undefined, takeover), keeps(1, { records: [INVENTED] })], [true, false, false]);
 });

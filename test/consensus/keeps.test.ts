@@ -95,7 +95,7 @@ t.test("FF5, FF6: another block than ours, is kept only behind a stored proof th
   driver.step({ type: "vote", from: directly(3), vote: { ...fixture.vote(2, timeoutOf(1)), validator: 3 } });
   t.same(payloadsIn(driver.effects), ["fastVote A", "keep A"]);
   const effects = driver.vote(3, timeoutOf(1)).filter(({ type }) => type !== "setTimer");
-  t.same([effects.map(({ type }) => type), payloadsIn(effects)], [["persistBeaten", "castVote"], ["keep B"]]);
+  t.same([effects.map(({ type }) => type), payloadsIn(effects)], [["persistNoFcProof", "castVote"], ["keep B"]]);
 
   const { proof } = effects[0];
   const votes = proof.votes.filter(({ validator }) => validator !== 1);

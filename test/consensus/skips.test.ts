@@ -46,9 +46,9 @@ t.test("FF16, FF17: a fast voter signs a skip, only if it finds its block invali
     ["no verdict yet", { verdict: "later" }, ALL, []],
     ["one does not reject", {}, { ...ALL, rejections: [2, 3] }, ["rejection"]],
     ["only p are against it", {}, { ...ALL, timeouts: [3] }, ["rejection"]],
-    ["beaten", { weights: SEVEN }, { timeouts: [3, 4, 5, 6] }, ["rejection", "skip"]],
-    ["nearly beaten", { weights: SEVEN }, { timeouts: [4, 5, 6] }, ["rejection"]],
-    ["beaten at revision 0", { weights: SEVEN, revision: 0 }, { timeouts: [3, 4, 5, 6] }, ["rejection"]],
+    ["no-FC proof", { weights: SEVEN }, { timeouts: [3, 4, 5, 6] }, ["rejection", "skip"]],
+    ["nearly a proof", { weights: SEVEN }, { timeouts: [4, 5, 6] }, ["rejection"]],
+    ["proof at revision 0", { weights: SEVEN, revision: 0 }, { timeouts: [3, 4, 5, 6] }, ["rejection"]],
   ];
   for (const [name, options, others, expected] of cases) t.same(signedBy(send(restartedVoter(options), others)), expected, name);
 });

@@ -108,7 +108,7 @@ t.test(
 
 // Guard: that nothing locks. A lock added to castVoteForProposal (`header.parentView < highestQuorum.view` refuses) fails the
 // first half; QCs of views that we left treated as useless in certificate_flow.ts (`ballot.view < machine.view` for every
-// kind in isUseless) fail the second.
+// kind in isObsolete) fail the second.
 t.test("failure 4: who left a view by its QC and who left it by its TC accept each other's ancestry", async (t) => {
   const { fixture } = createDriver();
   const timeout = fixture.certificate(timeoutOf(2), [1, 2, 3]);
@@ -318,7 +318,7 @@ t.test("failure 9: records, votes and certificates of the old epoch are not repl
   t.same(signed(driver.propose(header)), ["vote 1"], "the new epoch begins unburdened");
 });
 
-// Guard: the body of noteOwnSignature (certificate_flow.ts), asked by votes and certificates, and isForeign (proposal_flow.ts):
+// Guard: the body of noteOwnSignature (certificate_flow.ts), asked by votes and certificates, and isUnrecordedProposal (proposal_flow.ts):
 // without the first the vote and certificate cases go on signing, without the second the proposal case does.
 t.test("failure 10: a second node with our key is noticed, and we stop signing before we can contradict it", async (t) => {
   const cases = {

@@ -10,7 +10,7 @@ export const ORDINARY_HEIGHTS_APART = 16;
 export interface Thresholds {
   /** f: the most that may be Byzantine. */
   readonly faulty: number;
-  /** p: the most that an FC may lack. With more, two blocks of one view could both stay unbeaten (FF5). */
+  /** p: the most that an FC may lack. With more, two blocks of one view could both lack a no-FC proof (FF5). */
   readonly slack: number;
   /** Q = W − f. */
   readonly quorum: number;

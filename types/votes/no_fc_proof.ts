@@ -18,11 +18,11 @@ import {
 } from "./vote.ts";
 
 export interface NoFcProof {
-  /** The fast vote for the beaten block. */
+  /** The fast vote for the block that cannot have an FC. */
   readonly ballot: VotePayload;
   /** Timeouts of its view, and fast votes for other blocks. At most one of each validator. */
   readonly votes: readonly SignedVote[];
-  /** Empty, or the header of the beaten block and then another one that its proposer signed for the view. */
+  /** Empty, or the header of that block and then another one that its proposer signed for the view. */
   readonly headers: readonly SignedHeader[];
 }
 

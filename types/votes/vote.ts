@@ -20,6 +20,7 @@ export interface VotePayload {
 }
 
 export interface SignedVote {
+  /** The vote payload. `ballot` is its name on the wire and in JSON. */
   readonly ballot: VotePayload;
   readonly validator: ValidatorIndex;
   /** BLS signature over the vote payload's signing bytes, 96 bytes. */

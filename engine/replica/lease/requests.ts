@@ -49,7 +49,7 @@ export function requestVote(context: Context, lease: Lease, cast: CastVote): voi
   raiseAnchor(context, lease, ballot.kind === "commit" ? ballot.view : ballot.view - SIGNER_UNPROVEN_VIEWS);
   // RS21: a recorded fast vote forbids the timeout (FF4). If a power cut took the only copy of its block, the view could never end.
   const awaitsWrite = hasOlderSigner(lease) && ballot.kind === "fastVote" && !isResend;
-  const admittedBy = context.consensus.admittedTo(ballot.view);
+  const admittedBy = context.consensus.entryCertificateOf(ballot.view);
   const block = blockToCarry(context, lease, ballot);
   context.outbox.effects.push({
     type: "signVote",
@@ -65,7 +65,7 @@ export function requestProposal(context: Context, lease: Lease, cast: Extract<Co
   if (!isHolder(lease)) return;
   const { view } = cast.header;
   raiseAnchor(context, lease, view - SIGNER_UNPROVEN_VIEWS);
-  context.outbox.effects.push({ ...cast, type: "signProposal", admittedBy: context.consensus.admittedTo(view) });
+  context.outbox.effects.push({ ...cast, type: "signProposal", admittedBy: context.consensus.entryCertificateOf(view) });
 }
 
 /** Call it at the end of each step of the holder. */
@@ -96,7 +96,7 @@ export function showBoundary({ lease, outbox }: Context, proof: BoundaryProof): 
 
 /** RS16: shows the entry certificate of our view, unless the signer's anchor is at `viewMin` already. */
 function raiseAnchor(context: Context, lease: Lease, viewMin: number): void {
-  const certificate = context.consensus.admittedTo(context.consensus.view);
+  const certificate = context.consensus.entryCertificateOf(context.consensus.view);
   if (lease.anchor < viewMin && certificate !== undefined) showCertificate(context, lease, certificate);
 }
 
