@@ -105,7 +105,7 @@ export type ConsensusEffect =
   | { readonly type: "fetchVotedBlock"; readonly blockHash: BlockHash; readonly from: Sender }
   | { readonly type: "fetchTimeoutCertificates"; readonly fromView: View; readonly toView: View }
   /** These blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its
-   *  epoch (E6); `tail`: the certificate is of this tail block above it (R7). */
+   *  epoch. With `tail`, the certificate is for this tail block above it (R7, E6). */
   | {
       readonly type: "finalize";
       readonly blocks: readonly { readonly blockHash: BlockHash; readonly header: BlockHeader }[];

@@ -106,7 +106,7 @@ export function isOpposedBeyondSlack(machine: Machine, payload: VotePayload): bo
   return weightOf(machine, votesAgainst(machine, payload).keys()) > thresholdsOf(machine.options.validators).slack;
 }
 
-/** Our fast vote of the current view, if we know it from the remote signer's records and did not cast it ourselves (RS10). */
+/** Our fast vote of the current view, if this node inherited it with the remote signer's records at a takeover (RS10). */
 export function inheritedFastVoteOf({ options, view }: Machine): VotePayload | undefined {
   const record = options.recovered.inherited?.find((each) => each.view === view);
   return record && fastVoteOf(record);

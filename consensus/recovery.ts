@@ -1,5 +1,5 @@
-/** Rebuilds the running state from storage (R9): all records, the highest entered view, the certificates that the records name, and the
- *  blocks above the final head. Records of other epochs are ignored (R13). */
+/** Rebuilds the running state from storage: all records, the highest entered view, the certificates that the records name, and the
+ *  blocks above the final head. Records of other epochs are ignored (R9, R13). */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";

@@ -74,7 +74,7 @@ export function payloadOnGivingUp(record: SafetyRecord): VotePayload {
   return fastVote === undefined ? timeoutPayload(record.epoch, record.view) : { ...fastVote, kind: "keep" };
 }
 
-/** In the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF6, FF5). */
+/** In the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF5, FF6). */
 export function validateKeep(
   { record, currentView, finalView }: SigningState,
   { blockHash, hasOwnNoFcProof }: { readonly blockHash: BlockHash; readonly hasOwnNoFcProof: boolean },

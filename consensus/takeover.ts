@@ -8,8 +8,8 @@ import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
 /** True if a node that has just taken over should time out at once: the view has no block, and an honest validator has timed out. The new
- *  node's timers start from their initial values. If the leader is down and the TC needs our timeout, the chain would otherwise wait 8 ·
- *  Δmin for it (R5, RS10). */
+ *  node's timers start from their initial values. If the leader is down and the TC needs our timeout, the chain would otherwise wait
+ *  8 · Δmin for it (R5, RS10). */
 export function shouldTimeOutAfterTakeover(machine: Machine): boolean {
   const { epoch, view } = machine;
   if (!machine.isTakingOver || !canSign(machine) || machine.tree.ofView(view).length > 0) return false;
