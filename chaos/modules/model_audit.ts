@@ -9,8 +9,10 @@ import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import {
   ApplicationMonitor,
   describeHandlerThrow,
+  describeHookAbort,
   describeSucceeded,
   type FollowedBlock,
+  type HookAbort,
   type MonitoredApplication,
 } from "./application/monitor.ts";
 import { rowsOfModel, WORKLOAD_ROWS_MAX } from "./application/state.ts";
@@ -53,6 +55,12 @@ export class ModelAudit {
     const [module, handler = ""] = call.split(".");
     const api = this.#parts.applications.find((each) => each.api.name === module)?.api;
     if (api !== undefined) this.#thrown ??= { api, handler, stack: describeThrow(error) };
+  }
+
+  /** For a hook that the kernel has ended, as after a failed payment. That is no violation in a built-in module (MK8). */
+  noteAbort(api: MonitoredApplication["api"], abort: HookAbort): void {
+    if (this.#parts.applications.some((each) => each.api.name === api.name))
+      this.finding ??= `At height ${this.#parts.block.height}, ${describeHookAbort(api, abort)}`;
   }
 
   /** For each transfer of a module's bank. */

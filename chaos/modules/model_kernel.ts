@@ -372,6 +372,7 @@ export class KernelModel {
       act();
       return OP.ok;
     });
+    if (code !== OP.ok && code !== MODULE_CODES.handlerFailed) this.#audit.noteAbort(module.api, { hook, reason: nameOfCode(code, {}) });
     return code === OP.ok || this.#count(name, code) === OP.ok;
   }
 }

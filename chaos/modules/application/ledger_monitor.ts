@@ -10,10 +10,10 @@ import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { type ExecutedBlock, operationsOf } from "../../combined/operations.ts";
 import { OperationLog } from "../operation_log.ts";
 import { addReached, describeStack, type Tally } from "../tally.ts";
-import { ApplicationMonitor, describeHandlerThrow, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
+import { ApplicationMonitor, describeHandlerThrow, describeHookAbort, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
 import { rowsOfLedger } from "./state.ts";
 
-const ABORTED = /^the hook was aborted with \w+$/;
+const ABORTED = /^the hook was aborted with (\w+)$/;
 const UNDONE = "linkedOperationFailed";
 
 export class LedgerMonitor {
@@ -47,8 +47,10 @@ export class LedgerMonitor {
     });
     for (const { module, handler, message } of result.moduleFailures ?? []) {
       const api = this.#monitors.find(({ application }) => application.api.name === module)?.application.api;
-      if (api === undefined || ABORTED.test(message)) continue;
-      this.#note(describeHandlerThrow(api, { handler, stack: describeStack(message) }, blocks[0]?.own.operations ?? []));
+      if (api === undefined) continue;
+      const reason = ABORTED.exec(message)?.[1];
+      if (reason !== undefined) this.#note(describeHookAbort(api, { hook: handler, reason }));
+      else this.#note(describeHandlerThrow(api, { handler, stack: describeStack(message) }, blocks[0]?.own.operations ?? []));
     }
     for (const { monitor, own } of blocks) {
       const followed = monitor.follow(own);

@@ -1,5 +1,5 @@
-/** Follows the blocks of one version of an application, on the kernel's model or on a real ledger. DM6 No handler, hook or query throws.
- *  DM12 Its properties hold for every block, and the blocks that reach a `sometimes` are counted. */
+/** Follows the blocks of one version of an application, on the kernel's model or on a real ledger. DM6 No handler, hook or query throws,
+ *  and no hook is aborted. DM12 Its properties hold for every block, and the blocks that reach a `sometimes` are counted. */
 
 import type { BlockChange, DefinedChaos } from "../../../ledger/modules/chaos_definition.ts";
 import type { QueryResult } from "../../../ledger/modules/reader.ts";
@@ -32,6 +32,9 @@ export interface FollowedBlock extends Pick<BlockChange, "operations" | "events"
   /** The first query that failed or property that does not hold, as a message. */
   readonly finding: string | undefined;
 }
+
+/** `reason` is the name of a result code, such as "insufficientFunds". */
+export type HookAbort = Readonly<Record<"hook" | "reason", string>>;
 
 const THREW = "handlerFailed";
 const SHOWN_MAX = 8;
@@ -100,6 +103,12 @@ export function describeHandlerThrow(
   const failed = operations.find(({ operation, result }) => operation === handler && result === THREW);
   const call = failed === undefined ? "" : `\n  The operation: ${describeOperation({ ...failed, name: `${api.name}.${handler}` })}`;
   return `${api.name}.${handler} threw ${stack}${call}`;
+}
+
+/** DM6: an aborted hook has no receipt. The next block calls it on the same rows, so it may never get past them. */
+export function describeHookAbort(api: ModuleApi, { hook, reason }: HookAbort): string {
+  const advice = reason === "workExceeded" ? "Let it stop before work.left is used up" : "Check for that first, or pay with tryPay";
+  return `${api.name}.${hook} was aborted with ${reason}, and all that it did was rolled back. ${advice}.`;
 }
 
 /** DB1: the operations of a block that took effect, each on a new line. */

@@ -49,6 +49,22 @@ t.test("DM6: a throw in a handler, a hook or a query is a finding that names the
   for (const [source, detail] of cases) t.match((await load(t, source)).search().finding, { invariant: "application", detail });
 });
 
+t.test("DM6: a hook that is aborted is a finding, in the search and on a cluster's model or real ledger", async (t) => {
+  const hookWith = (hook, isDue, act) =>
+    `${hook}({ bank, work, tables: { entries } }) { for (const { value: { owner } } of entries.list({ limit: 99 }).entries) if (${isDue}) ${act}; },`;
+  const [pay, charge] = ["bank.pay({ to: owner, amount: 1n })", "work.charge(1e9)"];
+  const searched = [
+    [hookWith("endBlock", "true", pay), /notes\.endBlock was aborted with \w+, .* tryPay/],
+    [hookWith("beginBlock", "true", charge), /notes\.beginBlock was aborted with workExceeded, .* work\.left/],
+    [`activate({ work }) { ${charge}; },`, /^At height 0, notes\.activate was aborted with workExceeded/],
+  ];
+  for (const [more, detail] of searched) t.match((await load(t, { more })).search().finding, { invariant: "application", detail });
+  for (const moduleName of [undefined, "rekey"]) {
+    const { choice, calm } = await load(t, { more: hookWith("endBlock", "isOfCluster(owner)", charge), moduleName });
+    t.match(runScenario(calm(), choice).violation, { invariant: "application", detail: /notes\.endBlock was aborted with workExceeded/ });
+  }
+});
+
 t.test("DM6: a query that runs out of work has not thrown", async (t) => {
   t.equal((await load(t, { more: queryWith("work.charge(1e9);") })).search().finding, undefined);
 });
