@@ -47,6 +47,8 @@ export async function openExampleVenue({ people, modules = [], edit = (text) => 
   return new ExampleVenue(genesis, createLedger({ ...options, genesis, chainId: chainIdOf(genesis) }));
 }
 
+const operationsOf = ([, ...operations]) => operations.flatMap((each) => ("type" in each ? encodeMarketOperation(each) : each));
+
 /** A transaction is written as its sender's name and its operations. An operation is a slot, several, or one of the markets. */
 class ExampleVenue {
   timeMs = START_MS;
@@ -71,16 +73,18 @@ class ExampleVenue {
     return this.#nonces.get(name) ?? 0;
   }
 
+  /** Returns the next block without executing it. Its time and nonces count as used. */
+  block(transactions, afterMs = 1) {
+    this.timeMs += afterMs;
+    const parsed = transactions.map((each) => this.#parse(each[0], operationsOf(each)));
+    return { height: this.ledger.height + 1, timeMs: this.timeMs, rules: this.genesis.parameters.rules, transactions: parsed, opened: [] };
+  }
+
   /** Executes one block. Returns "ok" or the first error of each transaction. */
   run(transactions = [], afterMs = 1): string[] {
     const { ledger } = this;
-    this.timeMs += afterMs;
-    const slots = transactions.map(([, ...operations]) =>
-      operations.flatMap((each) => ("type" in each ? encodeMarketOperation(each) : each)),
-    );
-    const parsed = transactions.map(([name], index) => this.#parse(name, slots[index]));
-    const { rules } = this.genesis.parameters;
-    const result = ledger.execute({ height: ledger.height + 1, timeMs: this.timeMs, rules, transactions: parsed, opened: [] });
+    const slots = transactions.map(operationsOf);
+    const result = ledger.execute(this.block(transactions, afterMs));
     for (const { handler, message } of result.moduleFailures ?? []) throw new Error(`${handler} has failed: ${message}`);
     const apis = ledger.modules.active.map(({ api }) => api);
     return result.receipts.map(({ code, operationCodes }, index) => {

@@ -127,6 +127,18 @@ t.test("X64: in a halt traders cancel and withdraw, but cannot close, and a gap 
   t.ok(contractOf(venue).fund.equity < grainsOf(50_000 - 4_000));
 });
 
+t.test("X42: without an index, a holder can only reduce and cannot withdraw", async (t) => {
+  const venue = await open();
+  for (const name of ["ann", "bob"]) fund(venue, name, 7_000);
+  venue.must("ann", order("sell", "postOnly", 100));
+  venue.must("bob", order("buy", "limit", 100));
+  const withdrawal = slotsOf(margin, "withdraw", { ...BTC, grains: grainsOf(1) });
+  venue.must("bob", withdrawal);
+  for (let second = 0; second < 10; second++) venue.run([], 1_000);
+  const attempts = [order("buy", "limit", 10), order("sell", "limit", 101), withdrawal, order("sell", "limit", 100)];
+  t.same([contractOf(venue).status, ...attempts.map((each) => venue.send("bob", each) === "ok")], ["stale", false, false, false, true]);
+});
+
 t.test("X64: honest signers replace stolen keys, unless the thief has changed those", async (t) => {
   const [venue, lockedOut] = [await open(), await open()];
   const signers = (name) => announcementOf(keys, "setSigners", { keys: encodeKeys([idOf(name)]), threshold: 1, guardian: idOf(name) });
@@ -231,6 +243,21 @@ t.test("VM11: a program that trades as an agent is paused at its owner's loss li
   }
   const lost = 20_000 - equityOf(venue, "ann") / Number(DOLLAR);
   t.ok(lost > 1_500 && lost < 2_500, `${lost} USD, where 30 rounds would take 9,400`);
+});
+
+t.test("VM6, MK39: nobody takes a program's name, and a bundle cannot call it", async (t) => {
+  const venue = await open({ edit: (text) => text.replace("\nmodules:\n", "$&  programs: { deployers: [ann, bob] }\n") });
+  const [code, other] = [scriptCode(), scriptCode(1)];
+  for (const slots of [code, other].flatMap((each) => [...uploadsOf(each), installOf(each)])) venue.run([["bob", slots]], 1_000);
+  const creations = [
+    ["bob", code],
+    ["bob", other],
+    ["ann", other],
+  ].map(([name, each]) => venue.send(name, creationOf("jar", each)));
+  t.same(creations, ["ok", "nameTaken", "nameTaken"]);
+  const { transactions, ...block } = venue.block([["ann", callOf("jar")]]);
+  const [bundled] = venue.ledger.query("dryRun", { ...block, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: true }] });
+  t.same([venue.ledger.describeCode(bundled.result.failed.operationCodes[0]), venue.send("ann", callOf("jar"))], ["vetoed", "ok"]);
 });
 
 t.test("VM7: a call that names its fuel is not simulated", async (t) => {
