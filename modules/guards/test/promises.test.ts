@@ -1,5 +1,5 @@
-/** A thief's other ways around the loss limit, on the venue of `sealstone init --venue`. The owner has 100,000 USD of margin, and so a limit
- *  of 10,000. A lot is worth 60 USD. */
+/** A thief's other ways around the loss limit, on the venue of `sealstone init --venue`. The owner has 100,000 USD of margin, and so a
+ *  limit of 10,000. A lot is worth 60 USD. */
 
 import t from "tap";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
@@ -44,6 +44,35 @@ for (const way of ["operation", "backstop"]) {
     t.strictSame(offer(), ["ok"]);
   });
 }
+
+t.test("X68: a standing offer has no strength above the limit, until the limit is raised", async (t) => {
+  const strength = () => venue.query(margin, "backstops", {}).backstops.find(({ owner }) => owner === ID.owner).strength;
+  venue.must(["owner", slotsOf(margin, "setBackstop", { subaccount: 1, grains: 5_000 * DOLLAR })]);
+  buy(10_000);
+  t.equal(strength(), 5_000 * DOLLAR);
+  moveTo(-2);
+  venue.advance(5);
+  t.strictSame([counted() > 10_000, strength()], [true, 0]);
+  venue.advance(20);
+  await sdkOf(venue, "second").setLimits({ ...ID, loss: "50000 USD" });
+  t.equal(strength(), 5_000 * DOLLAR);
+});
+
+t.test("X68: a small subaccount may lose 1,000 USD", async (t) => {
+  venue.must(["second", slotsOf(guards, "rescue", { ...ID, asset: venue.usd, grains: 96_000 * DOLLAR })]);
+  new Thief(venue, "agent").play({ move: "churn", times: 40, leverage: 5, role: "maker", opening: 0.4, closing: 0 });
+  t.ok(lost() > 96_900 && lost() <= 97_000, `${lost() - 96_000} USD are lost`);
+});
+
+t.test("X542: the first transaction of a second key's pause has the richest subaccounts", async (t) => {
+  new Thief(venue, "owner").play({ move: "dust", count: 150 });
+  venue.must(["owner", ...venue.marginOpening(9_000, 500 * DOLLAR)]);
+  const isPaused = (subaccount) => venue.query(guards, "status", { ...ID, subaccount }).pause.length > 0;
+  const before = [];
+  const beforeSending = () => before.push([0, 1, 7, 9_000].filter(isPaused).length);
+  const { subaccounts } = await sdkOf(venue, "second", { beforeSending }).pause({ owner: ID.owner });
+  t.strictSame([before, subaccounts.length, subaccounts.every(isPaused)], [[0, 4], 154, true]);
+});
 
 t.test("X540: pauses that use up the work of every block delay no markout", async (t) => {
   buy(15_000);

@@ -176,7 +176,8 @@ export const mayOnlyReduce = ({ context: { markets, changes } }: Store, { slot, 
   markets.pausedTillMsOf(slot) > markets.deadlineTimeMs() ||
   (changes.takeoversWithinLossLimit && markets.guarding.isAboveLossLimit(slot, pool.asset));
 
-/** A taker must not be held back by the guards or hold another product, and needs room and initial margin. `gain` is the equity that comes with the legs. */
+/** A taker must not be held back by the guards or hold another product, and needs room and initial margin. `gain` is the equity that
+ *  comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (mayOnlyReduce(store, taker)) return "noRight";
   if (!legs.every(({ contract }) => mayHold(store, taker, contract))) return "otherProduct";

@@ -34,7 +34,10 @@ export function startFlood(venue: Venue, blocks: number): void {
 }
 
 function* floodOf(venue: Venue, blocks: number): Generator<readonly Plan[], undefined> {
-  const about = (name: "pause" | "resume", subaccount: number): Plan => ["friend", slotsOf(guards, name, { ...FAILING, subaccount, reason: "" })];
+  const about = (name: "pause" | "resume", subaccount: number): Plan => [
+    "friend",
+    slotsOf(guards, name, { ...FAILING, subaccount, reason: "" }),
+  ];
   const offer = (subaccount: number) => ({ ...venue.order(SPOT, { lots: 4, price: 0.95 * ETH_PRICE, mode: "postOnly" }), subaccount });
   const offers = (subaccount: number): Plan => ["friend", ...Array.from({ length: FLOOD_ORDERS }, () => offer(subaccount))];
   for (let block = 0; block <= blocks; block++) {
