@@ -52,7 +52,7 @@ t.test("DM6: a throw in a handler, a hook or a query is a finding that names the
 t.test("DM6: a hook that is aborted is a finding, in the search and on a cluster's model or real ledger", async (t) => {
   const hookWith = (hook, isDue, act) =>
     `${hook}({ bank, work, tables: { entries } }) { for (const { value: { owner } } of entries.list({ limit: 99 }).entries) if (${isDue}) ${act}; },`;
-  const [pay, charge] = ["bank.pay({ to: owner, amount: 1n })", "work.charge(1e9)"];
+  const [pay, charge] = ["bank.pay({ to: owner, amount: 10n ** 20n })", "work.charge(1e9)"];
   const searched = [
     [hookWith("endBlock", "true", pay), /notes\.endBlock was aborted with \w+, .* tryPay/],
     [hookWith("beginBlock", "true", charge), /notes\.beginBlock was aborted with workExceeded, .* work\.left/],
@@ -60,8 +60,8 @@ t.test("DM6: a hook that is aborted is a finding, in the search and on a cluster
   ];
   for (const [more, detail] of searched) t.match((await load(t, { more })).search().finding, { invariant: "application", detail });
   for (const moduleName of [undefined, "rekey"]) {
-    const { choice, calm } = await load(t, { more: hookWith("endBlock", "isOfCluster(owner)", charge), moduleName });
-    t.match(runScenario(calm(), choice).violation, { invariant: "application", detail: /notes\.endBlock was aborted with workExceeded/ });
+    const { choice, calm } = await load(t, { more: hookWith("endBlock", "isOfCluster(owner)", pay), moduleName });
+    t.match(runScenario(calm(), choice).violation, { invariant: "application", detail: /notes\.endBlock was aborted with / });
   }
 });
 
