@@ -43,9 +43,8 @@ export function createMachine(options: ConsensusOptions): Machine {
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
-  const foreign = options.harness?.isKeyShared
-    ? undefined
-    : findUnrecordedSignature(held, { self, records, finalView: finalHead.view, options });
+  const own = { self, records, finalView: finalHead.view, options };
+  const foreign = options.harness?.isKeyShared ? undefined : findUnrecordedSignature(held, own);
   return {
     options,
     epoch: domain.epoch,
