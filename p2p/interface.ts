@@ -6,6 +6,7 @@ import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../types/sync/sync.ts";
 import type { SyncRequest } from "../types/sync/sync_request.ts";
+import type { HandshakeRefusal } from "./wire.ts";
 
 /** A question that a node asks each validator once per connection, for its operator to read. */
 export interface Inquiry {
@@ -113,8 +114,11 @@ export interface NetworkEvent {
     | "frameDropped"
     | "dialFailed"
     | "peerUnreachable";
+  /** For the log only. */
   readonly detail: string;
   readonly peer: PeerKey | undefined;
+  /** With `peerRefused`: why the handshake was refused. */
+  readonly refusal?: HandshakeRefusal;
 }
 
 export interface Network {

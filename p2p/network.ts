@@ -26,12 +26,12 @@ import { describeIdentity, hasMoved, type ProvenIdentity } from "./peers/handsha
 import { createIsolationWatch } from "./peers/isolation.ts";
 import { peerInfoOf } from "./peers/peer_info.ts";
 import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peers/peer_table.ts";
+import { createPenalties, type Penalties } from "./peers/penalties.ts";
 import { createScoreTable, type ScoreTable } from "./peers/scores.ts";
 import { createSessions, type Sessions } from "./peers/sessions.ts";
 import { silentMs } from "./peers/silence.ts";
 import { createSourceReports, type SourceReports } from "./peers/sources.ts";
 import { createStatusExchange, type StatusExchange } from "./peers/status_exchange.ts";
-import { type FrameCost, takeThrottledFrame } from "./peers/throttle.ts";
 import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
@@ -39,7 +39,7 @@ import { assertOptions, gossipHandlersOf } from "./setup.ts";
 import type { WarmHost } from "./standby/warm_host.ts";
 import { createHost, type Host, startHost, stopHost } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
-import { LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
+import { type HandshakeRefusal, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
 
 const TICK_MS = 250;
 
@@ -84,9 +84,7 @@ class LibP2pNetwork implements Network {
   readonly #builderRelay: BuilderRelay;
   readonly #fullNodeRelay: FullNodeRelay;
   readonly #sources: SourceReports;
-  /** The last peer id that proved each validator's key, so that penalties apply while the validator is disconnected. */
-  readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
-  readonly #throttled = new Set<PeerKey>();
+  readonly #penalties: Penalties;
   #ticker: ReturnType<typeof setInterval> | undefined;
   #isStopping = false;
 
@@ -98,6 +96,7 @@ class LibP2pNetwork implements Network {
     this.self = host.peerId.toString() as PeerKey;
     const isBuilder = (account: AccountId): boolean => options.handlers.isBuilder(account);
     this.#peers = createPeerTable({ self, limits, isBuilder, nowMs });
+    this.#penalties = this.#createPenalties();
     const isPoor = (peer: PeerKey): boolean => scores.isPoor(peer, nowMs());
     const shared = { self, limits, nowMs, isCutOff, hasFastFinality, peers: this.#peers, isPoor };
     const penalize = (peer: Peer, reason: PenaltyReason) => this.penalize(peer.sender, reason);
@@ -136,7 +135,7 @@ class LibP2pNetwork implements Network {
       peers: this.#peers,
       register: (connection, identity) => this.#register(connection, identity),
       onTwoNodes: (validator, address) => this.#onTwoNodes(validator, address),
-      onRefused: (peer, detail) => this.#report("peerRefused", detail, peer),
+      onRefused: (peer, detail, refusal) => this.#report("peerRefused", detail, peer, refusal),
       penalize: (peer, reason) => this.penalize({ type: "relay", peer }, reason),
     });
     this.#links = createLinks({
@@ -146,7 +145,7 @@ class LibP2pNetwork implements Network {
       pace: admission.linkPace,
       peerOf: (connection) => this.#sessions.peerOf(connection),
       onFrame: (peer, body) => this.#onFrame(peer, body),
-      isRead: (peer, cost) => this.#isRead(peer, cost),
+      isRead: (peer, cost) => this.#penalties.isRead(peer, cost),
       onTransactions: (peer, transactions) => this.#fullNodeRelay.takeTransactions(peer, peer.sender, transactions),
       onStatus: (peer, status) => this.#statuses.onStatus(peer, status),
       onUp: (peer) => this.#statuses.onLinkUp(peer),
@@ -220,22 +219,7 @@ class LibP2pNetwork implements Network {
   readonly exchange: Network["exchange"] = (...request) => this.#exchanges.ask(...request);
 
   penalize(sender: Sender, reason: PenaltyReason): void {
-    if (sender.type === "self") return;
-    const nowMs = this.#options.nowMs();
-    const isValidator = [...this.#keyOfValidator.values()].includes(sender.peer);
-    const score = this.#scores.penalize({ peer: sender.peer, reason, isRelayedByValidator: isValidator && sender.type === "relay", nowMs });
-    if (score >= this.#options.limits.scoreMin) return;
-    if (isValidator) {
-      if (this.#throttled.has(sender.peer)) return;
-      this.#throttled.add(sender.peer);
-      this.#report("peerBanned", `validator throttled until its score heals; last reason: ${reason}`, sender.peer);
-      return;
-    }
-    if (this.closed?.isOwn(sender.peer) === true) return; // Own nodes are never banned (CN2).
-    this.#scores.ban(sender.peer, nowMs);
-    this.#report("peerBanned", `banned for ${this.#options.limits.banMs} ms; last reason: ${reason}`, sender.peer);
-    const peer = this.#peers.get(sender.peer);
-    if (peer !== undefined) this.#drop(peer, `banned: ${reason}`);
+    this.#penalties.penalize(sender, reason);
   }
 
   renumber(peers: readonly PeerAddresses[]): void {
@@ -259,6 +243,20 @@ class LibP2pNetwork implements Network {
     await stopHost(this.#host, this.#options);
   }
 
+  #createPenalties(): Penalties {
+    return createPenalties({
+      limits: this.#options.limits,
+      scores: this.#scores,
+      nowMs: this.#options.nowMs,
+      isOwn: (key) => this.closed?.isOwn(key) === true,
+      report: (detail, key) => this.#report("peerBanned", detail, key),
+      disconnect: (key, detail) => {
+        const peer = this.#peers.get(key);
+        if (peer !== undefined) this.#drop(peer, detail);
+      },
+    });
+  }
+
   #createDialer(): Dialer {
     return createDialer({
       ...this.#options,
@@ -272,8 +270,8 @@ class LibP2pNetwork implements Network {
     return (this.#options.encodeFrame ?? encodeMessage)(message);
   }
 
-  #report(code: NetworkEvent["code"], detail: string, peer: PeerKey | undefined): void {
-    if (!this.#isStopping) this.#options.handlers.onEvent({ code, detail, peer });
+  #report(code: NetworkEvent["code"], detail: string, peer: PeerKey | undefined, refusal?: HandshakeRefusal): void {
+    if (!this.#isStopping) this.#options.handlers.onEvent({ code, detail, peer, ...(refusal && { refusal }) });
   }
 
   /** Notifies a linked validator that another process proved its key. Returns the linked validator's address. */
@@ -290,30 +288,23 @@ class LibP2pNetwork implements Network {
     const linkRole = linkRoleOf({ own: { validator: self, builder }, peer: identity });
     const peer = createPeer({ connection, identity, linkRole, limits, nowMs: nowMs() });
     const { key } = peer;
-    const gone = this.#peers.add(peer);
+    const replaced = this.#peers.add(peer);
     corkSocketPerTurn(connection, this.#turnEnd);
     if (validator !== undefined) {
-      this.#keyOfValidator.set(validator, key);
+      this.#penalties.noteValidator(validator, key);
       this.#dialer.onLinked(validator);
     }
     this.#report("peerUp", describeIdentity(identity, this.#options.nameOf), key);
-    for (const displaced of gone) this.#removePeer(displaced, "replaced by a newer connection");
+    for (const older of replaced) this.#removePeer(older, "replaced by a newer connection", { isReplaced: true });
     this.#links.onPeer(peer);
-    for (const { link } of gone) if (peer.link !== undefined) link?.queue.moveTo(peer.link.queue);
+    // Frames that an older connection has not sent yet go out on the new one.
+    for (const { link } of replaced) if (peer.link !== undefined) link?.queue.moveTo(peer.link.queue);
     this.#statuses.onPeer(peer);
     return peer;
   }
 
-  /** Whether to read a frame. A validator with a low score is throttled. */
-  #isRead(peer: Peer, cost: FrameCost): boolean {
-    if (!this.#throttled.has(peer.key)) return true;
-    const { limits, nowMs } = this.#options;
-    if (this.#scores.isPoor(peer.key, nowMs())) return takeThrottledFrame(peer, cost, limits, nowMs());
-    return this.#throttled.delete(peer.key);
-  }
-
   #onFrame(peer: Peer, body: Uint8Array): void {
-    if (!this.#isRead(peer, { bytes: body.length, isConsensus: isConsensusFrame(body) })) return;
+    if (!this.#penalties.isRead(peer, { bytes: body.length, isConsensus: isConsensusFrame(body) })) return;
     const role = peer.linkRole;
     const message = readFrame(body, { role, builder: peer.identity.builder });
     if (typeof message === "string") {
@@ -343,10 +334,10 @@ class LibP2pNetwork implements Network {
     if (peer?.connection === connection) this.#removePeer(peer, "connection closed");
   }
 
-  /** Removes a peer from the table and notifies all components, once. */
-  #removePeer(peer: Peer, detail: string): void {
+  /** Removes a peer from the table and notifies all components, once. `detail` is for the log. `isReplaced`: a newer connection has already
+   *  taken the peer's entry in the table, so this older connection is aborted here. */
+  #removePeer(peer: Peer, detail: string, { isReplaced } = { isReplaced: false }): void {
     const wasCurrent = this.#peers.remove(peer);
-    const isReplaced = detail.startsWith("replaced");
     if (!wasCurrent && !isReplaced) return;
     peer.link?.close();
     if (isReplaced) peer.connection.abort(new Error(detail));

@@ -1,7 +1,5 @@
 /** M10: what the ledger has said about one transaction, as an object and as the columns of a row. */
 
-import type { Refusal } from "../../types/application.ts";
-import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import { type Amount, PRECHECK, type PrecheckRefusals, type PrecheckReply } from "../../types/transactions/prechecks.ts";
 import type { PriorityClaim } from "../../types/transactions/priority.ts";
 import { withRoom } from "./columns.ts";
@@ -48,8 +46,7 @@ export function prechecksOf({ values, height, refusals, claims, askedCount, hook
     precheck.isAsked = prechecks.length < askedCount;
     if (prechecks.push(precheck) === askedCount) precheck.hookSignatureCount = hookSignatureCount;
   }
-  for (const [position, { present, ordered }] of refusals)
-    (prechecks[position] as Precheck).refusals = { present: originalOf(present), ordered: ordered && originalOf(ordered) };
+  for (const [position, refused] of refusals) (prechecks[position] as Precheck).refusals = refused;
   for (let at = 0; at < claims.length; ) {
     const precheck = prechecks[claims[at++] as number] as Precheck;
     const claim = { group: claims[at++] as string, key: claims[at++] as string, rank: claims[at++] as number };
@@ -58,9 +55,6 @@ export function prechecksOf({ values, height, refusals, claims, askedCount, hook
   }
   return prechecks;
 }
-
-/** BELOW_PRICES is known by its identity, which a copy between threads loses. */
-const originalOf = (refusal: Refusal): Refusal => (refusal.advice === BELOW_PRICES.advice ? BELOW_PRICES : refusal);
 
 /** Whether the columns can hold all of it but its claims. */
 export const isUsual = ({ fee, offered, spending, refusals, isVolatile }: Precheck): boolean =>

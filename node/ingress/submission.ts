@@ -1,7 +1,6 @@
 /** Describes a client's transaction to admission control: its client, its work and its offer (W1, W3, W6). */
 
 import type { Application, ParsedTransaction, TransactionFees } from "../../types/application.ts";
-import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { SEALED_ADMISSION_LIMITS } from "../limits.ts";
 import type { AdmissionLimits } from "./admission_control.ts";
@@ -33,6 +32,6 @@ export function submissionOf(
     address,
     work: workOf(openLimits, size),
     offer: mayOutbid && checked?.ok === true ? Number(offered / atFloors) : 1,
-    isPricedOut: checked?.ok === false && checked.refusal === BELOW_PRICES,
+    isPricedOut: checked?.ok === false && checked.refusal.uncovered === "prices",
   };
 }

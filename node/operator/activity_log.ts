@@ -44,14 +44,16 @@ export interface ActivityLogOptions {
 /** Each kind of warning is logged once in this interval, because its cause lasts and must not fill the log. */
 const WARNING_REPEAT_MS = 60_000;
 
-const REFUSAL_HINTS: readonly (readonly [reason: string, advice: string])[] = [
-  ["wrongChain", "its genesis is not ours; compare the chain ids that --check prints"],
-  ["wrongValidatorSet", "its genesis is not ours; compare the chain ids that --check prints"],
-  ["twoNodesOneKey", "another process runs with the same key"],
-];
+const OTHER_GENESIS_HINT = "its genesis is not ours; compare the chain ids that --check prints";
 
-function withAdvice(detail: string): string {
-  const advice = REFUSAL_HINTS.find(([reason]) => detail.startsWith(reason))?.[1];
+const REFUSAL_HINTS: Partial<Record<NonNullable<NetworkEvent["refusal"]>, string>> = {
+  wrongChain: OTHER_GENESIS_HINT,
+  wrongValidatorSet: OTHER_GENESIS_HINT,
+  twoNodesOneKey: "another process runs with the same key",
+};
+
+function withAdvice(detail: string, refusal: NetworkEvent["refusal"]): string {
+  const advice = refusal && REFUSAL_HINTS[refusal];
   return advice === undefined ? detail : `${detail}: ${advice}`;
 }
 
@@ -106,7 +108,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
       sayHowThingsStand();
       for (const { header } of finalized) transactions += header.transactionCount;
     },
-    onNetworkEvent({ code, detail, peer }) {
+    onNetworkEvent({ code, detail, peer, refusal }) {
       switch (code) {
         case "listenFailed":
         case "noPeers":
@@ -122,7 +124,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
           log.info({ code, peer }, detail);
           return;
         case "peerRefused":
-          if (isWarningDue(detail)) log.warn({ code, peer }, withAdvice(detail));
+          if (isWarningDue(detail)) log.warn({ code, peer }, withAdvice(detail, refusal));
           else log.debug({ code, peer }, detail);
           return;
         case "frameDropped":

@@ -76,7 +76,7 @@ export function createSessions(options: {
   readonly register: (connection: Connection, identity: ProvenIdentity) => Peer;
   /** A second process at `address` proved a validator's key. Returns the address of the first. */
   readonly onTwoNodes: (validator: ValidatorIndex, address: string) => string | undefined;
-  readonly onRefused: (peer: PeerKey, detail: string) => void;
+  readonly onRefused: (peer: PeerKey, detail: string, refusal: HandshakeRefusal) => void;
   readonly penalize: (peer: PeerKey, reason: PenaltyReason) => void;
 }): Sessions {
   const { network, host } = options;
@@ -173,7 +173,7 @@ export function createSessions(options: {
   function report(connection: Connection, outcome: HandshakeOutcome): void {
     if (outcome.ok || outcome.refusal === "duplicate") return;
     const key = connection.remotePeer.toString() as PeerKey;
-    options.onRefused(key, `${outcome.refusal}, refused by ${outcome.isOurs ? "us" : "the peer"}`);
+    options.onRefused(key, `${outcome.refusal}, refused by ${outcome.isOurs ? "us" : "the peer"}`, outcome.refusal);
     if (outcome.isOurs && outcome.refusal === "wrongProof") options.penalize(key, "invalidSignature");
     if (outcome.isOurs && outcome.refusal === "malformed") options.penalize(key, "malformedMessage");
   }

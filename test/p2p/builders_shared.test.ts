@@ -29,7 +29,7 @@ t.test("createNetwork: two processes with one peer id, the connected one stays a
   await until("the second is refused again and again", () => countOf(standby, "peerRefused") >= 3);
   t.match(
     standby.events.find(({ code }) => code === "peerRefused"),
-    { detail: "twoNodesOneKey, refused by the peer" },
+    { detail: "twoNodesOneKey, refused by the peer", refusal: "twoNodesOneKey" },
   );
   t.equal(active.links.get(0), true);
   t.equal(countOf(active, "peerDown"), 0, "nobody was displaced");

@@ -12,7 +12,6 @@
  *  | buffers to use again      | SPARES_MAX                 | the garbage collector takes the next          |
  */
 
-import { messageOf } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import { transactionBatchCodec } from "../../types/transactions/transaction_list.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
@@ -178,7 +177,7 @@ export function createLoad(options: LoadOptions): Load {
     client
       .post(target.rpc, "/v1/transactions/batch", batch.bytes, REQUEST_DEADLINE_MS)
       .then((response) => onResponse(lane, batch, response.status, response.text))
-      .catch((error: unknown) => onNoResponse(lane, batch, messageOf(error)))
+      .catch(() => onNoResponse(lane, batch, "noAnswer"))
       .finally(() => {
         lane.openRequests--;
         const serving = options.targets().find(({ validator }) => validator === lane.index);
@@ -214,8 +213,7 @@ export function createLoad(options: LoadOptions): Load {
   }
 
   /** The outcome is unknown, so the same bytes are sent again. They cannot take effect twice. */
-  function onNoResponse(lane: Lane, batch: Batch, reason: string): void {
-    const code = reason.startsWith("http") ? reason : "noAnswer";
+  function onNoResponse(lane: Lane, batch: Batch, code: string): void {
     counters.refusals.set(code, (counters.refusals.get(code) ?? 0) + batch.count);
     counters.retried += batch.count;
     putBack(lane, { ...batch, wasAccepted: true });

@@ -7,18 +7,18 @@ export const BELOW_PRICES: Refusal = {
   code: "feeTooLow",
   canRetry: false,
   advice: "The offer does not cover the present prices. Sign again with the same nonce and the fee that GET /v1/fees advises.",
+  uncovered: "prices",
 };
-
-const TOO_LITTLE_FOR_GAS = "The offer does not cover the gas of the operations.";
 
 /** GW1: the offer is below the cost of the transaction's gas even at the floors. */
 export const belowGasOf = ({ gas, cost }: { readonly gas: number; readonly cost: number }): Refusal => ({
   ...BELOW_PRICES,
-  advice: `${TOO_LITTLE_FOR_GAS} They have ${gas} gas, which costs ${cost} now. Sign again with the same nonce and that fee.`,
+  advice: `The offer does not cover the gas of the operations. They have ${gas} gas, which costs ${cost} now. Sign again with the same nonce and that fee.`,
+  uncovered: "gas",
 });
 
 /** Whether the offer might be enough at another height. */
-export const isBelowPrices = (refusal: Refusal): boolean => refusal === BELOW_PRICES || refusal.advice.startsWith(TOO_LITTLE_FOR_GAS);
+export const isBelowPrices = (refusal: Refusal): boolean => refusal.uncovered !== undefined;
 
 export const TOO_MUCH_GAS: Refusal = {
   code: "oversize",

@@ -14,6 +14,8 @@ export interface Refusal {
   readonly advice: string;
   /** With `canRetry`, if known: the time before which a retry is useless. */
   readonly retryAfterMs?: number | undefined;
+  /** With `feeTooLow`, if the offer may be enough at another height: what it fails to cover. Never sent to clients. */
+  readonly uncovered?: "prices" | "gas";
 }
 
 export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };

@@ -2,6 +2,7 @@
 
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
+import type { Refusal } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Sequence } from "../../../types/collections/sequence.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
@@ -101,18 +102,21 @@ function acceptedHashesOf(results: Sequence<SubmitResult>): string | undefined {
 
 function batchResultOf(result: SubmitResult): ResponseOf<typeof submitBatchRoute>["results"][number] {
   if (result.refusal === undefined) return { hash: result.hash, status: "accepted" };
-  const { code, canRetry, advice, retryAfterMs } = result.refusal;
-  return { hash: result.hash, status: "refused", code, canRetry, advice, retryAfterMs };
+  return { hash: result.hash, status: "refused", ...publicFieldsOf(result.refusal) };
 }
+
+const publicFieldsOf = ({ code, canRetry, advice, retryAfterMs }: Refusal) => ({ code, canRetry, advice, retryAfterMs });
 
 async function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCore): Promise<ResponseOf<typeof transactionRoute>> {
   switch (status.status) {
     case "pending":
     case "ordered":
       return { hash, ...status };
-    case "unknown":
+    case "unknown": {
+      const dropped = status.refusal && publicFieldsOf(status.refusal);
       // E36: the transaction may be final in a block that was pruned.
-      return { hash, status: "unknown", dropped: status.refusal, oldestHeight: core.oldestHeight > 1 ? core.oldestHeight : undefined };
+      return { hash, status: "unknown", dropped, oldestHeight: core.oldestHeight > 1 ? core.oldestHeight : undefined };
+    }
     case "final": {
       const { place, ...rest } = status;
       const { lane, position, builder, paid } = place;

@@ -41,6 +41,7 @@ t.test("GW1: a lower offer is refused with the gas and its cost, which is no pee
     const { refusal } = fixture.ledger.check(fixture.offering(feeOf(127), PLAIN));
     t.match(refusal, { code: "feeTooLow", advice: `128 gas, which costs ${feeOf(128)} now` });
     t.ok(isBelowPrices(refusal));
+    t.ok(isBelowPrices({ ...refusal, advice: "" }), "whatever its advice says");
     t.same(fixture.charge(fixture.offering(feeOf(127), PLAIN)), ["feeTooLow", 0]);
     t.same(fixture.charge(fixture.sealed(feeOf(127), PLAIN)), ["gasLimitExceeded", feeOf(127)]);
     t.same(fixture.charge(fixture.sealed(feeOf(128), PLAIN)), ["ok", feeOf(128)]);

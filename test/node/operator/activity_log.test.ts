@@ -31,21 +31,22 @@ function fixture(standing: () => readonly string[] = () => [], slashRecords: rea
     standing,
     slashRecords: () => slashRecords,
   });
-  const refuse = (detail: string): void => activity.onNetworkEvent({ code: "peerRefused", detail, peer: undefined });
+  const refuse = (refusal) => activity.onNetworkEvent({ code: "peerRefused", detail: `refused: ${refusal}`, peer: undefined, refusal });
   return { activity, shown, clock, links, refuse };
 }
 
 t.test("createActivityLog: a refusal is a warning with a hint, once a minute for each reason", async (t) => {
   const { activity, shown, clock, refuse } = fixture();
   t.teardown(activity.stop);
-  const [wrong, busy] = ["wrongChain, refused by the peer", "full, refused by the peer"];
-  refuse(wrong);
-  refuse(wrong);
-  refuse(busy);
+  const wrong = "refused: wrongChain";
+  const busy = "refused: full";
+  refuse("wrongChain");
+  refuse("wrongChain");
+  refuse("full");
   clock.ms = 59_999;
-  refuse(wrong);
+  refuse("wrongChain");
   clock.ms = 60_000;
-  refuse(wrong);
+  refuse("wrongChain");
   const warning = ["warn", `${wrong}: its genesis is not ours; compare the chain ids that --check prints`];
   t.same(shown, [warning, ["debug", wrong], ["warn", busy], ["debug", wrong], warning]);
 });

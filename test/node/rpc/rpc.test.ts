@@ -114,7 +114,7 @@ t.test("D14, SP8: POST /v1/transactions/batch: the response for one accepted tra
 t.test("GET /v1/transactions/:hash: unknown, dropped, pending and final", async (t) => {
   const path = `/v1/transactions/${HASH}`;
   t.same((await call(appOf(), path)).body, { hash: HASH, status: "unknown" });
-  t.same((await call(appOf({ transaction: () => ({ status: "unknown", refusal: EXPIRED }) }), path)).body, {
+  t.same((await call(appOf({ transaction: () => ({ status: "unknown", refusal: { ...EXPIRED, uncovered: "prices" } }) }), path)).body, {
     hash: HASH,
     status: "unknown",
     dropped: EXPIRED,
