@@ -1,5 +1,6 @@
-/** The network of one node: direct links between validators and with builders, two gossip topics, requests, scores, and the dial loop, over libp2p.
- *  It moves bytes and decides nothing about their meaning. `PROTOCOLS.md` has the protocols, the handshake and the table of bounds. */
+/** The network of one node, over libp2p: direct links between validators and with builders, two gossip topics, requests, scores, and the
+ *  dial loop. This file creates those components and connects them. It moves bytes and decides nothing about their meaning. `PROTOCOLS.md`
+ *  has the protocols, the handshake and the table of bounds. */
 
 import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
@@ -43,8 +44,9 @@ import { type HandshakeRefusal, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOL
 
 const TICK_MS = 250;
 
-/** Starts the network: when the promise resolves it listens, and dials its peers for as long as it runs.
- *  Rejects with a NetworkError of code `start`, for example when an address is taken. It takes `warm` over in either case (SB1). */
+/** Starts the network: when the promise resolves it listens, and dials its peers for as long as it runs. Rejects with a NetworkError of
+ *  code `start`, for example when an address is taken. `warm` is a standby's host with connections opened in advance. The network owns it
+ *  from now on, and stops it if the start fails (SB1). */
 export async function createNetwork(options: NetworkOptions & { readonly warm?: WarmHost | undefined }): Promise<Network> {
   const { warm } = options;
   assertOptions(options);
@@ -222,6 +224,7 @@ class LibP2pNetwork implements Network {
     this.#penalties.penalize(sender, reason);
   }
 
+  /** Call when the validator set has changed. A peer whose validator index has changed is dropped, and must shake hands again. */
   renumber(peers: readonly PeerAddresses[]): void {
     this.#addresses.setPeers(peers);
     const moved = [...this.#peers.all].filter(({ identity }) => hasMoved(identity, this.#options.numbers));
@@ -282,6 +285,7 @@ class LibP2pNetwork implements Network {
     return holder?.connection.remoteAddr.toString();
   }
 
+  /** Adds a peer whose handshake has succeeded. The new connection replaces older ones of the same peer. */
   #register(connection: Connection, identity: ProvenIdentity): Peer {
     const { limits, self, builder, nowMs } = this.#options;
     const { validator } = identity;
@@ -303,6 +307,7 @@ class LibP2pNetwork implements Network {
     return peer;
   }
 
+  /** Decodes a frame of a direct link, and hands it to the node or to a relay. A malformed frame ends the connection. */
   #onFrame(peer: Peer, body: Uint8Array): void {
     if (!this.#penalties.isRead(peer, { bytes: body.length, isConsensus: isConsensusFrame(body) })) return;
     const role = peer.linkRole;
@@ -352,6 +357,7 @@ class LibP2pNetwork implements Network {
     if (validator !== undefined && this.#peers.ofValidator(validator) === undefined) this.#dialer.onLost(validator);
   }
 
+  /** Drops dead or stuck connections, and drives the components' timers. */
   #tick(): void {
     const nowMs = this.#options.nowMs();
     const { limits } = this.#options;

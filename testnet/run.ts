@@ -1,5 +1,5 @@
 /** One run of the testnet: starts the cluster, waits for the first final block, applies load and faults, compares the validators, stops,
- *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep or a failure. */
+ *  cleans up and prints the summary. However it ends, no process stays behind, and files stay only with --keep or after a failure (TN7). */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import { beginBuilders } from "./builders/builders_run.ts";
@@ -31,7 +31,7 @@ import { CheckFailure, violationsOf } from "./verdict/failures.ts";
 import { createEvidence } from "./verdict/run_verdict.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
-/** A status is slow while its code is cold, so more frequent polls delay the block that they wait for. */
+/** Serving a status is slow while a validator's code is cold, so more frequent polls would delay the first block. */
 const FIRST_POLL_INTERVAL_MS = 50;
 const SEALED_AHEAD_INTERVAL_MS = 50;
 
@@ -44,6 +44,7 @@ export interface Run {
   abandon(): void;
 }
 
+/** Starts the run. `parts` collects what it creates, so that cleanup finds everything wherever the run stops. */
 export function startRun(context: RunContext): Run {
   const parts: Parts = {
     directory: undefined,
@@ -108,7 +109,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   return summary.exitCode;
 }
 
-/** Records the failure and ends whatever still waits. Later failures may only be its consequences, so they violate no check. */
+/** Records the failure and aborts all waits. Only the first failure counts as a violation, since later ones may be its consequences. */
 function fail({ group, ending }: RunContext, parts: Parts, failure: CommandFailure): void {
   if (parts.failure === undefined) parts.evidence.violations.push(...violationsOf(failure));
   parts.failure ??= group === undefined ? failure : new CommandFailure(failure.code, labelled(group.index, failure.message));
@@ -116,7 +117,7 @@ function fail({ group, ending }: RunContext, parts: Parts, failure: CommandFailu
   parts.modulesEnding.abort();
 }
 
-/** Returns what lets the dashboard's waiting requests through. */
+/** Creates dashboard, cluster and monitor. `onStarted` releases the requests that the dashboard holds back. */
 async function prepare(context: RunContext, parts: Parts): Promise<Watched & { readonly onStarted: () => void }> {
   const { options, group } = context;
   const rpcOf = (validator: number) => parts.cluster?.serving().find((each) => each.validator === validator)?.rpc;
@@ -163,6 +164,7 @@ async function prepare(context: RunContext, parts: Parts): Promise<Watched & { r
   return { cluster, monitor, onStarted };
 }
 
+/** The steps of a run, in order: start, workloads, warm-up, measurement with faults, and the final comparison. */
 async function perform(context: RunContext, parts: Parts): Promise<void> {
   const { options, ending } = context;
   const onFailure = (failure: CommandFailure): void => fail(context, parts, failure);
@@ -189,19 +191,19 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     watch?.stop();
     // A failed start must end the wait for the first block, and vice versa.
     if (parts.firstFinalMs === undefined) context.ending.abort();
-    // TV6: only a workload that has not begun to be measured is interrupted.
+    // Modules' workloads are aborted only if the measurement has not begun. Otherwise they finish, so that they can be checked (TV6).
     if (parts.measuredFrom === undefined) parts.modulesEnding.abort();
   }
-  // TN33: another cluster's failure is this one's too.
+  // When several clusters run together, a failure of one fails them all (TN33).
   if (ending.signal.reason instanceof CommandFailure) parts.failure ??= ending.signal.reason;
   if (parts.failure === undefined && parts.firstFinalMs !== undefined) await conclude(context, parts, { cluster, monitor });
 }
 
-/** TV5: a violation ends the run at once. */
+/** Starts the audit, which re-executes the chain and checks the application's invariants. A violation ends the run at once (TV5). */
 async function beginAudit(context: RunContext, parts: Parts, { cluster, files }: RunningNetwork): Promise<void> {
   const { options, modules } = context;
   const { startApplicationAudit } = await import("./verdict/application_audit.ts");
-  // Only a ledger with the validators' bug reaches their state roots.
+  // The audit's ledger needs the same planted bug as the validators, or its state roots would differ from theirs.
   for (const { name, plantedBug } of options.modulePlans)
     if (plantedBug !== undefined) await modules.findLast((module) => module.name === name)?.plantBug?.(plantedBug);
   parts.audit = await startApplicationAudit({
@@ -216,7 +218,8 @@ async function beginAudit(context: RunContext, parts: Parts, { cluster, files }:
   });
 }
 
-/** TN3: whatever the victim of `--kill-one` has accepted and may not have passed on is submitted again. */
+/** For how long the load remembers accepted transactions. With `--kill-one` it submits them again, since the killed validator may not have
+ *  passed them on (TN3). */
 const rememberMsOf = ({ options }: RunContext): number | undefined => (options.killOne ? SETTLE_STALLED_MS : undefined);
 
 /** Starts all validators, and the load as soon as they are connected, so that the first final block holds a transfer. */
@@ -267,6 +270,7 @@ async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor
   parts.sealed.load.start();
 }
 
+/** Starts the workload of each planned module. */
 async function beginModules(context: RunContext, parts: Parts, network: RunningNetwork): Promise<void> {
   const { options, modules, output, group } = context;
   const { accounts } = network.files;

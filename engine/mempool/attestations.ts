@@ -1,12 +1,13 @@
-/** The attestations of one epoch: who checks whose batches, who has attested what, and whose attestations are worth waiting for. Pure.
- *  SP11 A batch is attested once validators with more than a third of the weight have attested it, each counted once.
- *  SP12 Checkers that were late are not waited for during the next 64 views. */
+/** An attestation is a validator's statement that it has verified the signatures of a batch. This file keeps those of one epoch, and says
+ *  which validators (the checkers) must verify an author's batches. Pure.
+ *  A batch is attested once distinct validators with more than a third of the weight have attested it, since one of them is honest (SP11).
+ *  After an author's checkers were late, nobody waits for them during the next 64 views (SP12). */
 
 import { type BoundedMap, createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { type BatchId, type Epoch, ValidatorIndex, type View } from "../../types/ids.ts";
 import { totalWeightOf, type ValidatorSet } from "../../types/votes/validator_set.ts";
 
-/** SP11: of each validator. Beyond that its oldest are forgotten. */
+/** The most attestations that are kept of one validator. Beyond that, its oldest are forgotten (SP11). */
 export const ATTESTATIONS_MAX = 4_096;
 export const LATE_VIEWS = 64;
 
@@ -23,7 +24,7 @@ export class Attestations {
   readonly #attested = new Map<ValidatorIndex, BoundedMap<BatchId, true>>();
   /** Validators that have attested something since they were last late. One that is down or does not share checks is never among them. */
   readonly #active = new Set<ValidatorIndex>();
-  /** By author, since an author can make its checkers late by sending them nothing. */
+  /** The view in which an author's checkers were last late. It is kept by author, who can make them late by sending them nothing. */
   readonly #lateInView = new Map<ValidatorIndex, View>();
 
   constructor(set: ValidatorSet) {
@@ -32,7 +33,7 @@ export class Attestations {
     this.#totalWeight = totalWeightOf(set);
   }
 
-  /** The validators after the author, as many as give it more than a third of the weight. */
+  /** The validators that follow the author in index order, until they and the author have more than a third of the weight. */
   checkersAfter(author: ValidatorIndex): readonly ValidatorIndex[] {
     const checkers: ValidatorIndex[] = [];
     for (let weight = this.#weightOf(author); !this.#isEnough(weight); ) {

@@ -1,8 +1,9 @@
-/** The open transactions that came in batches, by author. They wait as rows (SP2) with their bytes in the author's ring (SP3), and cost no
- *  object while they wait. Pure: the caller has checked signatures and state.
- *  M1 Batches and the open pool together keep to the pool's limits.
- *  M2 A hash, and a sender's nonce, waits once in both together.
- *  D8 Each author has an equal part of those limits. Beyond it, or when its ring is full, its own oldest batches are evicted. */
+/** Pools the unencrypted transactions that came in batches, by author: the validator that sent the batch. A transaction waits as a row of
+ *  typed arrays, with its bytes in the author's ring buffer, so it costs no object (SP2, SP3). Pure: the caller has checked signatures and
+ *  state.
+ *  A row is first *held* (copied, waiting for its precheck), then *waiting* (a leader may propose it), and then retired.
+ *  This pool and the open pool share one set of limits (M1). A hash, or a sender's nonce, waits only once in both together (M2).
+ *  Each author has an equal quota. Beyond it, or when its ring is full, its own oldest batches are evicted (D8). */
 
 import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -15,12 +16,12 @@ import type { OpenPool, OpenPoolLimits } from "./open_pool.ts";
 import { POOL_REFUSALS } from "./refusals.ts";
 import { Ring } from "./ring.ts";
 
-/** "self": our own clients. Nobody else is sure to hold their transactions, so they never make room for each other. */
+/** "self" stands for our own clients. Their batches never evict each other, because no other node is sure to hold them. */
 export type BatchAuthor = ValidatorIndex | "self";
 
 /** Plain transactions of one author, and how to read them in place. */
 export interface OfferedBatch extends HashedTransactions {
-  /** May it wait here, as far as the caller knows? */
+  /** Whether the transaction at this position passes the caller's own checks. */
   isFit(position: number): boolean;
   /** The result is valid until the next call. */
   fieldsAt(position: number): RowFields;
@@ -36,18 +37,19 @@ export interface BatchPoolOptions {
 
 interface Author extends Waiting {
   readonly ring: Ring;
-  /** All that lie in the ring, oldest first. */
+  /** The batches in the ring, oldest first. */
   readonly batches: Set<Batch>;
-  /** What the open pool took of its batches, oldest first. Some may have left the pool since. */
+  /** The author's transactions that went to the open pool instead, oldest first. Some may have left that pool since. */
   readonly pooled: Set<ParsedTransaction>;
   pooledBytes: number;
 }
 
-/** The rings together may be this much larger than what may wait, for the batches of final blocks that peers still ask for. */
+/** All rings together hold RINGS_PART × `bytesMax`. The surplus keeps the batches of final blocks, which peers may still request. */
 const RINGS_PART = 1.5;
 const RING_BYTES_FIRST = 4 * 1024;
 const RING_BYTES_MIN = 256 * 1024;
-/** What a row and a batch cost outside the ring. They are charged to it, so that tiny transactions cannot make the table grow beyond it. */
+/** The memory that a row and a batch take outside the ring. It is charged to the ring, so that tiny transactions cannot inflate the
+ *  table. */
 const ROW_BYTES = 96;
 const BATCH_BYTES = 256;
 /** `recheck` ends when this many transactions have passed. */
@@ -61,7 +63,7 @@ export class BatchPool {
   readonly #options: BatchPoolOptions;
   readonly #authors = new Map<BatchAuthor, Author>();
   #authorCount: number;
-  /** The number of the save that gets the blocks of the current steps. */
+  /** The number of the next write to the store. A batch that was lent to this write must not be overwritten. */
   #save = 0;
 
   constructor(options: BatchPoolOptions, rows = new BatchRows()) {
@@ -70,13 +72,13 @@ export class BatchPool {
     this.#authorCount = options.authorCount;
   }
 
-  /** What waits here and in the open pool together. */
+  /** The count and bytes that wait in this pool and the open pool together. */
   get total(): Readonly<Waiting> {
     const { pool } = this.#options;
     return { count: this.rows.count + pool.count, bytes: this.rows.bytes + pool.bytes };
   }
 
-  /** What waits of each other validator that has anything waiting. */
+  /** The count and bytes of each other validator that has transactions waiting. */
   get waitingByPeer(): readonly Readonly<Waiting>[] {
     const waiting: Waiting[] = [];
     for (const [from, author] of this.#authors) if (from !== "self" && author.count > 0) waiting.push(author);
@@ -92,7 +94,7 @@ export class BatchPool {
     return [...this.#authors.values()].reduce((sum, { ring }) => sum + ring.capacity, 0);
   }
 
-  /** E8: batches of the last epoch stay in the ring of their index, whoever has that index now. */
+  /** Call when the validator set changes. Older batches stay in the ring of their index, whoever has that index now (E8). */
   setAuthorCount(count: number): void {
     this.#authorCount = count;
   }
@@ -105,7 +107,7 @@ export class BatchPool {
     return sender !== "" && this.rows.noncesOf(sender)?.has(nonce) === true;
   }
 
-  /** M1: does the transaction fit without any eviction? */
+  /** Does the transaction fit without any eviction? (M1). */
   hasRoomFor(bytes: number): boolean {
     const { pool, limits } = this.#options;
     return this.rows.count + pool.count < limits.countMax && this.rows.bytes + pool.bytes + bytes <= limits.bytesMax;
@@ -117,7 +119,7 @@ export class BatchPool {
     return row === NO_ROW ? undefined : this.rows.copyOf(row, hash);
   }
 
-  /** M10: copies transactions into the ring, as rows that do not wait yet. Returns the positions that are unfit or known, or find no room. */
+  /** Copies transactions into the ring as held rows. Returns the positions that got no row: unfit, known, or without room (M10). */
   hold(from: BatchAuthor, offered: OfferedBatch, nowMs: MonotonicMs, onHeld: (position: number, row: Row) => void): readonly number[] {
     const author = this.#authors.get(from) ?? {
       ring: new Ring(),
@@ -130,7 +132,7 @@ export class BatchPool {
     this.#authors.set(from, author);
     const { transactions } = offered;
     const left: number[] = [];
-    // D4: earlier releases send longer lists.
+    // Earlier releases send lists that are longer than a batch, so the list is cut (D4).
     for (let start = 0, end = 0; start < transactions.length; start = end) {
       end = batchEndOf(transactions, start);
       const fresh: number[] = [];
@@ -152,7 +154,7 @@ export class BatchPool {
     return left.sort((first, second) => first - second);
   }
 
-  /** Lets held rows of one author wait. Returns those that conflict or find no room, which stay held. */
+  /** Turns held rows of one author into waiting rows. Returns the rows that conflict or find no room, which stay held. */
   admit(held: readonly Row[]): readonly Row[] {
     const { rows } = this;
     const left: Row[] = [];
@@ -170,7 +172,7 @@ export class BatchPool {
     return left;
   }
 
-  /** M13: the waiting rows of our own clients that have a sender, oldest first. */
+  /** The waiting rows of our own clients that have a sender, oldest first (M13). */
   ownRows(): readonly Row[] {
     const own: Row[] = [];
     for (const batch of this.rows.ownCount > 0 ? this.rows.waitingBatches : [])
@@ -178,17 +180,17 @@ export class BatchPool {
     return own;
   }
 
-  /** D8: the open pool has taken a transaction that became no row of this author's batch. It counts against the quota there too. */
+  /** Counts against the author's quota a transaction of its batch that went to the open pool (D8). */
   notePooled(from: ValidatorIndex, transaction: ParsedTransaction): void {
     const author = this.#authors.get(from);
-    // E8: the author may have left the set while the transaction waited for its precheck.
+    // The author may have left the set while the transaction waited for its precheck (E8).
     if (author === undefined) return;
     this.#keepToQuota(author, { count: 1, bytes: transaction.bytes.length });
     author.pooled.add(transaction);
     author.pooledBytes += transaction.bytes.length;
   }
 
-  /** M1: call it after the open pool has grown. Evicts the oldest transactions of the author that has most. */
+  /** Restores the shared limits after the open pool has grown, by evicting the oldest rows of the largest author (M1). */
   trim(): void {
     const { countMax, bytesMax } = this.#options.limits;
     for (let { total } = this; this.rows.count > 0 && (total.count > countMax || total.bytes > bytesMax); { total } = this) {
@@ -218,7 +220,7 @@ export class BatchPool {
     this.#options.onDropped(this.rows.hashOf(row), refusal);
   }
 
-  /** M3: drops what can no longer be ordered when `height` is the lowest height still to be ordered. */
+  /** Drops what can no longer be ordered when `height` is the lowest height still to be ordered (M3). */
   expire(height: Height, refusal: Refusal): void {
     const { rows } = this;
     for (const batch of rows.waitingBatches) {
@@ -231,8 +233,8 @@ export class BatchPool {
     }
   }
 
-  /** SP5: drops the oldest transactions that `check` refuses, until a few have passed. Those lead to another block and so to another call.
-   *  Thus nothing that no leader would propose is left to look like work. */
+  /** Drops the oldest rows that `check` refuses, until RECHECKS_PASSED_MAX have passed. The rows that pass cause another block, and so
+   *  another call. A row that no leader would propose thus never stays to look like pending work (SP5). */
   recheck(check: (row: Row) => CheckResult): void {
     const { rows } = this;
     let passed = 0;
@@ -246,7 +248,7 @@ export class BatchPool {
     }
   }
 
-  /** Frees the oldest batches as far as nobody needs them, and the rings of former validators. */
+  /** Frees each author's oldest batches up to the first that is still needed, and the rings of former validators. */
   collect(): void {
     for (const [from, author] of this.#authors) {
       for (const batch of author.batches) {
@@ -261,7 +263,7 @@ export class BatchPool {
     }
   }
 
-  /** Copies of what waits in the batch of our own that was published longest ago, if that was at `dueMs` or earlier. */
+  /** Returns copies of the waiting transactions of our least recently published batch, if it was published at `dueMs` or earlier. */
   republish({ dueMs, nowMs }: { readonly dueMs: number; readonly nowMs: MonotonicMs }): readonly Uint8Array[] {
     let oldest: Batch | undefined;
     for (const batch of this.#authors.get("self")?.batches ?? []) {
@@ -282,7 +284,8 @@ export class BatchPool {
     this.#save++;
   }
 
-  /** M1, M2. The same hash has the same nonce, so only a transaction without a sender is looked up by its hash. */
+  /** Whether the row fits and is no duplicate. Equal hashes imply equal nonces, so only a row without a sender is looked up by hash (M1,
+   *  M2). */
   #mayWait(row: Row): boolean {
     const { pool } = this.#options;
     const { rows } = this;
@@ -319,7 +322,7 @@ export class BatchPool {
     };
   }
 
-  /** D8. A batch that is larger than the quota stays, alone. */
+  /** Evicts the author's oldest transactions until `added` fits its quota. A batch that exceeds the quota by itself stays (D8). */
   #keepToQuota(author: Author, added: Waiting): void {
     const { countMax, bytesMax } = this.#options.limits;
     const isOver = (): boolean =>

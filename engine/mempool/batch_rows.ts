@@ -1,5 +1,6 @@
-/** SP2, SP4: the transactions of all batches as rows of columns, and the one table that leads from a hash to its row. A row lives as long as
- *  its batch, also after it has stopped waiting, so that blocks and peers still find its bytes. It decides nothing: batch_pool.ts does. */
+/** Stores the transactions of all batches in typed arrays, one per field, and finds them by hash. A *row* is a transaction's index in these
+ *  arrays. It lives as long as its batch, also after it has stopped waiting, so that blocks and peers still find its bytes. batch_pool.ts
+ *  decides what is kept (SP2, SP4). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -15,13 +16,13 @@ import { PrecheckColumns } from "./precheck.ts";
 export type Row = Brand<number, "Row">;
 export const NO_ROW = -1 as Row;
 
-/** Something that names rows, and must be told before their batch is overwritten. */
+/** Refers to rows, as a block's body does, and must be notified before their batch is overwritten. */
 export interface BatchHolder {
-  /** It copies what it needs, and stops holding all batches. */
+  /** The holder must copy what it needs, and release all batches. */
   onEviction(): void;
 }
 
-/** What waits of a batch, or of all batches of one author. */
+/** The count and bytes of the waiting transactions of a batch, or of an author. */
 export interface Waiting {
   count: number;
   bytes: number;
@@ -33,14 +34,14 @@ export interface Batch extends Waiting {
   readonly memory: Uint8Array;
   readonly position: number;
   readonly rows: Row[];
-  /** It is of our own clients. */
+  /** Whether our own clients sent the batch. */
   readonly isOwn: boolean;
-  /** Where its bytes end in `memory`. */
+  /** Where the batch's bytes end in `memory`. */
   end: number;
   heldCount: number;
   readonly holders: BatchHolder[];
   expiryHeightMin: number;
-  /** The number of the last save that was given views of it. */
+  /** The number of the last write to the store that was given views of the batch. */
   lentTo: number;
   publishedAtMs: MonotonicMs;
 }
@@ -60,14 +61,14 @@ interface SenderRows {
   promised: number;
 }
 
-/** A held row has no precheck yet. Bodies may name it, but it is not proposed and is no work (M10). */
+/** A held row has no precheck yet. A block's body may refer to it, but we neither propose it nor count it as work (M10). */
 const STATES = { retired: 0, held: 1, waiting: 2 } as const;
 const WORDS = { state: 0, offset: 1, length: 2, operationCount: 3, count: 4 } as const;
 const NUMBERS = { expiryHeight: 0, nonce: 1, pooledBefore: 2, promised: 3, mark: 4, count: 5 } as const;
 
 export class BatchRows implements Waiting {
   readonly prechecks = new PrecheckColumns();
-  /** M13: the waiting rows of our own clients that have a sender. */
+  /** The waiting rows of our own clients that have a sender (M13). */
   ownCount = 0;
   count = 0;
   bytes = 0;
@@ -111,7 +112,7 @@ export class BatchRows implements Waiting {
     return this.batchOf(row).isOwn;
   }
 
-  /** M4: how many transactions the open pool had taken when the row began to wait. */
+  /** How many transactions the open pool had taken when the row began to wait. It merges both pools into one arrival order (M4). */
   pooledBefore(row: Row): number {
     return this.#number(row, NUMBERS.pooledBefore);
   }
@@ -166,7 +167,7 @@ export class BatchRows implements Waiting {
     return this.batchOf(row).memory.subarray(offset, offset + this.lengthOf(row));
   }
 
-  /** Like `viewOf`, without a view. */
+  /** Writes the row's buffer and offsets to `into`, which saves the allocation of `viewOf`. */
   locate(row: Row, into: Span): void {
     into.bytes = this.batchOf(row).memory;
     into.start = this.#word(row, WORDS.offset);

@@ -1,5 +1,5 @@
-/** M10: parsed transactions that wait for their prechecks. Our own clients' leave in the order of their arrival, also those that have one, so that
- *  one sender's never overtake each other (FE6). */
+/** Holds parsed transactions until the ledger has prechecked them (M10). Local transactions are admitted in arrival order, even if already
+ *  checked, so that one sender's transactions never overtake each other (FE6). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -14,22 +14,22 @@ interface Arrival {
 export class Entrance {
   readonly #prechecks: PrecheckCache;
   readonly #needsNoPrecheck: (transaction: ParsedTransaction) => boolean;
-  /** Our own clients' arrivals, which admission control bounds. Those of peers wait only for their own prechecks. */
+  /** The local arrivals, oldest first. Admission control bounds their number. A peer's arrival waits only for its own prechecks. */
   readonly #line: Arrival[] = [];
   readonly #waiting = new Map<TransactionHash, ParsedTransaction>();
 
-  /** `needsNoPrecheck`: it will be refused whatever the ledger says. */
+  /** `needsNoPrecheck` is true for a transaction that will be refused whatever the ledger says. */
   constructor(prechecks: PrecheckCache, needsNoPrecheck: (transaction: ParsedTransaction) => boolean) {
     this.#prechecks = prechecks;
     this.#needsNoPrecheck = needsNoPrecheck;
   }
 
-  /** A proposal's body may take it meanwhile. */
+  /** Finds a transaction that still waits here, so that a proposal that names it need not wait for the precheck. */
   find(hash: TransactionHash): ParsedTransaction | undefined {
     return this.#waiting.get(hash);
   }
 
-  /** Calls `admit` at once or in a later step. */
+  /** Has the transactions prechecked, and then calls `admit`, at once or in a later step. */
   enter(transactions: readonly ParsedTransaction[], source: PrecheckSource, admit: () => void): void {
     const arrival: Arrival = { transactions, admit, isPrechecked: false };
     const line = source === "self" ? this.#line : [];

@@ -1,11 +1,11 @@
 /** Holds sealed transactions that inclusion lists name but our pool does not hold. Honest validators' pools differ: one may have accepted
  *  another envelope with the same nonce, be full, or have dropped a transaction whose sender can no longer pay. Their lists must still
  *  count, or a client could keep leaders from ever collecting enough lists. Callers verify signatures and seals first.
- *  Q1 Each validator whose list caused a fetch has its own partition, as large as one list.
- *  Q2 A partition is a sealed pool: one envelope per nonce, and a sender must be able to pay for all of its envelopes together. So a
- *  Byzantine list gets no more ordered for free than the sender could have paid for once.
- *  Q3 Transactions that our own pool dropped wait in a queue that evicts the oldest.
- *  Q4 Nothing stays for more than LISTED_BLOCKS_MAX executed blocks; a transaction that is still listed is fetched again. */
+ *  Each validator whose list caused a fetch has its own partition, as large as one list (Q1).
+ *  A partition is a sealed pool: one envelope per nonce, and a sender must be able to pay for all of its envelopes together. So a Byzantine
+ *  list gets no more ordered for free than the sender could have paid for once (Q2).
+ *  Transactions that our own pool dropped wait in a queue that evicts the oldest (Q3).
+ *  Nothing stays for more than LISTED_BLOCKS_MAX executed blocks; a transaction that is still listed is fetched again (Q4). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";

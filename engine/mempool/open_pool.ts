@@ -1,11 +1,12 @@
 /** The mempool of open (unencrypted) transactions that wait in no batch (SP5). It reads no clock, checks no signature and holds no
  *  application state: transactions arrive parsed, verified and checked by the application.
- *  M1 Bounded in transactions, bytes, and transactions per sender.
- *  M2 A transaction is held once. A second one with the same sender and nonce is refused, since only one of them could pay.
- *  M3 Nothing is held or selected past its expiry height.
- *  M4 Selection is in order of arrival, and its cost is linear in what it returns and skips.
- *  M5 A full pool evicts from a cheaper fee class, or else from the heaviest sender of the same class while the new sender stays lighter.
- *  M6 A sender must be able to pay for all of its pending transactions together: the fees, and the full offer of any that evicted others. */
+ *  Bounded in transactions, bytes, and transactions per sender (M1).
+ *  A transaction is held once. A second one with the same sender and nonce is refused, since only one of them could pay (M2).
+ *  Nothing is held or selected past its expiry height (M3).
+ *  Selection is in order of arrival, and its cost is linear in what it returns and skips (M4).
+ *  A full pool evicts from a cheaper fee class, or else from the heaviest sender of the same class while the new sender stays lighter (M5).
+ *  A sender must be able to pay for all of its pending transactions together: the fees, and the full offer of any that evicted others
+ *  (M6). */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";

@@ -4,7 +4,7 @@ import type { CheckResult, ParsedTransaction, Refusal } from "../../types/applic
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { PoolEntry } from "./sender_heap.ts";
 
-/** M1. Transactions without a sender (the null application's) are bounded by the totals only. */
+/** The pool's bounds. Transactions without a sender (the null application's) are bounded by the totals only (M1). */
 export interface OpenPoolLimits {
   readonly countMax: number;
   readonly bytesMax: number;
@@ -54,7 +54,7 @@ export interface Pool {
   conflicts(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   /** Removes what was ordered or dropped; unknown hashes are ignored. */
   remove(hashes: readonly TransactionHash[]): void;
-  /** M3: removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered. */
+  /** Removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered (M3). */
   expire(height: Height): readonly ParsedTransaction[];
   /** Removes transactions that their senders can no longer pay for, latest first (M6). Call it with the senders of an executed block. */
   recheck(senders: Iterable<string>, checkPayable: CheckPayable): readonly DroppedTransaction[];
@@ -72,9 +72,9 @@ export interface OpenPool extends Pool {
   /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   add(transaction: ParsedTransaction): AddResult;
-  /** M13: puts these behind all others, unchecked. One that waits here already keeps its promise and its fee class. */
+  /** Puts these behind all others, unchecked. One that waits here already keeps its promise and its fee class (M13). */
   requeue(moved: readonly Pick<PoolEntry, "transaction" | "firstArrival">[]): void;
-  /** M13: counts a transaction that waits as a row, and returns its number in the order of arrival. */
+  /** Counts a transaction that waits as a row, and returns its number in the order of arrival (M13). */
   takeArrival(): number;
   /** Does a transaction of this sender and nonce wait here? */
   hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean;
@@ -83,6 +83,6 @@ export interface OpenPool extends Pool {
   readonly addedCount: number;
   /** The head of the list in order of arrival. */
   readonly oldest: Readonly<PoolEntry> | undefined;
-  /** M4: oldest first, within both bounds. Nothing is removed. */
+  /** Oldest first, within both bounds. Nothing is removed (M4). */
   select(request: SelectRequest): ParsedTransaction[];
 }

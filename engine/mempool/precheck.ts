@@ -1,4 +1,5 @@
-/** M10: what the ledger has said about one transaction, as an object and as the columns of a row. */
+/** A precheck is the ledger's verdict on one transaction before it is pooled: what it costs, and whether it passes on its own. It is kept
+ *  as an object, or, for a row of a batch, as numbers in a typed array (M10). */
 
 import { type Amount, PRECHECK, type PrecheckRefusals, type PrecheckReply } from "../../types/transactions/prechecks.ts";
 import type { PriorityClaim } from "../../types/transactions/priority.ts";
@@ -7,18 +8,21 @@ import { withRoom } from "./columns.ts";
 export interface Precheck {
   readonly fee: Amount;
   readonly offered: Amount;
-  /** −1 with fixed fees. */
+  /** The fee at the lowest possible prices; −1 on a chain with fixed fees. */
   readonly atFloors: Amount;
+  /** The most of the fee asset that it takes from its sender beside the fee. If `hidesSpending`, execution may take more. */
   readonly spending: Amount;
   readonly hidesSpending: boolean;
   /** The executed height at which it was made. */
   readonly height: number;
   refusals: PrecheckRefusals | undefined;
-  /** It passes by more than its sender's funds and nonces, as a free transaction does. So it holds for its height alone. */
+  /** True if the ledger passes the transaction although its sender's funds and nonces do not, as for a free one. The sender table cannot
+   *  keep such a precheck current, so it is valid for one height. */
   isVolatile: boolean;
-  /** Whether the modules were asked for `claims`. */
+  /** Whether the modules were asked for `claims`, the transaction's claims to priority. */
   isAsked: boolean;
   claims: PriorityClaim[] | undefined;
+  /** The signatures that modules verified to answer that question. The count bounds the work that a forger can cause. */
   hookSignatureCount: number;
 }
 
@@ -39,6 +43,7 @@ const precheckAt = (values: ArrayLike<Amount>, at: number, height: number): Prec
 /** For the engine's own messages, and for payloads without a sender. */
 export const NO_CHARGE: Readonly<Precheck> = precheckAt([0, 0, -1, 0, 0], 0, Number.MAX_SAFE_INTEGER);
 
+/** Unpacks the ledger's reply into one precheck for each transaction of the request. */
 export function prechecksOf({ values, height, refusals, claims, askedCount, hookSignatureCount }: PrecheckReply): readonly Precheck[] {
   const prechecks: Precheck[] = [];
   for (let at = 0; at < values.length; at += PRECHECK.length) {
@@ -56,17 +61,17 @@ export function prechecksOf({ values, height, refusals, claims, askedCount, hook
   return prechecks;
 }
 
-/** Whether the columns can hold all of it but its claims. */
+/** Whether `PrecheckColumns` can store the precheck as plain numbers. Claims are not stored there. */
 export const isUsual = ({ fee, offered, spending, refusals, isVolatile }: Precheck): boolean =>
   refusals === undefined && !isVolatile && typeof fee === "number" && typeof offered === "number" && typeof spending === "number";
 
 const HEIGHT = PRECHECK.length;
 const ROW_VALUES = PRECHECK.length + 1;
-/** In place of a height. */
+/** Stored in place of a height: the row has no precheck, or its precheck is in `unusual`. */
 const NONE = -1;
 const UNUSUAL = -2;
 
-/** The prechecks of rows. */
+/** The prechecks of rows. They lie in one typed array, so that a waiting row costs no object. */
 export class PrecheckColumns {
   readonly unusual = new Map<number, Precheck>();
   #values = new Float64Array(0);

@@ -1,6 +1,7 @@
-/** Answers the pools' questions about a transaction without the ledger's state. It admits and drops nothing.
- *  M10 The ledger prechecks each transaction by message. A reply may come at once or in a later step, and what is asked is bounded.
- *  M11 A precheck and the table of senders together give the ledger's own `check`. */
+/** Caches the ledger's prechecks, so that the pools can check a transaction without reading state, which may be on another thread. It
+ *  admits and drops nothing.
+ *  Prechecks are requested by message. A reply comes at once or in a later step, and the open requests are bounded (M10).
+ *  A cached precheck and the table of senders together give the same result as the ledger's own `check` (M11). */
 
 import type { CheckResult, OfferRule, ParsedTransaction, Refusal, TransactionFees } from "../../types/application.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
@@ -15,16 +16,16 @@ import type { Pooled } from "./selection.ts";
 import { SenderTable } from "./sender_table.ts";
 
 export interface PrecheckCacheOptions {
-  /** Replies come in order, also with the results of blocks. */
+  /** Sends a request to the ledger. Replies keep their order, also relative to the results of blocks. */
   readonly ask: (request: PrecheckRequest, onReply: (reply: PrecheckReply) => void) => void;
   readonly height: () => Height;
   readonly rows: BatchRows;
 }
 
-/** What a precheck is asked for. */
+/** The fields of a transaction that a precheck needs. */
 export type PrecheckInput = Pick<ParsedTransaction, "bytes" | "sender" | "nonce">;
 
-/** Each source has a bound of its own, so that none keeps out another's transactions. A number is a validator's index. */
+/** Who asks for a precheck. Each source has its own bound, so that none can crowd out another. A number is a validator's index. */
 export type PrecheckSource = "self" | "relayed" | "unverified" | "pools" | number;
 
 export interface PrecheckTerms {
@@ -36,18 +37,18 @@ export interface PrecheckTerms {
 export interface PrecheckQueries {
   /** The `done` of a fetch may run within a later step, so it must only note that the prechecks have come. */
   readonly prechecks: Pick<PrecheckCache, "fetch" | "hasRoomFor" | "find" | "check" | "feesOf">;
-  /** Has it arrived, and waits for its precheck? */
+  /** Whether the transaction has arrived and still waits for its precheck. */
   isEntering(hash: TransactionHash): boolean;
-  /** As the application's query. */
+  /** The kinds of operations that can have priority, as the application reports them. */
   priorityKinds(): readonly number[];
 }
 
-/** M10: a source may have a quarter of what is free of this waiting for the ledger. */
+/** The most bytes that may wait for the ledger. A source may ask while its waiting bytes < free bytes / FREE_PARTS (M10). */
 export const ASKED_BYTES_MAX = 32 * 1024 * 1024;
 const FREE_PARTS = 4;
-/** What a request counts beside its transactions. */
+/** The fixed cost of a request, added to the size of its transactions. */
 const REQUEST_BYTES = 1_024;
-/** M12: a precheck of this age is renewed. */
+/** A precheck that is this many blocks old is repeated (M12). */
 export const RECHECK_BLOCKS = 8;
 
 const OK: CheckResult = { ok: true };
@@ -78,7 +79,7 @@ export class PrecheckCache {
     return row === NO_ROW ? own : this.find(row);
   }
 
-  /** Whether the object has a precheck that outlasts any row of it. */
+  /** Whether the object itself has a precheck, or needs none. A precheck in a row would be lost when the row is freed. */
   hasOwn(transaction: ParsedTransaction): boolean {
     return !needsPrecheck(transaction) || this.#ofObjects.has(transaction);
   }
@@ -88,7 +89,7 @@ export class PrecheckCache {
     else this.#ofObjects.set(pooled, precheck);
   }
 
-  /** M12: whether the precheck must be renewed before it admits a transaction. */
+  /** Whether the precheck must be repeated before it can admit a transaction (M12). */
   isOutdated({ height, isVolatile, refusals }: Precheck): boolean {
     const age = this.#options.height() - height;
     return age >= (isVolatile || refusals !== undefined ? 1 : RECHECK_BLOCKS) || height < this.repricedHeight;
@@ -98,7 +99,7 @@ export class PrecheckCache {
     return (this.#askedBytes.get(source) ?? 0) < this.#freeBytes / FREE_PARTS;
   }
 
-  /** Prechecks those that have no current precheck, and then calls `done`. Beyond the source's bound they get none. */
+  /** Caches a precheck for each transaction that lacks a current one, and then calls `done`. A source above its bound gets none. */
   fetch(transactions: readonly ParsedTransaction[], terms: PrecheckTerms, done?: () => void): void {
     const lacking = transactions.filter((transaction) => needsPrecheck(transaction) && !this.#isPrechecked(transaction, terms));
     this.ask(lacking, terms, (prechecks = []) => {
@@ -107,7 +108,8 @@ export class PrecheckCache {
     });
   }
 
-  /** `done` gets a precheck for each, or at once undefined if the source has too much waiting. It keeps none of them. */
+  /** Asks the ledger, and leaves caching to the caller. `done` gets one precheck for each input, or at once undefined if the source is
+   *  above its bound. */
   ask(all: readonly PrecheckInput[], { claims, source }: PrecheckTerms, done: (prechecks: readonly Precheck[] | undefined) => void): void {
     if (all.length === 0) return done([]);
     if (!this.hasRoomFor(source)) return done(undefined);
@@ -132,7 +134,7 @@ export class PrecheckCache {
     });
   }
 
-  /** As `Application.check`. */
+  /** Gives the result of `Application.check` from the cache. `promised` is what the sender already owes for other transactions. */
   check(pooled: Pooled, promised: Amount = 0, rule: OfferRule = "present"): CheckResult {
     const precheck = this.find(pooled);
     const fields = typeof pooled === "number" ? this.#options.rows.fieldsOf(pooled) : pooled;
@@ -147,11 +149,11 @@ export class PrecheckCache {
     if (expiryHeight <= this.#options.height()) return refusalOf("expired");
     const refusal = precheck.isVolatile ? "unread" : this.senders.refusalOf(sender, nonce, sumOf(promised, chargeOf(precheck)));
     if (refusal !== "unread") return refusal;
-    // The precheck says only that it can pay by itself. MK41: a free one pays nothing.
+    // Without the sender's state, the precheck proves only that this transaction alone is payable. A free one pays nothing (MK41).
     return promised > 0 && nonce < FREE_NONCE_MIN ? refusalOf("insufficientForFee") : undefined;
   }
 
-  /** As the query `fees`. */
+  /** Gives the result of the application's query `fees` from the cache. */
   feesOf(transaction: ParsedTransaction): TransactionFees {
     const { fee, offered, atFloors } = this.find(transaction) ?? NO_CHARGE;
     return atFloors < 0
@@ -171,5 +173,5 @@ export class PrecheckCache {
   }
 }
 
-/** FE3: the ledger asks for no more than this, whatever is offered. */
+/** What the sender must be able to pay: the fee, however much more it offers (FE3). */
 const chargeOf = ({ fee }: Precheck): number => (typeof fee === "number" ? fee : Number.MAX_SAFE_INTEGER);

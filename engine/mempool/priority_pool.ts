@@ -1,6 +1,9 @@
-/** The priority transactions among those of the open pool, which holds their bytes. It reads no state: the caller brings the claims.
- *  FE6 They are selected first, up to half of a block, with an equal part for each validator, and never ahead of their sender's ordinary ones.
- *  FE7 A key has a few holders, one for each sender. Each part has a bound for each group, within which senders take turns. */
+/** Tracks which transactions of the open pool have priority, such as cancels and oracle reports. Each brings *claims* from its module: a
+ *  key names what it acts on, a rank orders competing claims to one key, and a group shares a bound. A *part* is the source that brought
+ *  the transaction. The pool reads no state.
+ *  Priority transactions are selected first, up to half of a block, with an equal share for each validator, and never ahead of their
+ *  sender's ordinary transactions (FE6).
+ *  A key has a few holders, at most one per sender. Each part has a bound for each group, within which senders take turns (FE7). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
@@ -16,15 +19,15 @@ export interface PriorityEntry {
   readonly transaction: ParsedTransaction;
   readonly part: PriorityPart;
   readonly sinceMs: MonotonicMs;
-  /** FE6: when we passed a peer's transaction on to the builders. */
+  /** When we passed a peer's transaction on to the builders (FE6). */
   readonly republishedMs?: MonotonicMs;
 }
 
 export interface PrioritySelection {
-  /** Of the whole block. */
+  /** The limits of the whole block. */
   readonly countMax: number;
   readonly bytesMax: number;
-  /** FE13. Left out while the bytes of a block bound its gas. */
+  /** A transaction's gas. Left out while the bytes of a block bound its gas (FE13). */
   readonly gasOf?: ((transaction: ParsedTransaction) => number) | undefined;
   /** True for a transaction that an ancestor contains, or that has expired. */
   readonly isExcluded: (transaction: ParsedTransaction) => boolean;
@@ -36,11 +39,11 @@ export interface PriorityPoolOptions {
   readonly noncesOf: (sender: string) => Iterable<number>;
 }
 
-/** FE7: several senders may hold a key, since the one that came first may fail by the time it runs. */
+/** Several senders may hold a key, since the one that came first may fail by the time it runs (FE7). */
 export const KEY_HOLDERS_MAX = 4;
 export const GROUP_TRANSACTIONS_MAX = 1_024;
 export const SENDER_TRANSACTIONS_MAX = 128;
-/** A sender may have one part in this many of what is still free in its group. */
+/** A sender's bound = the free room of its group / FREE_PARTS. */
 const FREE_PARTS = 4;
 
 interface Entry extends PriorityEntry {
@@ -78,7 +81,7 @@ export class PriorityPool {
     this.#options = options;
   }
 
-  /** How many hold their keys. */
+  /** The number of transactions that still have priority. */
   get count(): number {
     return this.#count;
   }
@@ -145,23 +148,23 @@ export class PriorityPool {
     if (entry !== undefined) entry.republishedMs = nowMs;
   }
 
-  /** Those that hold their keys. */
+  /** The transactions that still have priority. */
   holders(): readonly ParsedTransaction[] {
     return [...this.#entries.values()].filter(({ claims }) => claims.length > 0).map(({ transaction }) => transaction);
   }
 
-  /** Demotes what would no longer have an effect. */
+  /** Takes priority from the transactions that would no longer have an effect. */
   recheck(stillHasPriority: (transaction: ParsedTransaction) => boolean): void {
     this.forgetLeft();
     for (const entry of this.#entries.values()) if (entry.claims.length > 0 && !stillHasPriority(entry.transaction)) this.#demote(entry);
   }
 
-  /** FE6: whether it holds its keys and waits behind no ordinary transaction of its sender. */
+  /** Whether it holds its keys and waits behind no ordinary transaction of its sender (FE6). */
   mayOvertake({ hash, sender, nonce }: ParsedTransaction): boolean {
     return this.#count > 0 && this.has(hash) && nonce < this.#firstOrdinaryNonceOf(sender);
   }
 
-  /** FE6: what a block takes first. Within a part the groups take turns, and within a group the senders. Nothing is removed. */
+  /** What a block takes first. Within a part the groups take turns, and within a group the senders. Nothing is removed (FE6). */
   select({ countMax, bytesMax, gasOf, isExcluded }: PrioritySelection): readonly PriorityEntry[] {
     if (this.#count === 0) return [];
     const firstNonces = new Map<string, number>();

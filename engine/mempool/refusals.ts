@@ -79,7 +79,7 @@ export const TOO_MANY_DEFERRED: Refusal = {
     "This sender has too many transactions that wait for its earlier ones, which may spend its balance, or for the gas of a block. Send the same bytes again when some of them are final, or use several accounts.",
 };
 
-/** M10: too much waits for the ledger's prechecks. */
+/** Too many bytes already wait for the ledger's prechecks (M10). */
 export const NOT_PRECHECKED: Refusal = {
   code: "busy",
   canRetry: true,
@@ -138,7 +138,7 @@ export const SEALED_REFUSALS: Readonly<Record<SealedRefusalCode, Refusal>> = {
     advice:
       "The sealed part is not proven under its envelope. Seal again, and change nothing of the envelope afterwards but its signature.",
   },
-  /** For what `dropKey` removed later. */
+  /** Reported for a pooled transaction that `dropKey` has removed. */
   sealingKeyReplaced: {
     code: "sealingKeyReplaced",
     canRetry: false,

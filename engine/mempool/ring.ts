@@ -1,6 +1,5 @@
-/** SP3: the memory of one author's batches. It hands out bytes in a circle, so the garbage collector never sees them come and go. Positions
- *  grow for ever; the offset in the buffer is the position modulo the capacity. It does not know what is in use: the caller says where the
- *  oldest bytes in use begin. */
+/** A ring buffer for one author's batches, which spares the garbage collector. Positions only grow: offset = position mod capacity. The
+ *  ring does not track what is in use; the caller passes the oldest position that it still needs (SP3). */
 
 export class Ring {
   #bytes = new Uint8Array(0);
@@ -14,7 +13,7 @@ export class Ring {
     return this.#bytes.length;
   }
 
-  /** Can `size` bytes be taken without reaching the position `oldest`? Undefined: nothing is in use. */
+  /** Whether `size` bytes can be taken without overwriting the position `oldest`, which is undefined if nothing is in use. */
   fits(size: number, oldest: number | undefined): boolean {
     return size <= this.capacity && (oldest === undefined || this.#startOf(size) + size - oldest <= this.capacity);
   }

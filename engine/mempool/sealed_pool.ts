@@ -1,10 +1,9 @@
 /** The encrypted mempool: sealed transactions that wait to be ordered and that nobody can read yet. It reads no clock and holds no
- *  application state. Callers parse each transaction and verify its signature and seal first.
- *  An inner open pool provides M1 bounds, M2 uniqueness, M3 expiry, M4 order of arrival, M5 eviction and M6 solvency, with the fee
- *  classes that rank a lane. In addition:
- *  S1 An envelope must be for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window.
- *  S2 The caller supplies the solvency check for M6.
- *  S3 Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission. */
+ *  application state. Callers parse each transaction and verify its signature and seal first. An inner open pool provides M1 bounds, M2
+ *  uniqueness, M3 expiry, M4 order of arrival, M5 eviction and M6 solvency, with the fee classes that rank a lane. In addition:
+ *  An envelope must be for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window (S1).
+ *  The caller supplies the solvency check for M6 (S2).
+ *  Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission (S3). */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -49,7 +48,7 @@ export interface SealedPool extends Pool {
   describes(entry: ListEntry): boolean;
   /** The entries of our inclusion list (S3). Removes nothing. The cost is linear in what it returns and skips. */
   listFor(request: ListRequest): readonly ListEntry[];
-  /** S1: removes and returns what is sealed to a key that is no longer live. Walks the pool. */
+  /** Removes and returns what is sealed to a key that is no longer live. Walks the pool (S1). */
   dropKey(keyId: KeyId): readonly ParsedTransaction[];
   /** Total number of transactions accepted. It grows whenever a list would name something new. */
   readonly firstSeenCount: number;

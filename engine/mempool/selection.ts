@@ -1,6 +1,7 @@
-/** Chooses a block's open transactions from the open pool and the batches together.
- *  M4 They are taken in order of arrival. The one that a validator passes on to a late leader is the first of that order (M9).
- *  SP5 Each peer, and the open pool with our own rows, first gets an equal part of the block. The rest of the block goes to what was passed over. */
+/** Chooses a block's unencrypted transactions from the open pool and the batches together, in arrival order (M4). A validator passes the
+ *  first of that order on to a late leader (M9).
+ *  There are two passes, so that no author can crowd out the others. The first gives an equal share of the block to each peer, and one to
+ *  the open pool with our own rows. The second fills the block with what the first passed over (SP5). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { BatchPool } from "./batch_pool.ts";
@@ -11,17 +12,17 @@ import { type OpenPool, SELECT_MISFITS_MAX, type SelectRequest } from "./open_po
 export type Pooled = ParsedTransaction | Row;
 
 export interface Selection extends Omit<SelectRequest, "isExcluded"> {
-  /** True for a transaction that an unfinished ancestor block contains. It does not count against its author's part. */
+  /** True for a transaction that an unfinished ancestor block contains. It does not count against its author's share. */
   readonly isCarried: (pooled: Pooled) => boolean;
-  /** M7: true for one that waits behind a deferred transaction of its sender. It does not count against that part either. */
+  /** True for a transaction that waits behind a deferred one of its sender. It does not count against the share either (M7). */
   readonly isDeferred?: (pooled: Pooled) => boolean;
-  /** Asked once at most for each transaction, in the order of the block. */
+  /** The caller's last check, such as whether the sender can pay. It is called at most once for each transaction, in the block's order. */
   readonly isWorthy: (pooled: Pooled) => boolean;
-  /** FE6: transactions of the open pool that come first. They fit the block, and are neither carried nor expired. */
+  /** The priority transactions, which come first. They fit the block, and are neither carried nor expired (FE6). */
   readonly urgent?: readonly ParsedTransaction[];
 }
 
-/** Nothing is removed. */
+/** Returns the block's transactions, and leaves them in the pools. */
 export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonly batches: BatchPool }, selection: Selection): Pooled[] {
   const { bytesMax, countMax, height, isCarried, isDeferred, isWorthy, urgent = [] } = selection;
   const { rows } = batches;
@@ -33,7 +34,7 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   let misfits = 0;
   const isFull = (): boolean => selected.length >= countMax || misfits === SELECT_MISFITS_MAX;
 
-  /** `used` is what the transaction's author has had of its part; undefined once all have had theirs. */
+  /** `used` is how much of its share the transaction's author has used; undefined in the second pass. */
   function consider(pooled: Pooled, used: Waiting | undefined): void {
     if (isFull() || (typeof pooled !== "number" && first.has(pooled)) || isDeferred?.(pooled) === true) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);

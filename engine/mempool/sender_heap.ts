@@ -12,7 +12,7 @@ export interface PoolEntry {
   readonly arrival: number;
   /** Its `arrival` when it began to wait, here or as a row (M13). */
   readonly firstArrival: number;
-  /** M6: what its sender has promised to pay for it. */
+  /** What its sender has promised to pay for it (M6). */
   promised: bigint;
   /** Set while the entry is in a fee class. */
   lane: SenderLane | undefined;

@@ -1,5 +1,5 @@
-/** SP2: gives the rows of one sender the same string, so that a key is not written in hex, nor its text hashed, for each transaction. Keys
- *  that share a slot replace each other, which costs only that work. */
+/** Gives the rows of one sender the same string, so that a key is not written in hex, nor its text hashed, for each transaction. Keys that
+ *  share a slot replace each other, which costs only that work (SP2). */
 
 import { toHex } from "../../types/bytes.ts";
 

@@ -1,5 +1,5 @@
-/** M11: the funds and nonce windows of the senders that have something waiting, as the ledger last reported them. Each block's result
- *  brings all of them up to date. Pure: it asks nobody. */
+/** The funds and nonce windows of the senders with pooled transactions, as the ledger last reported them. Each block's result updates them
+ *  all, so the pools can check a sender without asking the ledger (M11). */
 
 import type { Refusal } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
@@ -8,7 +8,7 @@ import { refusalOf } from "../../types/transactions/result_codes.ts";
 import { withRoom } from "./columns.ts";
 
 const NONCE_WINDOW = 32 * NONCE_WORDS;
-/** A sender that has nothing waiting stays for so many blocks after its last precheck, since the signature may still be in its check. */
+/** An idle sender stays for this many blocks after its last precheck, since its transaction may still be in the signature check. */
 export const IDLE_BLOCKS = 4;
 const UNREAD = -1;
 const FIELDS = { funds: 0, nonceBase: 1, readAt: 2, precheckedAt: 3, length: 4 } as const;
@@ -18,7 +18,7 @@ export class SenderTable {
   readonly #freeSlots: number[] = [];
   #values = new Float64Array(0);
   #usedNonces = new Int32Array(0);
-  /** By slot: funds that are no exact number, or why the sender can send nothing. */
+  /** By slot: funds above MAX_SAFE_INTEGER, or the reason why the sender can send nothing. */
   readonly #others: (bigint | Refusal | undefined)[] = [];
 
   get size(): number {
@@ -31,7 +31,7 @@ export class SenderTable {
     return slot === undefined ? UNREAD : this.#get(slot, FIELDS.readAt);
   }
 
-  /** Keeps the sender for a precheck. Returns false if the ledger must be asked for it. */
+  /** Keeps the sender in the table. Returns false if its state is not of this height, so that the ledger must be asked for it. */
   keep(sender: string, height: Height): boolean {
     const slot = this.#open(sender, height);
     this.#values[FIELDS.length * slot + FIELDS.precheckedAt] = height;
@@ -48,6 +48,7 @@ export class SenderTable {
     return kept;
   }
 
+  /** Stores the states that the ledger read at `height`. `states` is a flat list: see `SenderStates`. */
   update(senders: readonly string[], states: SenderStates, height: Height): void {
     let next = 0;
     for (const sender of senders) {
@@ -65,7 +66,7 @@ export class SenderTable {
     }
   }
 
-  /** L3, L4: why the sender cannot use this nonce and pay this amount. */
+  /** Why the sender cannot use this nonce and pay this amount; undefined if it can, and "unread" if its state is unknown (L3, L4). */
   refusalOf(sender: string, nonce: number, amount: Amount): Refusal | "unread" | undefined {
     const slot = this.#slots.get(sender);
     if (slot === undefined || this.#get(slot, FIELDS.readAt) === UNREAD) return "unread";

@@ -1,7 +1,8 @@
 /** Shared signature checks: decides for each batch of another validator whether we check its signatures or rely on attestations. A batch
  *  waits here, outside the replica, until it is good. Pure: clock, timers and random numbers are the driver's.
- *  SP11 A batch is good if we have checked it, or if more than a third of the weight has attested it to us in this epoch.
- *  SP12 We check it ourselves if it is sampled, if the attestations are late, or if a proposal waits for it. After a forgery we check all. */
+ *  A batch is good if we have checked it, or if more than a third of the weight has attested it to us in this epoch (SP11).
+ *  We check it ourselves if it is sampled, if the attestations are late, or if a proposal waits for it. After a forgery we check all
+ *  (SP12). */
 
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { BatchId, Epoch, TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
@@ -26,7 +27,7 @@ export interface UncheckedBatch {
   drop(): void;
 }
 
-/** Where the replica stands. */
+/** The replica's current epoch, view and validator set. */
 export interface CheckingContext {
   readonly set: ValidatorSet;
   readonly self: ValidatorIndex | undefined;
@@ -52,7 +53,7 @@ export interface SharedChecksOptions {
   /** Uniform in [0, 1), and unpredictable for other validators. */
   readonly random: () => number;
   readonly after: (ms: number, act: () => void) => void;
-  /** Sends it to all validators. */
+  /** Sends the attestation to all validators. */
   readonly attest: (attestation: Attestation) => void;
   /** Called once, when trust ends. */
   readonly onForgery: (forgery: Forgery) => void;
@@ -62,17 +63,17 @@ export interface SharedChecksOptions {
 export type CheckReason = "checker" | "sample" | "late" | "proposal" | "untrusted";
 
 export const SAMPLES_PER_SECOND = 500;
-/** Further batches of an author are dropped. */
+/** The most batches of one author that may wait here. Further ones are dropped. */
 export const HELD_BATCHES_MAX = 1_024;
 const CHECK_MS_MAX = 1_000;
-/** With each check, the remembered duration of the slowest one shrinks to this part. */
+/** After each check: checkMs = max(its duration, CHECK_MS_DECAY × checkMs), up to CHECK_MS_MAX. */
 const CHECK_MS_DECAY = 0.9;
 
 interface Held extends AuthoredBatch {
   readonly batch: UncheckedBatch;
-  /** Those of the epoch in which it arrived. */
+  /** The attestations of the epoch in which the batch arrived. */
   readonly attestations: Attestations;
-  /** It stays true, since nothing else would end the batch if an attester's later attestations displaced this one. */
+  /** Once true it stays true. An attester's later attestations may displace this one, and nothing else would release the batch. */
   wasAttested: boolean;
   /** Why we check it; undefined if we do not. */
   reason: CheckReason | undefined;
@@ -87,7 +88,7 @@ export class SharedChecks {
   /** Attestations that arrived and counted. */
   attestationCount = 0;
   readonly #options: SharedChecksOptions;
-  /** By author. M4: an author's batches are released in the order of their arrival. */
+  /** The waiting batches of each author, which are released in arrival order (M4). */
   readonly #queues = new Map<ValidatorIndex, Held[]>();
   #attestations: Attestations;
   #isTrusting: boolean;
@@ -147,7 +148,7 @@ export class SharedChecks {
     }
   }
 
-  /** SP11: attestations end with their epoch. */
+  /** Attestations end with their epoch (SP11). */
   #followEpoch(): CheckingContext {
     const context = this.#options.context();
     if (context.set.epoch === this.#attestations.epoch) return context;

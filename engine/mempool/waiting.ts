@@ -5,26 +5,27 @@ import type { Pooled } from "./selection.ts";
 
 /** `count` and `bytes` are those of all open transactions that are held and not executed yet. */
 export interface OpenWaiting extends Readonly<Waiting> {
-  /** M7: those of them that the next blocks cannot take. */
+  /** The deferred transactions among them, which the next blocks cannot take (M7). */
   readonly deferred?: Readonly<Waiting> | undefined;
-  /** Those of the deferred ones that our own clients sent. */
+  /** The deferred transactions that our own clients sent. */
   readonly ownDeferred?: Readonly<Waiting> | undefined;
-  /** W9: each other validator's batches, without what is deferred. Left out: all that waits counts in full. */
+  /** Each other validator's batches, without what is deferred. Left out: all that waits counts in full (W9). */
   readonly peers?: readonly Readonly<Waiting>[] | undefined;
-  /** W9: the node gets no batches, so other validators' transactions are among those that came by gossip. */
+  /** True at a full node. It gets no batches, so the validators' transactions arrive by gossip (W9). */
   readonly isFullNode?: boolean;
 }
 
-/** M7, M8: keeps track of what is deferred. The replica implements it, since that takes the application's state. */
+/** Tracks the deferred transactions, which wait behind earlier ones of their sender or for a block's gas. The replica implements it, since
+ *  it needs the application's state (M7, M8). */
 export interface BacklogTracker {
   readonly waiting: OpenWaiting;
   /** Whether `noteArrival` does anything. */
   readonly isAlert: boolean;
   /** Call it for each transaction that has begun to wait. */
   noteArrival(pooled: Pooled, origin: { readonly isOwn: boolean }): void;
-  /** M13: these rows wait as objects from now on. */
+  /** Call when rows have moved to the open pool. The map leads from each row to its object (M13). */
   noteMoved(objects: ReadonlyMap<Pooled, Pooled>): void;
-  /** Call it after execution, when the pools have lost what was executed. */
+  /** Call after execution, once the executed transactions have left the pools. */
   noteExecuted(): void;
   hasTooManyDeferred(sender: string): boolean;
 }

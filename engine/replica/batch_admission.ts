@@ -1,5 +1,5 @@
-/** SP2, SP5: admission of plain transactions that come together, from another validator or from our own clients. They are read in place
- *  and become rows. The driver has checked their signatures, or knows them to be valid. What no batch takes goes to admission.ts. */
+/** Admission of plain transactions that come together, from another validator or from our own clients. They are read in place and become
+ *  rows. The driver has checked their signatures, or knows them to be valid. What no batch takes goes to admission.ts (SP2, SP5). */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -57,17 +57,17 @@ export function acceptBatch(context: Context, input: BatchInput): void {
   }
   const left = author === undefined ? transactions.keys() : batches.hold(author, offerOf(context, input), context.nowMs, onHeld);
   assert(inputs.length === 0 || inputs.length === held.rows.length, "all plain transactions of an application have senders, or none");
-  // M10: no vote waits for a precheck.
+  // No vote waits for a precheck (M10).
   offerRowsToBodies(context, hashes);
   for (const position of left) parseAlone(context, arrival, position);
   const source = author ?? "relayed";
   const claims = attestedIn === undefined && transactions.length <= PRIORITY_BATCH_MAX ? "all" : "none";
   context.prechecks.ask(inputs, { claims, source }, (prechecks) => {
     admitRows(context, arrival, held, prechecks);
-    // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
+    // The open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked (SP11).
     if (attestedIn === undefined) context.entrance.enter([...arrival.objects.values()], source, () => admitObjects(context, arrival));
   });
-  // W3: the batch may complete a final block. What is reported as admitted after that would count as waiting for ever.
+  // The batch may complete a final block. What is reported as admitted after that would count as waiting for ever (W3).
   drainFinalQueue(context);
 }
 
@@ -88,7 +88,7 @@ function admitRows(context: Context, { objects }: Arrival, held: Held, prechecks
       rows.retire(row);
       return;
     }
-    // FE6: with priority it need offer only the floors, which the open pool decides.
+    // With priority it need offer only the floors, which the open pool decides (FE6).
     if (precheck?.refusals !== undefined) belowPrices.add(row);
     payable.push(row);
     if (precheck !== undefined) hasClaims.push(precheck.claims !== undefined);
@@ -144,7 +144,7 @@ function offerOf(context: Context, input: BatchInput): OfferedBatch {
     isFit(position) {
       const bytes = transactions[position] as Uint8Array;
       if (!plain.read(bytes, 0, bytes.length, read) || read.expiryHeight <= application.height) return false;
-      // M5, M6: only admission.ts accounts for the senders among our own clients.
+      // Only admission.ts accounts for the senders among our own clients (M5, M6).
       if (source.type === "client" && read.senderAt >= 0) return false;
       const isPooled =
         read.senderAt >= 0 && pool.count > 0 && pool.hasNonce({ sender: senderNameAt(bytes, read.senderAt), nonce: read.nonce });

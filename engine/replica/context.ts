@@ -53,14 +53,17 @@ export interface Hedge {
   proposerView?: View;
 }
 
-/** M12: the state of recheck_flow.ts. */
+/** The state of recheck_flow.ts, which rechecks pooled transactions after each block (M12). */
 export interface Recheck {
   /** Pooled transactions whose prechecks hold for one height. */
   readonly volatile: Set<ParsedTransaction>;
+  /** The application's count of price rises, as of the last block. */
   priceRises: number;
-  /** From this height on, all prechecks are looked at again. */
+  /** The height at which all pools are next scanned for outdated prechecks. */
   walkHeight: number;
+  /** Whether a recheck waits for the ledger's replies. */
   isAsked: boolean;
+  /** Whether another block was executed meanwhile, so that another recheck follows at once. */
   isDueAgain: boolean;
 }
 

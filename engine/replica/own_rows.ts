@@ -1,5 +1,5 @@
-/** M13: our own clients' transactions wait as rows while no rule of the open pool can refuse, evict or drop them. Before one can, they move
- *  to the open pool. So those rules have one implementation. */
+/** Our own clients' transactions wait as rows while no rule of the open pool can refuse, evict or drop them. Before one can, they move to
+ *  the open pool. So those rules have one implementation (M13). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
@@ -45,14 +45,15 @@ export function makeWayFor(context: Context, { sender, bytes }: ParsedTransactio
   return false;
 }
 
-/** M5: moves all rows if the pools are filling up. Returns false then. */
+/** Moves all rows if the pools are filling up. Returns false then (M5). */
 export function keepOwnRowsWithin(context: Context, addedBytes: number): boolean {
   if (isWithin(context, KEPT_PART, addedBytes)) return true;
   if (context.batches.rows.ownCount > 0) moveOwnRows(context, () => true);
   return false;
 }
 
-/** M2, M6, FE3: moves the rows of senders for whom one of them no longer passes beside all that they have promised. Returns those senders. */
+/** Moves the rows of senders for whom one of them no longer passes beside all that they have promised. Returns those senders (M2, M6,
+ *  FE3). */
 export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
   const { batches, pool, sealing, prechecks } = context;
   const { rows } = batches;

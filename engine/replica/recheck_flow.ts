@@ -1,4 +1,5 @@
-/** M12: renews the prechecks of waiting transactions after execution, and drops what no longer passes. One recheck is open at a time. */
+/** Rechecks pooled transactions after each block: asks the ledger for new prechecks, and drops the transactions that no longer pass. Only
+ *  one recheck is open at a time (M12). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
@@ -11,15 +12,16 @@ import { moveDoubtfulRows } from "./own_rows.ts";
 import { claimsOf } from "./priority_flow.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
 
-/** Of one request. The rest follows after the next block. */
+/** The most bytes that one recheck sends to the ledger, not counting priority transactions. The rest waits for the next block. */
 const RECHECKED_BYTES_MAX = 2 * 1024 * 1024;
 
+/** The transactions to recheck: objects of the pools, and rows of batches. */
 interface Due {
   readonly objects: readonly ParsedTransaction[];
   readonly rows: readonly Row[];
 }
 
-/** Call it after execution. */
+/** Call after each executed block. */
 export function recheckPools(context: Context): void {
   const { application, prechecks, recheck, batches, urgent } = context;
   const { rows } = batches;
@@ -35,6 +37,7 @@ export function recheckPools(context: Context): void {
   const due = dueOf(context);
   const ofRows = due.rows.map((row) => ({ ...rows.fieldsOf(row), bytes: rows.viewOf(row), batch: rows.batchOf(row) }));
   const holders = urgent.holders().filter((transaction) => prechecks.find(transaction)?.height !== application.height);
+  // One for each of the three requests below.
   let missingCount = 3;
   function conclude(): void {
     if (--missingCount > 0) return;
@@ -46,21 +49,21 @@ export function recheckPools(context: Context): void {
     recountWork(context);
     if (recheck.isDueAgain) recheckPools(context);
   }
-  const takeAll =
+  const applyAll =
     (objects: readonly ParsedTransaction[]) =>
     (rechecked: readonly Precheck[] = []) => {
-      for (const [position, precheck] of rechecked.entries()) takeForObject(context, objects[position] as ParsedTransaction, precheck);
+      for (const [position, precheck] of rechecked.entries()) applyRecheck(context, objects[position] as ParsedTransaction, precheck);
       conclude();
     };
-  prechecks.ask(holders, { claims: "all", source: "pools" }, takeAll(holders));
-  prechecks.ask(due.objects, { claims: "none", source: "pools" }, takeAll(due.objects));
+  prechecks.ask(holders, { claims: "all", source: "pools" }, applyAll(holders));
+  prechecks.ask(due.objects, { claims: "none", source: "pools" }, applyAll(due.objects));
   prechecks.ask(ofRows, { claims: "none", source: "pools" }, (rechecked = []) => {
     for (const [position, precheck] of rechecked.entries()) {
       const row = due.rows[position] as Row;
       // The row may belong to another transaction by now.
       if (!rows.isWaiting(row) || rows.batchOf(row) !== ofRows[position]?.batch) continue;
       prechecks.set(row, precheck);
-      // FE3: `dropUnderpriced` keeps what our clients have in a block under way.
+      // An underpriced row of our own clients is left to `dropUnderpriced`, which keeps it while a proposed block holds it (FE3).
       const refusal = precheck.refusals?.present;
       if (refusal !== undefined && !(rows.isOwn(row) && isBelowPrices(refusal))) batches.drop(row, refusal);
     }
@@ -68,7 +71,8 @@ export function recheckPools(context: Context): void {
   });
 }
 
-/** Volatile prechecks after each block. The pools are walked for the others only now and then. */
+/** Finds the outdated prechecks. Volatile ones are looked at after each block. Scanning all pools is costly, so it happens only every
+ *  RECHECK_BLOCKS blocks, or after a price has risen. */
 function dueOf(context: Context): Due {
   const { application, prechecks, recheck, batches, pool, sealing, epochs, urgent } = context;
   const { rows } = batches;
@@ -105,8 +109,9 @@ function dueOf(context: Context): Due {
   return { objects: [...objects], rows: [...dueRows] };
 }
 
-/** A transaction that no longer passes, such as one that has ceased to be free, would wait for ever, and look like work. */
-function takeForObject(context: Context, transaction: ParsedTransaction, precheck: Precheck): void {
+/** Stores the new precheck, and drops the transaction if it no longer passes, for example because it has ceased to be free. It would
+ *  otherwise wait for ever and look like pending work. `dropUnderpriced` handles offers below the prices. */
+function applyRecheck(context: Context, transaction: ParsedTransaction, precheck: Precheck): void {
   const { hash } = transaction;
   context.prechecks.set(transaction, precheck);
   const refusal = precheck.refusals?.ordered;

@@ -1,13 +1,14 @@
-/** Admission control for our own clients' transactions in one lane. It rejects early and says when to retry, so that admitted
- *  transactions become final soon under any load. It never rejects transactions from peers, and knows neither signatures nor state. Time
- *  and randomness are arguments.
+/** Admission control for our own clients' transactions in one lane, open or sealed. It rejects early and says when to retry, so that
+ *  admitted transactions become final soon under any load. It never rejects transactions from peers, and knows neither signatures nor
+ *  state. Time and randomness are arguments.
  *
- *  W1 it rejects when the backlog exceeds a time bound. W2 every rejection says how long to wait. W3 from half the bound on, it rejects
- *  clients with more than twice an equal share; beyond the bound it admits only transactions that offer much more than the others. W5
- *  while nothing becomes final it admits one more second of work, and then reports what finality waits for. W9 deferred
- *  transactions are no backlog, and no peer counts for more than an equal share of the bound. W12 after invalid work, an
- *  address that has not paid gets no request admitted whole, and its unchecked work keeps out no address that has. W13 another address
- *  counts for no more than the requester's own, or than a small share. */
+ *  *Work* is counted in small transactions, and backlog = pending work / throughput. The bound is `waitMsMax`.
+ *  - Above the bound, transactions are rejected (W1), each with the time to wait (W2), unless they offer much more than the others (W3).
+ *  - From half the bound on, a client with more than twice an equal share is rejected (W3).
+ *  - While nothing becomes final, one more second of work is admitted. Then the rejection says what finality waits for (W5).
+ *  - Deferred transactions are no backlog, and a peer counts for at most an equal share of the bound (W9).
+ *  - After invalid work, addresses that have never paid are checked more strictly, and cannot keep out paying ones (W12).
+ *  - Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13). */
 
 import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -25,7 +26,7 @@ import type { CheckSource } from "./source_windows.ts";
 import { createWorkRate, type WorkRate } from "./work_rate.ts";
 
 export interface AdmissionLimits {
-  /** W1: the longest backlog that a new transaction should wait behind. */
+  /** The longest backlog that a new transaction should wait behind (W1). */
   readonly waitMsMax: number;
   /** The number of bytes that cost as much as one transaction. */
   readonly workUnitBytes: number;
@@ -34,7 +35,7 @@ export interface AdmissionLimits {
   readonly rateWindowMs: number;
   /** The time of an empty block is estimated from means over about this many blocks. */
   readonly blocksAveraged: number;
-  /** W5: the extra backlog that is admitted while nothing becomes final. */
+  /** The extra backlog that is admitted while nothing becomes final (W5). */
   readonly standstillMs: number;
   /** The maximum number of client transactions whose senders are tracked. */
   readonly waitingMax: number;
@@ -47,12 +48,12 @@ export interface AdmissionControlOptions {
   readonly limits: AdmissionLimits;
   /** The lane's transactions that are not executed yet, from clients and from peers. */
   readonly waiting: () => OpenWaiting;
-  /** W8: how many transactions have gained priority so far. Left out: the lane always keeps its bound. */
+  /** How many transactions have gained priority so far. Left out: the lane always keeps its bound (W8). */
   readonly urgentTotal?: (() => number) | undefined;
-  /** FE11: the priority transactions per second to keep capacity for. Left out or undefined: the lane may use all of it. */
+  /** The priority transactions per second to keep capacity for. Left out or undefined: the lane may use all of it (FE11). */
   readonly expectedUrgentPerSecond?: (() => number | undefined) | undefined;
   readonly validatorCount: number;
-  /** W10: a proposer's share of the total weight. Left out: all have the same. */
+  /** A proposer's share of the total weight. Left out: all have the same (W10). */
   readonly weightShareOf?: ((proposer: number) => number) | undefined;
   /** The message delay that consensus assumes. */
   readonly deltaMs: () => number;
@@ -67,12 +68,12 @@ export interface AdmissionControlOptions {
 export interface AdmissionRequest {
   /** Returns undefined if the transaction is admitted. It then counts as backlog until `leave`. */
   enter(submission: Submission): Refusal | undefined;
-  /** W12: the window for the checks of what has entered. Undefined or left out: they have none. */
+  /** The source under which the admitted transactions queue for signature checks. Undefined: no per-source limit applies (W12). */
   readonly checkSource?: () => CheckSource | undefined;
 }
 
 export interface AdmissionControl {
-  /** `address` is that of each of its submissions. */
+  /** Begins the admission of one RPC request from this client address. */
   admissionRequest(address?: string): AdmissionRequest;
   /** Call when an admitted transaction has its result. `hash` is set if the pool accepted it, and `refusal` if a check or the pool
    *  refused it (W12). */
@@ -81,7 +82,7 @@ export interface AdmissionControl {
   noteWaiting(hashes: HashColumn, each: Submission): void;
   /** Rejects a large request before its body is read, once the backlog is at half its bound. Undefined if the request may be read. */
   refusalFor(address?: string): Refusal | undefined;
-  /** Without `refusal`, it has left the pool because it was executed. */
+  /** Call when a transaction has left the pool. Without `refusal`, it left because it was executed. */
   noteDropped(hash: TransactionHash, refusal?: Refusal): void;
   noteFinal(blocks: readonly FinalWork[]): void;
 }
@@ -93,32 +94,32 @@ export interface FinalWork {
 
 /** Below this fraction of the backlog bound a request is admitted whole, so a burst on an idle chain is not throttled. */
 const IDLE_PART = 0.1;
-/** W3: a client may have this multiple of an equal share, since small differences happen by chance. */
+/** A client may have this multiple of an equal share, since small differences happen by chance (W3). */
 const EQUAL_PARTS_MAX = 2;
-/** W3: a transaction that outbids the pending ones is admitted up to this multiple of the bound. */
+/** A transaction that outbids the pending ones is admitted up to this multiple of the bound (W3). */
 const OUTBID_BOUND_PART = 1.5;
-/** W13: any address may count for one in so many parts of a validator's equal share of the bound. */
+/** An address's backlog is never capped below bound / (validators × ADDRESS_PARTS) (W13). */
 const ADDRESS_PARTS = 8;
-/** W9: at a full node, gossip counts for no more than the work of so many final blocks. About three are under way at a time. */
+/** At a full node, gossip counts for no more than the work of so many final blocks. About three are under way at a time (W9). */
 const RECENT_BLOCKS = 4;
-/** W12: drops that a client cannot foresee. */
+/** Drops that a client cannot foresee, and that therefore do not count as invalid work (W12). */
 const BLAMELESS_DROPS: ReadonlySet<string> = new Set(["evicted", "sealingKeyReplaced", BELOW_PRICES.code]);
-/** W5: the chain counts as stalled after this many message delays, which is longer than any successful view. */
+/** The chain counts as stalled after this many message delays, which is longer than any successful view (W5). */
 const STANDSTILL_DELTAS = 3;
-/** W2: the jitter of retry delays, so that clients rejected together do not retry together. */
+/** The jitter of retry delays, so that clients rejected together do not retry together (W2). */
 const SPREAD_PART = 0.25;
-/** W6: the least throughput of sealed transactions that is assumed until one is refused. */
+/** The least throughput of sealed transactions that is assumed until one is refused (W6). */
 const SEALED_BURST_PER_MS = 0.2;
-/** W8: the part of the backlog bound that a flood gets beside priority work. */
+/** While the chain has priority work, a flooding address gets only this fraction of the bound (W8). */
 const RESERVING_BOUND_PART = 0.1;
-/** FE11: the least and the most of the capacity that is kept free for expected priority work. */
+/** The least and the most of the capacity that is kept free for expected priority work (FE11). */
 const PRIORITY_PART = { min: 0.1, max: 0.5 } as const;
-/** About the least work in a request that is refused unread. */
+/** The work assumed for a request that is refused before its body is read. */
 const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
-/** L4, L14: the codes of an envelope that did not pass. */
+/** The codes of an envelope that did not pass (L4, L14). */
 const isUnpaidCode = (code: number): boolean =>
   (code >= TRANSACTION_CODES.wrongChain && code <= TRANSACTION_CODES.feeOverflow) || code === TRANSACTION_CODES.senderClosed;
 
@@ -132,13 +133,13 @@ function priorityPartOf(perSecond: number | undefined, { perMs }: { readonly per
   return perSecond === undefined ? 0 : Math.min(PRIORITY_PART.max, Math.max(PRIORITY_PART.min, perSecond / 1_000 / perMs));
 }
 
-/** W11: the windows of checks, by rank. */
+/** The source of signature checks for each rank, so that untrusted clients share a limited window of the workers' queue (W11). */
 const CHECK_SOURCES = [undefined, "unknown clients", "suspect clients"] as const;
 
 /** How admission control has lately answered one address. */
 interface Answers {
   readonly flood: FloodWatch;
-  /** W6: until then the lane counts as overloaded for this address. */
+  /** Until this time the lane counts as overloaded for this address (W6). */
   overloadEndsMs: number;
 }
 
@@ -147,10 +148,11 @@ interface Requester {
   readonly address: string;
   readonly answers: Answers;
   readonly arrivedAtMs: number;
+  /** Whether the address floods while the chain has priority work, so that `waitMsMax` is reduced (W8). */
   readonly isReserving: boolean;
   readonly waitMsMax: number;
   rank: Rank;
-  /** W13: the other addresses above their share. They are looked up once, and only during a backlog. */
+  /** The other addresses above their share. They are looked up once, and only during a backlog (W13). */
   heavier: readonly Readonly<AddressLoad>[] | undefined;
 }
 
@@ -158,7 +160,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   const { lane, limits, nowMs } = options;
   const flood = new FloodWatch("lane");
   const hasPriorityWork = createPriorityWatch(options.urgentTotal ?? (() => 0));
-  /** The bound of W1, or that of W8. Each request sets it. */
+  /** The backlog bound for the current request: the configured one (W1), less what is reserved for priority work (W8). */
   let { waitMsMax } = limits;
   const rate = workRateOf(options);
   const addresses = new ClientAddresses();
@@ -170,23 +172,25 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** When the current backlog began; undefined if there is none. */
   let queuedSinceMs: number | undefined;
   let lastQueueMs = Number.NEGATIVE_INFINITY;
-  /** W6: until then the lane counts as overloaded for all, because it has refused an address that had nothing pending. */
+  /** Until this time the lane counts as overloaded for all addresses, because it has refused one that had nothing pending (W6). */
   let overloadEndsMs = Number.NEGATIVE_INFINITY;
-  /** The same for the measurement of throughput, after any refusal. */
+  /** Until this time the lane counts as overloaded when its throughput is measured. Any refusal extends it. */
   let refusedUntilMs = Number.NEGATIVE_INFINITY;
   /** The last time that a block became final or the queue was empty. */
   let progressMs = nowMs();
 
-  /** W1: estimates the backlog in ms. We see other validators' admissions late, so under load each validator also keeps to its own share
-   *  of the throughput, which is at least an equal share. `excess` is our clients' work that W13 leaves out. */
+  /** Estimates the backlog in ms: all work / throughput. We see other validators' admissions late, so under load it is at least own work /
+   *  (own share × throughput), where own share ≥ 1 / validators (W1). `excess` is our clients' work above the per-address cap, which is
+   *  left out (W13). */
   function waitMsAt(now: number, requester?: Requester, excess = 0): number {
     const peerWorkMax = (waitMsMax * rate.perMs) / (options.validatorCount + 1);
     const pooled = backlogOf(options.waiting(), { limits, clientWork: clients.work, peerWorkMax, finalWork });
     // The excess may be deferred work, which is left out already.
     const added = addresses.enteringFor(requester?.rank ?? RANKS.trusted) - Math.max(0, pooled.own - (clients.work - excess));
-    const [all, own] = [added + pooled.all, added + pooled.own];
+    const all = added + pooled.all;
+    const own = added + pooled.own;
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
-    // W6: the pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered.
+    // The pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered (W6).
     if (lane === "sealed")
       return isOverloaded(requester, now) ? own / part / rate.perMs : Math.min(all, own / part) / Math.max(rate.perMs, SEALED_BURST_PER_MS);
     const isBusy = now - lastQueueMs < limits.rateWindowMs;
@@ -208,7 +212,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return waitMs;
   }
 
-  /** W13: the backlog as it counts against this requester. */
+  /** The backlog in ms, with each other address capped at the requester's pending work (W13). */
   function fairWaitMs(requester: Requester): number {
     const waitMs = waitMsNow(requester);
     if (waitMs < waitMsMax / 2) return waitMs;
@@ -228,13 +232,13 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       answers = { flood: new FloodWatch("address"), overloadEndsMs: Number.NEGATIVE_INFINITY };
       responsesByAddress.set(address, answers);
     }
-    // W8. Each watch advances when it is asked, so all three are.
+    // Each watch updates itself when it is asked, so all three are asked, without a short circuit (W8).
     const isReserving = [hasPriorityWork(now), flood.isFlooding(now), answers.flood.isFlooding(now)].every(Boolean);
     const part = isReserving ? RESERVING_BOUND_PART : 1 - priorityPartOf(options.expectedUrgentPerSecond?.(), rate);
     return { address, answers, arrivedAtMs: now, isReserving, waitMsMax: part * limits.waitMsMax, rank: RANKS.trusted, heavier: undefined };
   }
 
-  const isStill = (): boolean => nowMs() - progressMs > STANDSTILL_DELTAS * options.deltaMs();
+  const isStalled = (): boolean => nowMs() - progressMs > STANDSTILL_DELTAS * options.deltaMs();
 
   function retryAfter(ms: number): number {
     return Math.ceil(Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, ms)) * (1 - SPREAD_PART + 2 * SPREAD_PART * options.random()));
@@ -243,12 +247,12 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** Returns undefined while the backlog is within its bound. */
   function closedAt(waitMs: number): Refusal | undefined {
     if (waitMs < waitMsMax) return undefined;
-    if (!isStill()) return busy(waitMs);
+    if (!isStalled()) return busy(waitMs);
     return waitMs < waitMsMax + limits.standstillMs ? undefined : standstill();
   }
 
   function busy(waitMs: number): Refusal {
-    // W2: the backlog shrinks only when a block becomes final.
+    // The backlog shrinks only when a block becomes final (W2).
     const retryAfterMs = retryAfter(Math.max(waitMs - waitMsMax / 2, rate.blockMs / 2));
     const advice = `this validator has work for ${Math.round(waitMs)} ms waiting; send the same bytes again in ${retryAfterMs} ms, or to another one`;
     return { code: "busy", canRetry: true, advice, retryAfterMs };
@@ -262,7 +266,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return { code: "standstill", canRetry: true, advice, retryAfterMs };
   }
 
-  /** W3: whether this client would exceed its fair share. */
+  /** Whether this client would exceed its fair share (W3). */
   function hasTooMuch({ client, work }: Submission): boolean {
     const own = clients.workOf(client);
     if (own === 0) return false;
@@ -286,7 +290,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     if (refusal === undefined) return;
     refusedUntilMs = nowMs() + limits.rateWindowMs;
     answers.overloadEndsMs = refusedUntilMs;
-    // W6: an address can cause its own refusal for free.
+    // An address can cause its own refusal for free, so only that of an idle, trusted address marks the lane as overloaded (W6).
     if (addresses.loadOf(address) === undefined && rank === RANKS.trusted) overloadEndsMs = refusedUntilMs;
   }
 
@@ -309,16 +313,16 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       const blockWork = count > 0 ? workOf(limits, { count, bytes: (bodyBytes * count) / transactionCount }) : 0;
       work += blockWork;
       if (recentWork.push(blockWork) > RECENT_BLOCKS) recentWork.shift();
-      // W12: a leader takes only open transactions that pay, but must take the sealed ones that are listed. They stand first (L14).
+      // A leader takes only open transactions that pay, but must take the sealed ones that are listed. They stand first (W12, L14).
       if (lane === "sealed" && clients.clientCount > 0)
         for (const { hash, code } of receipts.slice(0, count)) if (isUnpaidCode(code)) noteDropped(hash, { isUnpaid: true });
       if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
     }
     finalWork = recentWork.reduce((sum, each) => sum + each, 0);
-    // A stall says nothing about the chain's throughput.
-    // W10: of blocks that become final together, the last one was waited for.
+    // The time is attributed to the last block's proposer, since that block was waited for (W10). A stall is not measured: it says nothing
+    // about throughput.
     const proposer = blocks.at(-1)?.header.proposer ?? 0;
-    if (queuedSinceMs !== undefined && !isStill())
+    if (queuedSinceMs !== undefined && !isStalled())
       rate.note({ count: blocks.length, work, ownWork, proposer, ms: Math.max(1, now - queuedSinceMs) });
     progressMs = now;
     queuedSinceMs = waitMsAt(now) >= waitMsMax / 4 ? now : undefined;
@@ -328,7 +332,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     admissionRequest(address = "") {
       const requester = requesterAt(address);
       const { arrivedAtMs } = requester;
-      // W6: one request of sealed transactions can be seconds of work.
+      // One request of sealed transactions can be seconds of work (W6).
       const mayBeWhole = lane === "open" ? !requester.isReserving : !isOverloaded(requester, arrivedAtMs);
       const isIdle = waitMsNow(requester) < IDLE_PART * waitMsMax && mayBeWhole;
       return {

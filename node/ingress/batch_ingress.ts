@@ -1,9 +1,9 @@
-/** D6: validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged
- *  transaction rejects the whole batch and lowers the author's score. The signatures of pending transactions are not checked again.
- *  SP10: its signatures are one job for the workers, and the batch has one result.
+/** Validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged transaction
+ *  rejects the whole batch and lowers the author's score (D6). The signatures are one job for the workers (SP10), and those of pending
+ *  transactions are not checked again.
  *
- *  SP2: plain transactions are read in place. The validity of the others, such as sealed ones, depends on a node's state, so they are
- *  validated one by one, like gossip, and never on attestations. */
+ *  Plain transactions are read in place, without parsing (SP2). The validity of the others, such as sealed ones, depends on a node's state,
+ *  so they are validated one by one, like gossip, and never accepted on other validators' attestations. */
 
 import { batchIdOf, hashEach, noteHashes } from "../../crypto/hashes.ts";
 import type { SharedChecks, UncheckedBatch } from "../../engine/mempool/shared_checks.ts";
@@ -20,9 +20,9 @@ import { type CheckSource, checkSourceOf } from "./source_windows.ts";
 import type { OnBatch } from "./verifiers.ts";
 
 export interface BatchIngressOptions {
-  /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
+  /** Decides whether we verify a batch or trust other validators' attestations. Without it, every batch is verified at once (SP11). */
   readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
-  /** W7. Without it, a priority batch is checked like any other. */
+  /** Lets batches of priority transactions overtake. Without it, they are checked like any other (W7). */
   readonly urgent?: Pick<PriorityChecks, "isBacklogged" | "track" | "tryFirst" | "afterUrgent"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
@@ -34,7 +34,7 @@ export interface BatchIngressOptions {
     source?: CheckSource,
   ) => boolean;
   readonly verifyBatch?: SignatureWorkers["verifyBatch"];
-  /** Handles what is not plain. */
+  /** Validates the transactions that are not plain. */
   readonly fromGossip: FromBatch;
   readonly submit: (input: ReplicaInput) => void;
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
@@ -44,7 +44,8 @@ export interface BatchIngressOptions {
  *  passed on, so one that is merely attested is not. */
 export type FromBatch = (sender: Sender, transactions: readonly Uint8Array[], done: (isRight: boolean) => void) => void;
 
-/** W16: `open` and `hashes` may be known only once `verify` has its result. */
+/** A batch split into plain transactions (`open`) and the `others`. If the admission thread hashes it, `open` and `hashes` are set only
+ *  once `verify` has its result (W16). */
 interface Sorted extends PeerChecks {
   open: HashedTransactions;
   hashes: HashColumn;
@@ -60,7 +61,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
   /** With shared checks a pending transaction may be merely attested, and we attest only what we have checked. */
   const isChecked = sharedChecks === undefined ? options.isPending : () => false;
 
-  /** Returns undefined if any transaction is malformed. */
+  /** Splits the batch and collects its signatures. Returns undefined if any transaction is malformed. */
   function sort(transactions: readonly Uint8Array[]): Sorted | undefined {
     const hashes = hashEach(transactions);
     const checks: SignatureCheck[] = [];
@@ -83,7 +84,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     return { transactions, signed: checks, verify, open, others: [...others.values()], hashes };
   }
 
-  /** W16: leaves hashes and signatures to the admission thread, if all transactions are plain. Shared checks need the hashes first. */
+  /** Leaves hashes and signatures to the admission thread, if all transactions are plain. Shared checks need the hashes first (W16). */
   function sortForThread(transactions: readonly Uint8Array[]): Sorted | undefined {
     const { verifyBatch } = options;
     if (verifyBatch === undefined || sharedChecks !== undefined) return undefined;
@@ -105,6 +106,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     return sorted;
   }
 
+  /** Verifies the batch in the ordinary queue, or waits for attestations, and then submits it to the replica. */
   function checkInTurn(author: Sender, sorted: Sorted, done: (isRight: boolean) => void): void {
     const { signed, others } = sorted;
     const endTracking = urgent?.track(signed);
@@ -142,7 +144,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       return done(false);
     }
     const { signed, others } = sorted;
-    // SP11: what is merely attested cannot gain priority, so with shared checks every validator checks a priority batch.
+    // A batch that is merely attested cannot gain priority, so with shared checks every validator verifies a priority batch (SP11).
     const wouldWait = signed.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
     if (!wouldWait || author.type === "self" || urgent === undefined) return checkInTurn(author, sorted, done);
     urgent.tryFirst(author.peer, sorted, (hasPassed) => {

@@ -1,29 +1,31 @@
-/** What each address of our clients has pending in one lane, and what its earlier work turned out to be. A forger can name any sender,
- *  but not any address. It refuses nothing: admission_control.ts does. Time is an argument.
+/** Tracks, for each client address, its pending work in one lane and whether its earlier work paid fees. Shares go by address, because a
+ *  forger can name any sender but not any address. It refuses nothing: admission_control.ts does. Time is an argument.
  *
- *  W12 invalid and unpaid work suspends the lane's trust in addresses that have not paid. W13 an address counts against another for no
- *  more than that one has itself. */
+ *  Work that was admitted and then paid nothing starts a *suspension*, during which only addresses with credit are trusted (W12).
+ *  Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13). */
 
 import { addressOfHost } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 
-/** W12. Work in its checks is backlog only for addresses of the same rank or a later one. */
+/** Unverified work counts as backlog only for addresses of the same or a worse rank, so forgers cannot keep out trusted ones (W12). */
 export const RANKS = { trusted: 0, unknown: 1, suspect: 2 } as const;
 export type Rank = (typeof RANKS)[keyof typeof RANKS];
 
-/** The pending work of one address. `rank` is that of all its work that is `entering`, so its checks keep their order. */
+/** The pending work of one address. `entering` work is admitted and not pooled yet. All of it has one `rank`, so its checks keep their
+ *  order. */
 export interface AddressLoad {
   entering: number;
   pooled: number;
   rank: Rank;
 }
 
-/** W12: trust is suspended for this multiple of the time that invalid work stood for, and for a minute at most. */
+/** Invalid work extends the suspension by `factor` × work / throughput, up to `msMax` from now (W12). */
 const SUSPENSION = { factor: 10, msMax: 60_000 } as const;
-/** W12: an address is suspect from this much invalid work beyond its credit, until it has sent none for `SUSPENSION.msMax`. */
+/** An address is suspect from this much invalid work beyond its credit, until it has sent none for `SUSPENSION.msMax` (W12). */
 const SUSPECT_WORK = 64;
+/** An address earns credit for work that became final, up to this much. Invalid work uses it up. */
 const CREDIT_MAX = 16_384;
-/** The size of each table of addresses. W13 is not applied to more than this many at once, which bounds its cost for a request. */
+/** The size of each table of addresses. With more active addresses the per-address cap is skipped, which bounds a request's cost (W13). */
 export const ADDRESSES_MAX = 4_096;
 
 /** The address of a connection, which is given as "host port". */
@@ -54,7 +56,7 @@ export class ClientAddresses {
     return entering[0] + (rank >= RANKS.unknown ? entering[1] : 0) + (rank >= RANKS.suspect ? entering[2] : 0);
   }
 
-  /** W12: the rank that the address would have with so much more work. It never improves while any of its work is entering. */
+  /** The rank that the address would have with `work` more. The rank never improves while any of its work is entering (W12). */
   rankOf(address: string, { work, nowMs }: { readonly work: number; readonly nowMs: number }): Rank {
     const load = this.#loads.get(address);
     const held = load?.rank ?? RANKS.trusted;
@@ -94,7 +96,7 @@ export class ClientAddresses {
     else credit.work = Math.min(CREDIT_MAX, credit.work + work);
   }
 
-  /** W12: work was admitted and has paid nothing. `perMs` is the lane's throughput. */
+  /** Records work that was admitted and has paid nothing. `perMs` is the lane's throughput (W12). */
   noteInvalid(address: string, { work, perMs, nowMs }: { readonly work: number; readonly perMs: number; readonly nowMs: number }): void {
     const untilMs = nowMs + SUSPENSION.msMax;
     this.#suspendedUntilMs = Math.min(untilMs, Math.max(nowMs, this.#suspendedUntilMs) + (SUSPENSION.factor * work) / perMs);
@@ -104,7 +106,7 @@ export class ClientAddresses {
     if (covered < work) this.#debts.set(address, { work: this.#debtOf(address, nowMs) + work - covered, untilMs });
   }
 
-  /** W13: the other addresses that have more than `work` pending. Their loads stay current until they have none. */
+  /** The other addresses that have more than `work` pending. Their loads stay current until they have none (W13). */
   heavierThan(work: number, { except }: { readonly except: string }): readonly Readonly<AddressLoad>[] {
     const heavier: AddressLoad[] = [];
     if (this.#loads.size > ADDRESSES_MAX) return heavier;
@@ -126,7 +128,7 @@ export class ClientAddresses {
   }
 }
 
-/** W13: how much of these loads lies above `workMax` each, as an address of this rank sees them. */
+/** The sum of max(0, load − `workMax`) over the loads. Entering work of a worse rank than `rank` is not counted (W13). */
 export function excessOf(
   loads: readonly Readonly<AddressLoad>[],
   { workMax, rank }: { readonly workMax: number; readonly rank: Rank },

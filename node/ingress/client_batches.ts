@@ -1,6 +1,6 @@
-/** D12, SP2: the way of our own clients' transactions that have neither sender nor signature. Nothing is checked or accounted for each
- *  of them, so a request is cut into batches (D4), and each batch has one result of admission control, one input and one effect.
- *  Known transactions are accepted again regardless of the backlog (W2). A client always gets a response. */
+/** Admits our own clients' raw payloads, which have neither sender nor signature. Nothing is checked or accounted per payload, so a request
+ *  is cut into batches (D4), each with one decision of admission control and one input to the replica (D12, SP2). Known payloads are
+ *  accepted again regardless of the backlog (W2). A client always gets a response. */
 
 import { hashEach } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -39,7 +39,7 @@ export class BatchResults extends LazySequence<SubmitResult> {
 
 export interface ClientBatchesOptions {
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
-  /** Is it pending or final? */
+  /** Whether the transaction is pending or final. */
   readonly isKnown: (hashes: HashColumn, position: number) => boolean;
   readonly admissionControl: Pick<AdmissionControl, "leave" | "noteWaiting">;
   readonly submit: (input: ReplicaInput) => void;
@@ -63,7 +63,7 @@ export function clientRequestOf(admissionControl: Pick<AdmissionControl, "admiss
 }
 
 export interface ClientBatches {
-  /** Is this the way for all of these transactions? */
+  /** Whether all of these transactions are raw payloads. */
   takes(transactions: readonly Uint8Array[]): boolean;
   /** Admits one batch of transactions that it `takes`, and calls `done` once. */
   admit(transactions: readonly Uint8Array[], request: ClientRequest, done: (results: BatchResults) => void): void;

@@ -1,7 +1,7 @@
-/** The way of our own clients' transactions to the replica, cheapest checks first: parse; skip known ones; the replica's own checks;
- *  admission control (W1); then signature and seal. It works in slices, so that a large request never delays consensus. A client always gets
- *  a response: accepted, or a rejection with a code.
- *  FE6, W7: a priority transaction overtakes those of other senders, and keeps its position among those of its own. */
+/** Takes our own clients' transactions to the replica, cheapest checks first: parse; skip known ones; the replica's own checks; admission
+ *  control (W1); then signature and seal. It works in slices, so that a large request never delays consensus. A client always gets a
+ *  response: accepted, or a rejection with a code.
+ *  A priority transaction overtakes other senders' transactions, but never an earlier one of its own sender (FE6, W7). */
 
 import { hashEach, isHashed } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -25,9 +25,9 @@ import {
 import type { Arrival } from "./transaction_tracker.ts";
 
 export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "urgent" | "isPending" | "limits"> {
-  /** Parses a transaction of any kind. W16: another thread may have computed its `hash`. */
+  /** Parses a transaction of any kind. `hash` is given if another thread has computed it (W16). */
   readonly parse: (bytes: Uint8Array, hash?: TransactionHash) => ParseResult;
-  /** `refusalOf`, `submissionOf` and `isFinal` read these prechecks. */
+  /** Fetches the ledger's prechecks, which `refusalOf`, `submissionOf` and `isFinal` read. */
   readonly precheck?: Prechecker | undefined;
   /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
@@ -58,7 +58,7 @@ interface OpenRequest extends ClientRequest {
   readonly resolve: (results: readonly SubmitResult[]) => void;
 }
 
-/** A transaction that has been before admission control. `closed` is the refusal of that. */
+/** A transaction on which admission control has decided. `closed` is its refusal, which priority may still override. */
 interface Entered extends Applicant {
   readonly candidate: Candidate;
   readonly request: OpenRequest;
@@ -73,11 +73,11 @@ const nextTurn = (): Promise<void> => new Promise((resume) => setImmediate(resum
 
 export function createClientIngress(options: ClientIngressOptions, checks: TransactionChecks): ClientIngress {
   const { limits, urgent } = options;
-  /** Those that wait for the replica's result, by transaction. */
+  /** The submitted transactions that wait for the replica's result, by hash. Several requests may wait for one. */
   const admissions = new Map<TransactionHash, Entered[]>();
   /** By sender: a transaction whose priority is undecided, and all that came after it. */
   const lines = new Map<string, Entered[]>();
-  /** By sender: admits the next slice of its request that has some left. */
+  /** By sender: admits the next slice of its unfinished request, and returns whether more are left. */
   const unfinished = new Map<string, () => boolean>();
   const unread = new RequestParts(PRECHECKED_TOGETHER);
   let admissionCount = 0;
@@ -99,7 +99,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
       const transactions = parsed.filter((each) => each.ok).map(({ transaction }) => transaction);
       const prechecked = options.precheck?.(transactions);
       if (prechecked !== undefined) await prechecked;
-      // W1: requests that have waited for the ledger together must not all find the lane idle.
+      // Requests that have waited for the ledger together must not all find the lane idle (W1).
       request ??= { ...clientRequestOf(options.admissionControl, connection), arrival, results, missingCount: encoded.length, resolve };
       let first = 0;
       await inSlices(transactions, () => {
@@ -113,8 +113,8 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     return promise;
   }
 
-  /** Calls `admitNext` once in each turn, until it says that no slice is left. FE6: the prechecks of several requests may come together, so what
-   *  is left of earlier requests of these senders is admitted first. */
+  /** Calls `admitNext` once per turn of the event loop, until it returns false. The prechecks of several requests may arrive together, so
+   *  these senders' earlier requests are finished first, to keep their order (FE6). */
   async function inSlices(transactions: readonly ParsedTransaction[], admitNext: () => boolean): Promise<void> {
     if (unfinished.size > 0) for (const { sender } of transactions) while (unfinished.get(sender)?.() === true);
     if (!admitNext()) return;
@@ -160,7 +160,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     return { candidate, request, position, submission, closed, isRefused: closed !== undefined, priority: "ordinary" };
   }
 
-  /** Lets the lines of these senders advance up to their next undecided transaction. */
+  /** Dispatches the transactions that waited for these decisions on priority, up to each sender's next undecided one. */
   function release(decided: readonly Entered[]): void {
     const ready: Entered[] = [];
     for (const { candidate } of decided) {
@@ -175,6 +175,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     }
   }
 
+  /** Sends verified priority transactions straight to the replica, and queues the others for their signature checks. */
   function dispatch(ready: readonly Entered[], { admissionRequest }: OpenRequest): void {
     const ahead: Entered[] = [];
     const queued: Entered[] = [];
@@ -191,8 +192,8 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     checks.check(candidates, (checked) => submit(checked, queued), admissionRequest.checkSource?.());
   }
 
-  /** FE6: whether an earlier transaction of the sender has not reached the replica yet. The priority transaction then follows it through
-   *  the queue. */
+  /** Whether an earlier transaction of the sender has not reached the replica yet. The priority transaction then follows it through the
+   *  queue (FE6). */
   function isBehind(urgentOne: Candidate, queued: readonly Entered[]): boolean {
     const isSameSender = ({ candidate }: Entered): boolean => candidate.transaction.sender === urgentOne.transaction.sender;
     return queued.some(isSameSender) || urgent?.checks.isBehind(signaturesOf([urgentOne])) === true;
@@ -214,10 +215,11 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
   }
 
+  /** Ends a transaction's admission, and records its result for the client. */
   function settle({ candidate, request, position, submission, closed, priority }: Entered, refusal: Refusal | undefined): void {
     const { hash } = candidate.transaction;
     if (submission !== undefined && closed === undefined)
-      // W12: a full queue of checks says nothing about the transaction.
+      // A full queue of checks says nothing about the transaction (W12).
       options.admissionControl.leave(
         submission,
         refusal === undefined ? hash : undefined,

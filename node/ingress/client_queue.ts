@@ -10,29 +10,29 @@ import type { ClientAddresses } from "./client_addresses.ts";
 export interface Submission {
   /** The sender; where the application has none, the connection. */
   readonly client: string;
-  /** W13: where its request came from. Left out: one address for all. */
+  /** The client's address. Left out: all clients share one (W13). */
   readonly address?: string | undefined;
   readonly work: number;
   /** The offered fee as a multiple of the required fee, capped by the sender's balance. */
   readonly offer: number;
   readonly isSealed?: boolean;
-  /** FE18: it offers the floors, but not the present prices. */
+  /** True if the offer covers the lowest possible prices, but not the present ones (FE18). */
   readonly isPricedOut?: boolean;
 }
 
 export interface ClientQueue {
   add(hash: TransactionHash, submission: Submission): void;
-  /** `submission` is that of each. */
+  /** Adds a batch. `submission` describes each one of its transactions. */
   addAll(hashes: HashColumn, submission: Submission): void;
   /** Returns undefined if the transaction is not from one of our clients. */
   remove(hash: TransactionHash): Submission | undefined;
-  /** For final transactions. Returns the work of those that are from our clients. */
+  /** Removes final transactions. Returns the work of those that our clients sent. */
   removeAll(hashes: HashColumn): number;
   workOf(client: string): number;
   readonly work: number;
   readonly clientCount: number;
-  /** Whether the offer is at least twice the median of the pending ones, weighted by work. The median is 1 when nothing waits. Deferred
-   *  work waits for free, so as much of the highest offers is left out. */
+  /** Whether offer ≥ 2 × the median pending offer, weighted by work. The median is 1 when nothing waits. Deferred transactions can offer
+   *  much without ever paying, so `deferredWork` of the highest offers is left out. */
   isOutbidBy(offer: number, pending: { readonly deferredWork: number }): boolean;
 }
 

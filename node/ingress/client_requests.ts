@@ -1,5 +1,5 @@
-/** Leads a client's request to the way that fits it: as batches (client_batches.ts), or one transaction at a time
- *  (transaction_ingress.ts). The event loop gets a turn after each batch, so that a large request never delays consensus. */
+/** Routes a client's request: raw payloads go in batches (client_batches.ts), and all others one by one (transaction_ingress.ts). The event
+ *  loop gets a turn after each batch, so that a large request never delays consensus. */
 
 import { hashEach, isHashed, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";

@@ -1,8 +1,9 @@
-/** W8: tells whether a lane is flooded while the chain has priority work, and which addresses flood it. Time is an argument. */
+/** Detects floods, and recent priority transactions. While both are present, admission control lowers the bound for the flooding addresses.
+ *  Time is an argument (W8). */
 
-/** Clients that keep to the pauses of W2 are refused less than this many times what is admitted, unless they ask for far too much. */
+/** A flood has refused work ≥ REFUSED_FACTOR_MIN × admitted work. Clients that obey `retryAfterMs` normally stay below that (W2). */
 const REFUSED_FACTOR_MIN = 3;
-/** A short burst is no flood. An address needs less to be part of one, since a flood may come from many. */
+/** The least refused work of a flood, so that a short burst is none. An address needs less, since a flood may come from many. */
 const REFUSED_WORK_MIN = { lane: 256, address: 16 } as const;
 /** Both sums halve in this time. */
 const HALF_LIFE_MS = 1_000;
@@ -36,7 +37,7 @@ export class FloodWatch {
   }
 }
 
-/** Returns whether a transaction has gained priority lately. `urgentTotal` counts those that have so far. */
+/** Returns a function that tells whether a transaction has gained priority lately. `urgentTotal` counts all that ever have. */
 export function createPriorityWatch(urgentTotal: () => number): (nowMs: number) => boolean {
   let prioritySeen = 0;
   let priorityAtMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-/** W16: parses a client's transaction that the RPC server's thread has hashed. A plain one is read in place, like a row (SP2). */
+/** Parses a client's transaction that the RPC server's thread has hashed. A plain one is read in place, like a row (W16, SP2). */
 
 import { senderNameAt } from "../../engine/mempool/sender_names.ts";
 import type { ParseResult } from "../../types/application.ts";

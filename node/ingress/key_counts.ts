@@ -1,6 +1,7 @@
-/** Counts a signature worker's accepted signatures by key, and says which key should get which table. It builds and checks nothing.
- *  ET2 A key is busy after ACCEPTED_MIN accepted signatures. ET3 Memory is fixed, the least used table goes, and keys are found by secret
- *  buckets and compared whole. */
+/** Counts a signature worker's accepted signatures by public key, and decides which keys get a precomputed Ed25519 table. It builds and
+ *  checks nothing.
+ *  A key is *busy* after ACCEPTED_MIN accepted signatures (ET2). Memory is fixed, so the least used table is evicted. Buckets depend on a
+ *  secret, so that a sender cannot aim at another key's entry (ET3). */
 
 import { BUCKET_BITS, bucketOf, type KeySecret } from "./table_state.ts";
 
@@ -8,7 +9,7 @@ import { BUCKET_BITS, bucketOf, type KeySecret } from "./table_state.ts";
 export const ACCEPTED_MIN = 64;
 /** All counts are halved after so many accepted signatures, so a key that has stopped loses its table to one that has begun. */
 export const HALVING_PERIOD = 65_536;
-/** A key takes another's table only if it is so many times as busy. Otherwise equally busy keys would replace each other forever. */
+/** A key evicts another's table only if its count ≥ EVICTION_FACTOR × the other's. Otherwise equally busy keys would swap for ever. */
 const EVICTION_FACTOR = 2;
 /** The entries of one bucket. */
 const WAYS = 4;

@@ -1,5 +1,5 @@
-/** W6: open and sealed transactions have separate admission control, so that neither kind starves the other. This joins both behind one
- *  interface. */
+/** Open and sealed transactions have separate admission control, so that neither kind starves the other. This joins both behind one
+ *  interface (W6). */
 
 import type { AdmissionControl } from "./admission_control.ts";
 

@@ -8,9 +8,9 @@ import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { FAULT_CODES } from "./refusals.ts";
 
 export interface PeerContext {
-  /** E19: a fresh key may replace the live one, and honest peers may learn of it earlier or later than we do. */
+  /** A fresh key may replace the live one, and honest peers may learn of it earlier or later than we do (E19). */
   readonly canKeyChange?: boolean;
-  /** FE15: a plan for the fees waits or has just taken effect, and honest peers may execute it before or after us. */
+  /** A plan for the fees waits or has just taken effect, and honest peers may execute it before or after us (FE15). */
   readonly canFeesChange?: boolean;
   readonly finalHeight: () => Height;
   /** The highest final height that a peer has reported; undefined before the first report. */

@@ -1,4 +1,5 @@
-/** W9: how much of what waits in the pools counts as backlog. Deferred transactions do not, and a peer only up to its share. */
+/** Computes how much of the pools' contents counts as backlog. Deferred transactions do not count, and a peer counts only up to its share,
+ *  so that a faulty peer cannot close admission for our clients (W9). */
 
 import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 
@@ -12,7 +13,7 @@ export const workOf = (
 
 export interface BacklogShares {
   readonly limits: { readonly workUnitBytes: number };
-  /** All that our own clients have waiting. */
+  /** The pending work of our own clients. */
   readonly clientWork: number;
   readonly peerWorkMax: number;
   /** The work of the latest blocks. */
@@ -27,7 +28,8 @@ export function backlogOf(waiting: OpenWaiting, shares: BacklogShares): { readon
   // Transactions that left the pool unreported must not keep admission closed.
   const own = Math.min(ready, Math.max(0, clientWork - workOf(limits, ownDeferred)));
   if (peers === undefined) return { all: ready, own };
-  let [all, relayed] = [own, ready - own];
+  let all = own;
+  let relayed = ready - own;
   for (const peer of peers) {
     const work = workOf(limits, peer);
     all += Math.min(work, peerWorkMax);

@@ -1,5 +1,6 @@
-/** M10: has the ledger precheck transactions whose signatures are not checked yet. Beyond their bound our clients' wait here in their order.
- *  Without a precheck a request would overtake earlier ones (FE6), and its cancels would have no priority (W7). TH6 bounds the open requests. */
+/** Requests the ledger's prechecks for transactions whose signatures are not verified yet (M10). When too much waits for the ledger,
+ *  clients' requests queue here in order. Going ahead without a precheck would overtake earlier requests (FE6), and cost cancels their
+ *  priority (W7). The bound on open RPC requests also bounds this queue (TH6). */
 
 import type { PrecheckCache } from "../../engine/mempool/precheck_cache.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
@@ -10,7 +11,7 @@ export function createPrechecker(prechecks: Pick<PrecheckCache, "fetch" | "hasRo
   let openCount = 0;
   const mayAsk = (): boolean => openCount === 0 || prechecks.hasRoomFor("unverified");
 
-  /** Returns true if the prechecks are there at once. */
+  /** Returns true if the prechecks arrived synchronously. */
   function fetch(transactions: readonly ParsedTransaction[], source: "relayed" | "unverified", done: () => void): boolean {
     let isPrechecked = false;
     prechecks.fetch(transactions, { claims: "unverified", source }, () => {

@@ -1,11 +1,12 @@
-/** W7: lets our clients' priority transactions past admission control and past the queue of signature checks. The bounds are the replica's
- *  (FE7); this counts what is on its way there. A signature is checked before its transaction takes any room, so a forger takes none. */
+/** Lets our clients' priority transactions, such as cancels, bypass admission control and the queue of signature checks (W7). The replica
+ *  sets the bounds (FE7), and this file counts the transactions that have not reached it yet. A transaction takes room only after its
+ *  signature is verified, so a forger takes none. */
 
 import type { ParsedTransaction, SignatureCheck } from "../../types/application.ts";
 import type { PriorityCapacity } from "../../types/transactions/priority.ts";
 import type { PriorityChecks } from "./priority_checks.ts";
 
-/** M10: has the ledger precheck transactions whose signatures are not checked yet. Returns undefined if that is done already. */
+/** Requests prechecks for unverified transactions. Returns undefined if they are there already, and otherwise a promise (M10). */
 export type Prechecker = (transactions: readonly ParsedTransaction[], source?: "relayed") => Promise<void> | undefined;
 
 /** A priority transaction with a valid signature. It takes room until `leave`. */
@@ -22,24 +23,24 @@ export interface Applicant {
 
 /** The priority transactions of one RPC request. */
 export interface PriorityRequest<Each> {
-  /** Makes it "undecided" if it may have priority. */
+  /** Queues the applicant and marks it "undecided", if it may have priority. */
   offer(applicant: Each): void;
-  /** Starts to check what was offered. */
+  /** Starts the next round of signature checks, unless one is running. */
   advance(): void;
 }
 
-/** A request's first check runs alone. Each transaction that passes, and so pays, lets so many more run together. */
+/** A round verifies at most 1 + CHECKS_PER_PASS × (the request's transactions that have passed). So extra checks are paid for by fees. */
 const CHECKS_PER_PASS = 8;
-/** Admission control has counted what it has not refused. */
+/** The pass of a transaction that admission control accepted, and has therefore counted already. */
 const NO_ROOM_TAKEN: PriorityPass = { leave: () => undefined };
 
 export class PriorityAdmission {
   readonly checks: PriorityChecks;
-  /** Transactions since the start that admission control had refused. */
+  /** How many transactions have passed here although admission control had refused them. */
   pastLimitCount = 0;
   readonly #roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined;
   readonly #precheck: Prechecker | undefined;
-  /** By group, by group and sender, and by sender and nonce. */
+  /** Counts the passes in use, under three names each: group; group and sender; sender and nonce. */
   readonly #entering = new Map<string, number>();
 
   constructor(checks: PriorityChecks, roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined, precheck?: Prechecker) {
@@ -52,15 +53,17 @@ export class PriorityAdmission {
   request<Each extends Applicant>(onDecided: (applicants: readonly Each[]) => void): PriorityRequest<Each> {
     const { checks } = this;
     const queue: Each[] = [];
-    // A check costs about as much as a request, so one wasted check for each request gives a forger nothing.
+    // Set after the first wasted check, which ends priority for the request. One check costs about as much as the request itself.
     let hasWasted = false;
-    /** A hook has checked signatures for it. They are wasted unless it passes, so no other is examined until then. */
+    /** The applicant for which a module's hook has verified signatures. That work is wasted unless it passes, so no other applicant is
+     *  examined until it is decided. */
     let costly: Each | undefined;
     /** The applicants at the end of the queue that were not examined yet. */
     let unexaminedCount = 0;
     let passedCount = 0;
     let isChecking = false;
 
+    /** Whether the applicant has priority and room. Also records whether asking cost signature checks. */
     const examine = (applicant: Each): boolean => {
       const before = checks.hookSignatureCount;
       const hasRoom = this.#namesIfRoom(applicant) !== undefined;
@@ -70,6 +73,7 @@ export class PriorityAdmission {
       return hasRoom;
     };
 
+    /** Takes the next round from the queue. `checked` get a signature check, and the rest of `taken` become ordinary. */
     const takeRound = (): { readonly taken: Each[]; readonly checked: Each[] } => {
       const checked = new Map<string, Each>();
       let count = 0;
@@ -78,7 +82,7 @@ export class PriorityAdmission {
         const isNew = count >= queue.length - unexaminedCount;
         if (isNew && costly !== undefined) break;
         if (isNew) unexaminedCount--;
-        // M2: of those with one nonce only one pays, so only one gets a check here.
+        // Only one transaction per sender and nonce can pay, so only one gets a check (M2).
         const name = nonceNameOf(applicant);
         if (hasWasted || checked.has(name)) continue;
         if (isNew ? examine(applicant) : !applicant.isRefused || this.#namesIfRoom(applicant) !== undefined) checked.set(name, applicant);
@@ -89,7 +93,7 @@ export class PriorityAdmission {
     const advance = (): void => {
       if (isChecking || queue.length === 0) return;
       isChecking = true;
-      // The ledger has not asked the modules about those behind a costly one.
+      // A precheck stops asking modules after a costly transaction, so the applicants behind it need another.
       const unasked = costly === undefined && !hasWasted ? queue.slice(queue.length - unexaminedCount) : [];
       const prechecked = this.#precheck?.(unasked.map(({ candidate }) => candidate.transaction));
       if (prechecked === undefined) checkRound();
@@ -128,7 +132,7 @@ export class PriorityAdmission {
     return { offer, advance };
   }
 
-  /** The signature is valid. Others may have taken the room during its check. */
+  /** Grants priority after a valid signature, unless other transactions took the room during the check. */
   #pass(applicant: Applicant): PriorityPass | "ordinary" {
     if (!applicant.isRefused) return NO_ROOM_TAKEN;
     const names = this.#namesIfRoom(applicant);
@@ -138,6 +142,7 @@ export class PriorityAdmission {
     return { leave: () => this.#add(names, -1) };
   }
 
+  /** The names under which the applicant would be counted; undefined if it has no priority or a bound is reached. */
   #namesIfRoom(applicant: Applicant): readonly string[] | undefined {
     const { transaction } = applicant.candidate;
     const room = this.#roomFor(transaction);

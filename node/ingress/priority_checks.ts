@@ -1,4 +1,4 @@
-/** W7: has the workers check the signatures of priority transactions ahead of what waits for them. It knows all checks that are
+/** Puts the signature checks of priority transactions ahead of the workers' queue (W7). It also tracks the signers of all ordinary checks
  *  under way, because a transaction must not overtake an earlier one of its sender (FE6). */
 
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
@@ -14,7 +14,7 @@ export interface PriorityChecksOptions {
   readonly verify: SignatureWorkers["verify"];
   /** Whether a peer's transactions are a batch of priority ones. */
   readonly isPriorityBatch: (transactions: readonly Uint8Array[]) => boolean;
-  /** As in `PlainReader`. */
+  /** The number of signatures that modules' hooks have verified so far. */
   readonly hookSignatureCount: () => number;
   readonly validatorCount: () => number;
   readonly nowMs: () => number;
@@ -33,10 +33,10 @@ export interface PeerChecks {
 
 /** Behind fewer checks than this, going first gains nothing. */
 const BACKLOG_CHECKS_MIN = 16;
-/** What one peer, and all peers that are not validators together, may have checked first. */
+/** The rate of priority checks for each validator, and for all other peers together. */
 const CHECKS_PER_SECOND = 1_000;
 const CHECKS_BURST = 4 * PRIORITY_BATCH_MAX;
-/** A larger set shares the checks of so many validators, or its faulty third could take all of the workers' time. */
+/** All validators together get at most this many budgets. Otherwise a faulty third of a large set could take all of the workers' time. */
 const VALIDATOR_BUDGETS_MAX = 4;
 const PEERS_MAX = 1_024;
 
@@ -44,7 +44,7 @@ export class PriorityChecks {
   readonly #options: PriorityChecksOptions;
   /** The number of ordinary checks, by signer. */
   readonly #underWay = new Map<number, number>();
-  /** For each batch in `tryFirst`, what waits for it. */
+  /** For each batch that is in `tryFirst`, the callbacks of `afterUrgent` that wait for it. */
   readonly #followers: (() => void)[][] = [];
   readonly #budgets = createBoundedMap<PeerKey | "relays", Budget>(PEERS_MAX);
   #count = 0;
@@ -62,7 +62,7 @@ export class PriorityChecks {
     return this.#options.hookSignatureCount();
   }
 
-  /** The transactions of these checks are on their way to the replica until the result is called, once. */
+  /** Marks these signers as having a transaction on its way to the replica. Call the returned function once, when it has arrived. */
   track(checks: readonly Signed[]): () => void {
     const signers = checks.map(({ publicKey }) => signerOf(publicKey));
     this.#tally(signers, 1);
@@ -79,8 +79,8 @@ export class PriorityChecks {
     if (!this.#options.verify(checks, done, URGENT)) done(undefined);
   }
 
-  /** `done` gets true if a peer's transactions have priority, may overtake, and are validly signed. Otherwise they take the ordinary way,
-   *  which also deals with a forgery. */
+  /** Tries to verify a peer's transactions ahead of the queue. `done` gets true if they have priority, may overtake, and are validly
+   *  signed. Otherwise the caller queues them as usual, which also deals with a forgery. */
   tryFirst(peer: PeerKey | "relays", { transactions, signed, verify }: PeerChecks, done: (hasPassed: boolean) => void): void {
     if (!this.#mayPass(peer, transactions, signed)) return done(false);
     const followers: (() => void)[] = [];
@@ -93,7 +93,7 @@ export class PriorityChecks {
     if (!verify(conclude, URGENT)) conclude(false);
   }
 
-  /** FE6: calls `act` once the peers' batches that are in `tryFirst` now have ended. A batch that needs no check would overtake them. */
+  /** Calls `act` once the peers' batches that are in `tryFirst` now have ended. A batch that needs no check would overtake them (FE6). */
   afterUrgent(act: () => void): void {
     if (this.#followers.at(-1)?.push(act) === undefined) act();
   }

@@ -1,5 +1,5 @@
-/** FE6: reads long requests in parts, one in each turn of the event loop. Nobody knows the senders of an unread part, so later requests
- *  from the same address wait behind it. Other addresses do not wait. The RPC server bounds the open requests. */
+/** Reads long requests in parts, one in each turn of the event loop. Nobody knows the senders of an unread part, so later requests from the
+ *  same address wait behind it. Other addresses do not wait. The RPC server bounds the open requests (FE6). */
 
 interface Unread {
   readonly count: number;
@@ -16,7 +16,7 @@ export class RequestParts {
     this.#partCount = partCount;
   }
 
-  /** Calls `read` with the first position of each part, for the first at once if nothing of this address waits. */
+  /** Calls `read` with the start position of each part. The first call is synchronous unless another request of this address waits. */
   add(address: string, count: number, read: Unread["read"]): void {
     const request = { count, read, start: 0 };
     if (this.#lines.get(address)?.push(request) === undefined) this.#advance(address, [request]);

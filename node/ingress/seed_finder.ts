@@ -1,6 +1,7 @@
-/** SP15: performs the replica's `findSeeds` effect on the signature workers. Every effect gets exactly one `seedsFound`. If the workers are
- *  full or gone, it holds no seed, and the replica does the work itself. Execution waits for seeds, so they overtake the checks of new
- *  transactions. Priority transactions share that queue, so only a bounded number of tasks is in it (W7). */
+/** Performs the replica's `findSeeds` effect on the signature workers. A seed decrypts one sealed transaction, and is combined from the
+ *  validators' decryption shares (SP15). Every effect gets exactly one `seedsFound`. If the workers are full or gone, it holds no seed, and
+ *  the replica does the work itself.
+ *  Execution waits for seeds, so they use the urgent queue. Their number there is bounded, since priority transactions share it (W7). */
 
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { CheckOutcome } from "./signature_ring.ts";

@@ -133,7 +133,7 @@ export function createNodeIngress(parts: {
     precheck,
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
-    // E45: a node that is behind may not have executed the plan that gave the chain members.
+    // A node that is behind may not have executed the plan that gave the chain members (E45).
     get canKeyChange() {
       return unlessFixed(machine.epochs) !== undefined || network.peers.some(({ status }) => (status?.epoch ?? 0) > machine.domain.epoch);
     },
@@ -181,8 +181,8 @@ export function createNodeClientBatches(parts: {
 
 export interface NodeBatches {
   readonly fromBatch: TransactionIngress["fromGossip"];
-  /** D11: wraps a sync client so that it waits for incoming batches before it requests transactions. */
-  readonly patient: (client: SyncClient) => SyncClient;
+  /** Wraps a sync client so that it waits for incoming batches before it requests transactions (D11). */
+  readonly awaitingBatches: (client: SyncClient) => SyncClient;
   readonly sharedChecks: SharedChecks | undefined;
 }
 
@@ -219,7 +219,7 @@ export function createNodeBatchIngress(parts: {
   });
   return {
     fromBatch: (sender, transactions) => awaited.note(new Promise((resolve) => fromBatch(sender, transactions, resolve))),
-    patient: (client) => ({
+    awaitingBatches: (client) => ({
       ...client,
       perform(effect) {
         if (effect.request.type === "transactions") sharedChecks?.onWanted(effect.request.hashes);
@@ -230,8 +230,8 @@ export function createNodeBatchIngress(parts: {
   };
 }
 
-/** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
- *  sender has no nonce. */
+/** A final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
+ *  sender has no nonce (L4). */
 function mayBeFinal({ prechecks }: Replica, transaction: ParsedTransaction): boolean {
   return transaction.sender === "" || !prechecks.check(transaction, 0n, "ordered").ok;
 }

@@ -1,5 +1,5 @@
 /** Runs shared signature checks in a node: gives them a clock, timers and the links, and keeps the record of a forgery.
- *  SP12 Once a forgery was found, no attestation is trusted until the operator has removed that record and restarted the node. */
+ *  Once a forgery was found, no attestation is trusted until the operator has removed that record and restarted the node (SP12). */
 
 import { randomInt } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from "node:fs";

@@ -1,12 +1,13 @@
-/** W11: keeps one source's signature checks from delaying all others. The workers check in order of arrival, so each source gets only a
- *  window of their queue, and the rest of its jobs wait here in their order. It drops nothing: the caller bounds what waits. */
+/** Keeps one source's signature checks from delaying all others. The workers check in order of arrival, so each source gets only a window
+ *  of their queue, and the rest of its jobs wait here in their order. It drops nothing: the caller bounds what waits (W11). */
 
 import type { Sender } from "../../types/sender.ts";
 
-/** A validator's peer key, or one name for all other peers, which anybody can multiply, or for a rank of clients (W12). */
+/** Who caused a check: a validator's peer key, a rank of clients (W12), or "relayed". All other peers share that name, because anybody can
+ *  make new identities. */
 export type CheckSource = string;
 
-/** W7: the checks of priority transactions, which have no window and go ahead of all others. */
+/** The checks of priority transactions, which have no window and go ahead of all others (W7). */
 export const URGENT: CheckSource = "urgent";
 
 /** Undefined for our own checks, which have no window. */
@@ -27,19 +28,19 @@ export interface CheckJob extends Readonly<Load> {
   readonly start: (end: () => void) => void;
 }
 
-/** `cost` is that of the jobs under way, and the load that of the held ones. */
+/** One source's state. `cost` sums its running jobs. `count` and `bytes` sum its `held` jobs, which have not started. */
 interface Window extends Load {
   cost: number;
   readonly held: CheckJob[];
 }
 
 export class SourceWindows {
-  /** What waits here, of all sources. */
+  /** The held jobs of all sources together. */
   readonly held: Load = { count: 0, bytes: 0 };
   readonly #costMax: number;
   readonly #windows = new Map<CheckSource, Window>();
 
-  /** A source's next job starts while those under way cost less than `costMax`. */
+  /** A source's next job starts while the cost of its running jobs < `costMax`. */
   constructor(costMax: number) {
     this.#costMax = costMax;
   }

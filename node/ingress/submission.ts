@@ -7,7 +7,8 @@ import type { AdmissionLimits } from "./admission_control.ts";
 import type { Submission } from "./client_queue.ts";
 import { workOf } from "./pooled_backlog.ts";
 
-/** An offer above the required fee counts only as far as the sender's balance covers it. Undefined: the transaction is exempt. */
+/** `offer` = offered fee / fee at the lowest prices, if that is at least 2 and the sender can pay it, and otherwise 1. Returns undefined
+ *  for the validators' own messages, which are exempt. */
 export function submissionOf(
   prechecks: Pick<Application, "check"> & { feesOf(transaction: ParsedTransaction): TransactionFees },
   transaction: ParsedTransaction,

@@ -1,6 +1,7 @@
-/** What the main thread and all signature workers share about Ed25519 tables: a secret for hashing keys, the switch, and the counters.
- *  It imports no arithmetic, so the main thread never loads any.
- *  ET3 The tables of all workers share one budget of memory. ET4 A key belongs to one worker. */
+/** An Ed25519 *table* holds precomputed multiples of a busy public key, and makes its signatures faster to verify. This file has what the
+ *  main thread and the signature workers share about tables: a secret for hashing keys, the off switch, and counters. It imports no
+ *  arithmetic, so the main thread never loads any.
+ *  All workers' tables share one memory budget (ET3). Each key belongs to one worker (ET4). */
 
 import { randomFillSync } from "node:crypto";
 
@@ -10,7 +11,7 @@ export type KeySecret = Int32Array;
 /** It is copied to each worker; `memory` stays shared. */
 export interface TableSetup {
   readonly secret: KeySecret;
-  /** The first so many workers own keys. */
+  /** Only the first `ownerCount` workers build tables. */
   readonly ownerCount: number;
   /** The memory for each owner's tables. */
   readonly ownerBytes: number;

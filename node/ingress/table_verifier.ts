@@ -1,6 +1,8 @@
 /** A signature worker's verifier: tables for its busy keys, and libsodium for all others. It allocates no table before a key is busy.
- *  ET2 Only accepted signatures count towards a table. ET3 Building takes at most a tenth of the time. ET4 It builds only for its own keys.
- *  ET5 libsodium confirms every refusal and a sample of the acceptances, and a difference turns the tables of all workers off. */
+ *  Only accepted signatures count towards a table (ET2).
+ *  Building takes at most a tenth of the time (ET3).
+ *  It builds only for its own keys. ET5 libsodium confirms every refusal and a sample of the acceptances, and a difference turns the tables
+ *  of all workers off (ET4). */
 
 import { type KeyTables, keyTablesWithin, TABLE_MESSAGE_BYTES_MAX, type TableCheck } from "../../crypto/ed25519_tables/key_tables.ts";
 import type { SignatureCheck } from "../../types/application.ts";
@@ -25,10 +27,10 @@ export interface TableVerifierOptions {
 }
 
 export const SAMPLE_ONE_IN = 256;
-/** After a build, the next waits so many times as long as it took. */
+/** The pause after a build = BUILD_PAUSE_FACTOR × its duration, so building takes at most a tenth of the time. */
 const BUILD_PAUSE_FACTOR = 9;
-/** A refusal costs a table's check and libsodium's. So many checks go straight to libsodium after each, which keeps a flood of forgeries
- *  within about a tenth of its cost without tables. */
+/** An invalid signature is checked twice, by table and by libsodium. After each, this many checks go straight to libsodium, so tables add
+ *  only about a tenth to the cost of a flood of forgeries. */
 const BYPASSED_PER_REFUSAL = 4;
 
 export class TableVerifier {

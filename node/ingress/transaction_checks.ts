@@ -19,10 +19,10 @@ export interface TransactionChecksOptions {
   /** The key that seals are checked with; undefined if it is not the live key here. */
   readonly sealingKey: (keyId: KeyId) => SealingKeyInUse | undefined;
   readonly workers: Pick<SignatureWorkers, "verify">;
-  /** W7. Without it, every transaction is ordinary. */
+  /** Lets priority transactions overtake. Without it, every transaction is ordinary (W7). */
   readonly urgent?: PriorityAdmission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
-  /** SP12: a pending transaction may be merely attested, so it is checked when it comes by gossip or by hash. */
+  /** Whether the node trusts attestations. A pending transaction may then be unverified, so it is checked when it arrives again (SP12). */
   readonly sharesChecks?: boolean;
   readonly limits: TransactionIngressLimits;
 }
@@ -31,6 +31,7 @@ export interface TransactionChecks {
   check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void, source?: CheckSource): void;
   /** Recent transactions that were found valid. */
   readonly verified: RecentHashes<TransactionHash>;
+  /** Whether the transaction is pending, and this node has verified it. */
   isPendingChecked(hash: TransactionHash): boolean;
 }
 
@@ -62,6 +63,7 @@ export function createTransactionChecks(options: TransactionChecksOptions): Tran
     if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
     const ours: number[] = [];
     const endTracking = urgent?.checks.track(signaturesOf(candidates));
+    // The results still awaited: one for our own job, and one for each running check that we join.
     let missing = 1;
     const settle = (): void => {
       if (--missing > 0) return;

@@ -37,10 +37,11 @@ export interface TransactionIngress extends ClientIngress {
   fromRequest(source: TransactionSource, transactions: readonly Uint8Array[]): void;
   readonly droppedBatches: number;
   readonly urgent: PriorityAdmission | undefined;
-  /** SP15: the workers that check seals also find seeds. */
+  /** The workers that check seals also find seeds (SP15). */
   readonly findSeeds: SeedFinder;
 }
 
+/** How long a validator's sealed transactions wait for their prechecks before their seals are checked anyway. */
 const PRECHECK_WAIT_MS = 10;
 
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
@@ -108,13 +109,14 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     findSeeds: createSeedFinder(workers, options.submit),
     async fromGossip(sender, encoded) {
       const all = encoded.map((bytes) => parse(bytes));
-      // S2: a seal is checked only if its sender can pay.
+      // A seal is checked only if its sender can pay (S2).
       const prechecked = options.precheck?.(
         all.flatMap((each) => (each.ok && each.seal !== undefined ? [each.transaction] : [])),
         "relayed",
       );
       if (prechecked !== undefined) {
-        // M10: a proposal may name what a validator sends, and no vote waits for the ledger. W11 bounds these checks.
+        // A proposal may name what a validator sends, and no vote may wait for the ledger (M10). The source's window bounds these checks
+        // (W11).
         const checkNow = (): void =>
           void fromPeer({ type: "peer", sender }, all, ({ hash }) => (isPendingChecked(hash) ? "known" : undefined));
         const timer = sender.type === "validator" ? setTimeout(checkNow, PRECHECK_WAIT_MS) : undefined;

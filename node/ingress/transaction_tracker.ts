@@ -24,7 +24,7 @@ export interface TransactionTrackerLimits {
 export interface WaitOptions {
   readonly waitMs: number;
   readonly signal: AbortSignal;
-  /** Z3: the client's address. At the limit, a wait of the address that has the most ends early. */
+  /** The client's address. At the limit, a wait of the address that has the most ends early (Z3). */
   readonly address: string;
 }
 
@@ -33,7 +33,7 @@ export interface Arrival {
   readonly isSealed: boolean;
 }
 
-/** OL3: gets the outcomes of all transactions, on the driver's path. */
+/** Gets the outcomes of all transactions, on the driver's path (OL3). */
 export interface OutcomeListener {
   /** Each block once, ascending. */
   onExecuted(blocks: readonly ExecutedBlock[]): void;

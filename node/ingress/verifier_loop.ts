@@ -68,6 +68,6 @@ async function validateSeal(check: SealedPartCheck | SeedTask): Promise<CheckOut
     return seed === undefined ? INVALID : { isValid: true, share: seed };
   }
   if (!suite.check(check)) return INVALID;
-  // C1: a decryption share is computed only after the check has passed.
+  // A decryption share is computed only after the check has passed (C1).
   return check.secretShare === undefined ? VALID : { isValid: true, share: suite.shareOf(check.secretShare, check.sealed) };
 }

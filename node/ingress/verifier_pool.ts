@@ -1,13 +1,12 @@
-/** Verifies transactions' Ed25519 signatures and seals on worker threads, off the consensus loop. V6: a few signatures that arrive while
- *  the workers are idle are checked on the main thread, since waking a worker costs more. Workers start with the first larger arrival,
- *  so a quiet validator pays nothing. While a worker starts, or after it has died, checks run on the main thread in small portions. That
- *  is slower and computes no decryption shares, so the replica computes them when it needs them.
+/** Verifies transactions' Ed25519 signatures and seals on worker threads, off the consensus loop. It takes every job: signature_workers.ts
+ *  bounds them.
  *
- *  It takes every job: signature_workers.ts bounds them. A worker whose batch misses its deadline counts as dead.
+ *  A few signatures that arrive while the workers are idle are checked on the main thread, since waking a worker costs more. Workers start
+ *  with the first larger arrival, so a quiet validator pays nothing (V6). While a worker starts, or after it has died or missed its
+ *  deadline, checks run on the main thread in small portions. That computes no decryption shares, so the replica computes them itself.
  *
- *  ET4: a signature goes to the worker that owns its key, and jobs get their results in the order in which they were started.
- *  W16: with an admission thread, this file runs there, and that is its "main thread".
- *  W7: urgent jobs have a ring of their own, and overtake the others. */
+ *  A signature goes to the worker that owns its key, and jobs get their results in the order in which they were started (ET4). Urgent jobs
+ *  have their own ring, and overtake (W7). With an admission thread, this file runs there, and "main thread" means that thread (W16). */
 
 import { Worker } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
@@ -72,11 +71,11 @@ interface Thread {
   sinceMs: number;
 }
 
-/** V6: up to this many signatures that arrive in one turn are checked on the main thread. */
+/** Up to this many signatures that arrive in one turn are checked on the main thread (V6). */
 const ALONE_MAX = 6;
 /** The cost budget for checks on the main thread in one turn: about 1.5 ms, which one seal may exceed. */
 const IN_LOOP_COST = 32;
-/** V6: for so long after a larger arrival, small ones go to the workers too. */
+/** For so long after a larger arrival, small ones go to the workers too (V6). */
 const QUIET_MS = 100;
 const URGENCIES = ["urgent", "ordinary"] as const;
 const RESTART_MS_MIN = 100;
@@ -229,8 +228,8 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
     if (ready.length === 0 && waitingCount() > 0) scheduleFlush();
   }
 
-  /** V6: whether the queue is small enough for the main thread. Seals never are: only workers compute shares, and a seal costs as much as
-   *  a wake-up. */
+  /** Whether the queue is small enough for the main thread. Seals never are: only workers compute shares, and a seal costs as much as a
+   *  wake-up (V6). */
   function isAlone(): boolean {
     if (waitingCount() > ALONE_MAX) {
       crowdedAtMs = performance.now();
@@ -242,7 +241,7 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
     );
   }
 
-  /** ET4: a signature goes to its key's owner. Other checks, and those whose owner is full or dead, go to the first thread with room. */
+  /** A signature goes to its key's owner. Other checks, and those whose owner is full or dead, go to the first thread with room (ET4). */
   function distribute(ready: readonly Thread[], urgency: Urgency): void {
     const waiting = queues[urgency];
     const router = tables?.isRouting === true ? tables : undefined;
@@ -306,7 +305,7 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
   };
 }
 
-/** SP15: the replica does a seed task itself if no worker has. */
+/** The replica does a seed task itself if no worker has (SP15). */
 function isValidInline(check: WorkerCheck, { checkSeal, verifyEd25519 }: VerifierPoolOptions): boolean {
   if (isSeedTask(check)) return false;
   return isSealCheck(check) ? checkSeal?.(check) === true : verifyEd25519(check.publicKey, check.message, check.signature);
@@ -317,7 +316,7 @@ function tablesOf({ tableSetup, hasTables, count }: VerifierPoolOptions): TableS
   return hasTables === true && count > 0 ? new TableState(createTableSetup(count)) : undefined;
 }
 
-/** TH13: on Deno, `terminate` does not end a thread that waits for its ring. */
+/** On Deno, `terminate` does not end a thread that waits for its ring (TH13). */
 function stopThread({ watchdog, worker, lanes }: Thread): Promise<number> {
   clearTimeout(watchdog);
   lanes.ordinary.ring.stop();
@@ -325,7 +324,7 @@ function stopThread({ watchdog, worker, lanes }: Thread): Promise<number> {
   return worker.terminate();
 }
 
-/** Results that wait for a busy main thread are no silence. */
+/** For how long the thread has had checks and finished none. A finished result counts even if the main thread has not read it yet. */
 function silentMsOf(thread: Thread): number {
   const isCollected = Object.values(thread.lanes).every(({ ring, collectedCount }) => ring.finishedCount() === collectedCount);
   return batchCountOf(thread) > 0 && isCollected ? performance.now() - thread.sinceMs : 0;
@@ -335,7 +334,7 @@ const laneOf = (memory: SharedArrayBuffer): Lane => ({ ring: openRing(memory), n
 
 const batchCountOf = ({ lanes }: Thread): number => lanes.urgent.batches.length + lanes.ordinary.batches.length;
 
-/** FE6: an ordinary job also waits for earlier urgent ones, or an order could overtake the `cancelAll` before it. */
+/** An ordinary job also waits for earlier urgent ones, or an order could overtake the `cancelAll` before it (FE6). */
 function takeFinished({ urgent, ordinary }: Record<Urgency, Job[]>): Job | undefined {
   if (urgent[0]?.missing === 0) return urgent.shift();
   const next = ordinary[0];

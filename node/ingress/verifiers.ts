@@ -21,7 +21,7 @@ export interface VerifierPoolOptions {
   readonly onEvent: (event: SignatureWorkerEvent) => void;
   /** The thread's entry file. */
   readonly workerFile: URL;
-  /** TH5: by index, where each thread notes its processor time. */
+  /** By index, where each thread notes its processor time (TH5). */
   readonly busyCells?: readonly BigInt64Array[] | undefined;
 }
 
@@ -50,14 +50,14 @@ export type OnBatch = (result: { readonly hashes: HashColumn; readonly isValid: 
 export interface VerifierPool {
   /** Calls `done` once with the results, in the order of `checks`. */
   enqueue(checks: readonly WorkerCheck[], done: OnVerdicts, urgency: Urgency): void;
-  /** W16: hashes a batch and checks its signatures. Only the admission thread offers it. */
+  /** Hashes a batch and checks its signatures. Only the admission thread offers it (W16). */
   readonly enqueueBatch?: (batch: PlainBatch, done: OnBatch, urgency: Urgency) => void;
-  /** V11: delivers the results that threads have ready, and starts the checks that wait, without a turn of the event loop. */
+  /** Delivers the results that threads have ready, and starts the checks that wait, without a turn of the event loop (V11). */
   poll(): void;
   /** The checks that no worker has yet. */
   readonly waiting: Readonly<Load>;
   readonly counts: Readonly<CheckCounts>;
-  /** RS13: the longest time for which a thread has had checks and finished none. */
+  /** The longest time for which a thread has had checks and finished none (RS13). */
   silentMs(): number;
   /** Undefined without tables or threads. */
   readonly tables: Pick<TableState, "total" | "tableCount"> | undefined;

@@ -1,8 +1,7 @@
-/** Estimates the chain's marginal throughput. A block takes a fixed time even when empty, plus time for its transactions, and only the
- *  second part is a reason to reject clients. It is measured only during a backlog, since an idle chain waits for its clients. The time
- *  is an argument.
+/** Estimates the chain's marginal throughput, from: block time = time of an empty block + work / `perMs`. Only the second term is a reason
+ *  to reject clients. It is measured only during a backlog, since an idle chain waits for its clients. Time is an argument.
  *
- *  W10: proposers with less than a third of the weight cannot lower it, neither by slow blocks nor by quick empty ones. */
+ *  Proposers with less than a third of the weight cannot lower the estimate, neither by slow blocks nor by quick empty ones (W10). */
 
 export interface WorkRate {
   /** The work that adds one millisecond. */
@@ -95,7 +94,7 @@ export function createWorkRate(options: WorkRateOptions): WorkRate {
   };
 }
 
-/** It is 0 for the proposer of an earlier epoch's block whose index the set no longer has. */
+/** A proposer's share of the total weight; 0 if it proposed in an earlier epoch, and the set no longer has its index. */
 export function weightShareOf(validators: readonly { readonly weight: number }[], proposer: number): number {
   return (validators[proposer]?.weight ?? 0) / validators.reduce((sum, { weight }) => sum + weight, 0);
 }
@@ -113,7 +112,7 @@ function turnsOf(samples: readonly FinalBlocks[], { weightShareOf }: WorkRateOpt
   return [...byProposer.values()];
 }
 
-/** W10: a proposer's blocks count for no more time than others need for as many blocks or for as much work, whichever is longer. */
+/** A proposer's blocks count for no more time than others need for as many blocks or for as much work, whichever is longer (W10). */
 function countedMsOf(proposers: readonly Turns[]): number {
   const blockMs = reachedByAThird(proposers, ({ ms, count }) => ms / count);
   const workMs = reachedByAThird(proposers, ({ ms, work }) => ms / Math.max(1, work));
@@ -124,7 +123,8 @@ function countedMsOf(proposers: readonly Turns[]): number {
  *  half of the weight in it is enough. */
 function reachedByAThird(proposers: readonly Turns[], measure: (turns: Turns) => number): number {
   const needed = Math.min(1 / 3, proposers.reduce((sum, { share }) => sum + share, 0) / 2);
-  let [value, reached] = [0, 0];
+  let value = 0;
+  let reached = 0;
   for (const turns of proposers.toSorted((left, right) => measure(right) - measure(left))) {
     value = measure(turns);
     reached += turns.share;

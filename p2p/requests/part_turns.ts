@@ -16,8 +16,10 @@ const TURN_MS_MAX = 500;
 const READERS_MAX = 4;
 const WAITING_PER_READER_MAX = 2;
 
-/** Fractions of busy time. Up to the first a validator serves at its full rate, and from the second on at `BUSY_RATE` of it. */
-const [CALM_SHARE, BUSY_SHARE] = [0.2, 0.4];
+/** A validator serves at its full rate while it is busy for at most this share of the time. */
+const CALM_SHARE = 0.2;
+/** From this share of busy time on, it serves at `BUSY_RATE` × its full rate. */
+const BUSY_SHARE = 0.4;
 /** Above zero, because a chain under full load must still be able to replace a validator. */
 const BUSY_RATE = 1 / 8;
 

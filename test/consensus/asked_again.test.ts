@@ -1,6 +1,5 @@
-/** What is missing is asked for again although views go by. Found by the simulator (seed 228): a Byzantine validator answered the request for one block
- *  with another, the chain moved on by certificates, each of which put the repetition off, and the validator, whose commit votes
- *  finality needed, never asked again. The chain grew without end, and nothing became final any more. */
+/** A missing block is requested again while views go by. A Byzantine validator may answer with another block, and if each new certificate
+ *  postponed the retry, a validator whose commit votes finality needs would never get the block. */
 
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";

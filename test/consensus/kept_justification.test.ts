@@ -1,6 +1,6 @@
-/** What is kept of a proposal: a justification stands outside of the leader's signature, and a certificate of a vote payload that is known
- *  is dropped before its signature is looked at (R3). Found by the simulator: such a block was stored and served with the spoilt
- *  certificate, and whoever lacked the QC blamed the honest validator that served it. */
+/** What is kept of a proposal. The leader's signature does not cover the justification, and a certificate of a known vote payload is
+ *  dropped before its signature is checked (R3). A block must not be stored and served with a corrupt certificate, or a peer that lacks the
+ *  QC would blame the honest validator that served it. */
 
 import t from "tap";
 import { headerOver, payloadOf, timeoutOf } from "../support/consensus_fixture.ts";

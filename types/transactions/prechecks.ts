@@ -1,4 +1,4 @@
-/** M10, M11: what the ledger says about transactions and their senders, so that the pools never read its state. */
+/** The messages of a precheck: the ledger's check of a transaction before it is pooled. With them the pools never read state (M10, M11). */
 
 import type { Height } from "../ids.ts";
 import type { Refusal } from "./checks.ts";
@@ -17,7 +17,7 @@ export function sumOf(left: Amount, right: Amount): Amount {
   return BigInt(left) + BigInt(right);
 }
 
-/** L3: a sender's window has one bit for each of its 256 nonces. */
+/** A sender's window has one bit for each of its 256 nonces (L3). */
 export const NONCE_WORDS = 8;
 
 /** What `check` reads of a sender. */
@@ -36,7 +36,8 @@ export interface PrecheckRequest {
   readonly type: "precheck";
   readonly transactions: Packed;
   readonly senders: readonly string[];
-  /** For which of them modules are asked (MK20). W7: "unverified" ends after the first for which a hook has checked a signature. */
+  /** For which transactions the modules are asked about priority (MK20). "unverified" stops after the first for which a hook has verified a
+   *  signature, which bounds the work that a forger can cause (W7). */
   readonly claims: "none" | "all" | "unverified";
 }
 
@@ -56,7 +57,7 @@ export interface PrecheckReply {
   readonly refusals: readonly (readonly [position: number, PrecheckRefusals])[];
   /** Position, group, key and rank of each claim. */
   readonly claims: readonly (string | number)[];
-  /** Modules were asked about so many transactions, and their hooks checked `hookSignatureCount` signatures for the last of those. */
+  /** The modules were asked about the first `askedCount` transactions. For the last one, hooks verified `hookSignatureCount` signatures. */
   readonly askedCount: number;
   readonly hookSignatureCount: number;
   readonly senders: SenderStates;

@@ -1,4 +1,4 @@
-/** M10, M11: the ledger's side of prechecks. It keeps nothing and changes nothing. */
+/** The ledger's side of prechecks: reads fees, refusals and senders' states for the pools. It changes nothing (M10, M11). */
 
 import type { Application, ParsedTransaction, TransactionFees } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";

@@ -53,8 +53,8 @@ export function eventsOfType(events: Uint8Array, type: MarketEvent["type"]): rea
   return decodedWhere(events, (at) => events[at] === wanted);
 }
 
-/** Trades, and the events of orders that have an id from their owner. */
-export function eventsButOfQuotes(events: Uint8Array): readonly PlacedEvent[] {
+/** All fills, and the other events of orders with an id from their owner. The chain numbers the orders of quotes itself. */
+export function nonQuoteEvents(events: Uint8Array): readonly PlacedEvent[] {
   const view = viewOf(events);
   return decodedWhere(events, (at) => events[at] === MARKET_EVENT_TYPES.fill || wordAt(view, at, EVENT.id + 1) < ORDER_ID_MAX / 2 ** 32);
 }

@@ -11,7 +11,7 @@ import { type AccountId, type BlockHash, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { ORDER_ID_MAX, type SubaccountId } from "../../../types/markets/markets.ts";
 import { withNames } from "./event_json.ts";
-import { eventsButOfQuotes } from "./event_scan.ts";
+import { nonQuoteEvents } from "./event_scan.ts";
 import type { MarketBlock } from "./event_store.ts";
 import type { MarketRecorder } from "./recorder.ts";
 
@@ -58,7 +58,7 @@ export function startOrderIndex(options: IndexOptions): OrderIndex {
   const { places, recorder } = options;
   const index = startEventIndex(options, (block) => {
     const { height } = block;
-    const placed = eventsButOfQuotes(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
+    const placed = nonQuoteEvents(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
     for (const { index, event, names } of withNames(placed, block, (slot) => recorder.nameOf(slot, height))) {
       const keys = keysOf(event, (slot) => names.get(slot));
       if (keys.length > 0) places.note({ height, index }, keys);

@@ -1,4 +1,4 @@
-/** W16: what the main thread and the admission thread say to each other. Each job gets one result. */
+/** What the main thread and the admission thread say to each other. Each job gets one result (W16). */
 
 import type { SeedTask } from "../../../types/sealing/sealing.ts";
 import { type Packed, pack, unpack } from "../../../types/transactions/packed.ts";
@@ -22,7 +22,7 @@ export interface JobResult {
   readonly id: number;
   /** By position: the outcomes that are not plainly VALID. */
   readonly others: readonly (readonly [number, CheckOutcome])[];
-  /** Of a batch. */
+  /** The transactions' hashes, if the job was a batch. */
   readonly hashes: Uint8Array | undefined;
 }
 

@@ -1,5 +1,5 @@
-/** W16: the admission thread. It hashes other validators' batches, hands all checks to the signature workers, and collects their results.
- *  It knows no state and refuses nothing. */
+/** The admission thread. It hashes other validators' batches, hands all checks to the signature workers, and collects their results. It
+ *  knows no state and refuses nothing (W16). */
 
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { hashEach } from "../../../crypto/hashes.ts";
@@ -15,7 +15,7 @@ import { type AdmissionJob, type AdmissionReport, type AdmissionSetup, type JobR
 
 export const admissionPart: Part<AdmissionSetup, readonly AdmissionJob[], AdmissionReport> = async ({ setup, port }) => {
   const suite = setup.takesSealed ? await (await import("../../machine/sealing_backend.ts")).loadSealingBackend() : undefined;
-  /** D6: an author sends a batch again while it waits. */
+  /** Remembers what was verified, because an author sends a batch again while its transactions wait (D6). */
   const verified = createRecentHashes(INGRESS_LIMITS.verifiedMax);
   const results: JobResult[] = [];
   const events: SignatureWorkerEvent[] = [];
@@ -27,7 +27,7 @@ export const admissionPart: Part<AdmissionSetup, readonly AdmissionJob[], Admiss
     onEvent: (event) => report(events, event),
   });
 
-  /** What ends together goes in one message. */
+  /** Results that are ready together go in one message. */
   function report<Item>(list: Item[], item: Item): void {
     list.push(item);
     if (results.length + events.length > 1) return;

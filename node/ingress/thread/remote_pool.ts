@@ -1,5 +1,5 @@
-/** W16: starts the admission thread (part.ts), and stands in for its signature workers on the main thread. A job counts as waiting until
- *  its result is here, so the bounds of signature_workers.ts hold for both queues of the port. */
+/** Starts the admission thread (part.ts), and stands in for its signature workers on the main thread. A job counts as waiting until its
+ *  result is here, so the bounds of signature_workers.ts hold for both queues of the port (W16). */
 
 import { assert } from "../../../types/assert.ts";
 import { HashColumn } from "../../../types/collections/hash_column.ts";
@@ -91,7 +91,7 @@ export function startRemotePool(threads: Pick<Threads, "start">, options: Verifi
     waiting,
     counts,
     tables: tableSetup && new TableState(tableSetup),
-    // Results that wait for a busy main thread are no silence.
+    // A thread whose results the main thread has not read yet does not count as silent.
     silentMs: () => (open.size > 0 && Atomics.load(reportCount, 0) === receivedCount ? performance.now() - progressAtMs : 0),
     stop,
   };

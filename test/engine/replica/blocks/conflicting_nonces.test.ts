@@ -1,6 +1,5 @@
-/** Two transactions of one sender and nonce, given to two validators: one becomes final, the other can never be. Found by the
- *  simulator's check of calm runs: the validator that held the other one took it for work, waited for proposals that nobody had a
- *  reason to make, and timed out alone in view after view. */
+/** Two transactions of one sender and nonce, given to two validators: one becomes final, and the other never can. Its validator must drop
+ *  it, or it would count it as work, wait for proposals that nobody has a reason to make, and time out alone in every view. */
 
 import t from "tap";
 import type { Application, Refusal } from "../../../../types/application.ts";

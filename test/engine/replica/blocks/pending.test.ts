@@ -1,5 +1,5 @@
-/** What a client is told to be waiting must wait in the pool. Found by the simulator (seed 9223): a validator said "accepted" for a transaction that only
- *  the body of an unfinished block carried; that block lost, and nobody ever heard of the transaction again. */
+/** A transaction that a client is told is accepted must wait in the pool. Being in the body of an unfinished block is not enough, because
+ *  that block may be abandoned. */
 
 import t from "tap";
 import { payloadOf } from "../../../support/chain.ts";
