@@ -1,8 +1,8 @@
 /** The encrypted mempool: sealed transactions that wait to be ordered and that nobody can read yet. It reads no clock and holds no
- *  application state. Callers parse each transaction and verify its signature and seal first. An inner open pool provides M1 bounds, M2
- *  uniqueness, M3 expiry, M4 order of arrival, M5 eviction and M6 solvency, with the fee classes that rank a lane. In addition:
+ *  application state. Callers parse each transaction and verify its signature and seal first.
+ *  An inner open pool provides bounds, uniqueness, expiry, arrival order, eviction and solvency (M1 to M6). In addition:
  *  An envelope must be for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window (S1).
- *  The caller supplies the solvency check for M6 (S2).
+ *  The caller supplies the check that a sender can pay (S2).
  *  Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission (S3). */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";

@@ -1,8 +1,9 @@
-/** Shared signature checks: decides for each batch of another validator whether we check its signatures or rely on attestations. A batch
- *  waits here, outside the replica, until it is good. Pure: clock, timers and random numbers are the driver's.
- *  A batch is good if we have checked it, or if more than a third of the weight has attested it to us in this epoch (SP11).
- *  We check it ourselves if it is sampled, if the attestations are late, or if a proposal waits for it. After a forgery we check all
- *  (SP12). */
+/** Shared signature checks: decides for each batch of another validator whether we verify its signatures, or rely on other validators'
+ *  attestations that they have. A batch waits here, outside the replica, until then. Pure: clock, timers and random numbers are the
+ *  driver's.
+ *  A batch is accepted if we have verified it, or if more than a third of the weight has attested it to us in this epoch (SP11).
+ *  We verify it ourselves if we are one of its checkers, if it is sampled, if the attestations are late, or if a proposal waits for it.
+ *  After a forgery we verify every batch (SP12). */
 
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { BatchId, Epoch, TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";

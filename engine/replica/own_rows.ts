@@ -45,15 +45,15 @@ export function makeWayFor(context: Context, { sender, bytes }: ParsedTransactio
   return false;
 }
 
-/** Moves all rows if the pools are filling up. Returns false then (M5). */
+/** Moves all our rows to the open pool, and returns false, if the pools are filling up (M5). */
 export function keepOwnRowsWithin(context: Context, addedBytes: number): boolean {
   if (isWithin(context, KEPT_PART, addedBytes)) return true;
   if (context.batches.rows.ownCount > 0) moveOwnRows(context, () => true);
   return false;
 }
 
-/** Moves the rows of senders for whom one of them no longer passes beside all that they have promised. Returns those senders (M2, M6,
- *  FE3). */
+/** Moves a sender's rows to the open pool if one of them no longer passes on top of all that the sender has promised. Returns these senders
+ *  (M2, M6, FE3). */
 export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
   const { batches, pool, sealing, prechecks } = context;
   const { rows } = batches;

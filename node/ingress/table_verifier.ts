@@ -1,8 +1,8 @@
-/** A signature worker's verifier: tables for its busy keys, and libsodium for all others. It allocates no table before a key is busy.
- *  Only accepted signatures count towards a table (ET2).
- *  Building takes at most a tenth of the time (ET3).
- *  It builds only for its own keys. ET5 libsodium confirms every refusal and a sample of the acceptances, and a difference turns the tables
- *  of all workers off (ET4). */
+/** A signature worker's verifier: precomputed Ed25519 tables for its busy keys, and libsodium for all other keys. It allocates no table
+ *  before a key is busy.
+ *  Only accepted signatures count towards a table (ET2). Building takes at most a tenth of the time (ET3), and a worker builds only for the
+ *  keys that it owns (ET4).
+ *  libsodium confirms every rejection and a sample of the acceptances. A difference turns the tables of all workers off (ET5). */
 
 import { type KeyTables, keyTablesWithin, TABLE_MESSAGE_BYTES_MAX, type TableCheck } from "../../crypto/ed25519_tables/key_tables.ts";
 import type { SignatureCheck } from "../../types/application.ts";
