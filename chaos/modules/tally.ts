@@ -5,13 +5,22 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BlockChange, DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { ModuleFailure } from "../../types/modules/event.ts";
 
 export interface TallySummary {
   /** By operation, then by result. A name that begins with `SEARCH` has the results in the search (DM10). One that begins with
    *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12), and one with `QUERY` those after which it answered. */
   readonly results: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** One entry for each handler and place in the code, with the first message from there. */
-  readonly thrown: readonly { readonly handler: string; readonly count: number; readonly stack: string }[];
+  readonly thrown: readonly Readonly<Thrown>[];
+}
+
+interface Thrown {
+  readonly handler: string;
+  count: number;
+  readonly stack: string;
+  /** The name of the result code, if the handler was aborted and did not throw. */
+  readonly abortedWith?: string;
 }
 
 export interface Tally {
@@ -22,6 +31,8 @@ export interface Tally {
   isExpected(operation: string): boolean;
   addResult(operation: string, result: string): void;
   addThrow(handler: string, error: unknown): void;
+  /** Adds a failure that a real ledger has reported. */
+  addFailure(failure: ModuleFailure): void;
   /** Adds what another tally has counted, as that of one run on another thread. */
   add(other: TallySummary): void;
   summary(): TallySummary;
@@ -36,10 +47,22 @@ const MESSAGE_LENGTH_MAX = 500;
 
 export function createTally(): Tally {
   const results = new Map<string, Map<string, number>>();
-  const thrown = new Map<string, { readonly handler: string; count: number; readonly stack: string }>();
+  const thrown = new Map<string, Thrown>();
   function countsOf(operation: string): Map<string, number> {
     if (!results.has(operation)) results.set(operation, new Map());
     return results.get(operation) as Map<string, number>;
+  }
+  function addThrow(handler: string, error: unknown, abortedWith?: string): void {
+    const frames = handlerFramesOf(stackOf(error));
+    const key = `${handler} ${frames[0]}`;
+    const entry = thrown.get(key) ?? {
+      handler,
+      count: 0,
+      stack: [headOf(error), ...frames].join("\n"),
+      ...(abortedWith && { abortedWith }),
+    };
+    entry.count++;
+    if (thrown.size < THROWN_MAX) thrown.set(key, entry);
   }
   return {
     expect({ name, operations }) {
@@ -51,12 +74,9 @@ export function createTally(): Tally {
       const counts = countsOf(operation);
       counts.set(result, (counts.get(result) ?? 0) + 1);
     },
-    addThrow(handler, error) {
-      const frames = handlerFramesOf(stackOf(error));
-      const key = `${handler} ${frames[0]}`;
-      const entry = thrown.get(key) ?? { handler, count: 0, stack: [headOf(error), ...frames].join("\n") };
-      entry.count++;
-      if (thrown.size < THROWN_MAX) thrown.set(key, entry);
+    addThrow,
+    addFailure({ module, handler, message, abort }) {
+      addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }), abort?.result);
     },
     add(other) {
       for (const [operation, added] of Object.entries(other.results)) {

@@ -89,10 +89,9 @@ function adviceFor(failed: readonly Row[], { results }: Tallied): string {
 /** A hook has no receipt, so a real ledger shows only its failures. They count as in the kernel's model. */
 function failedHooksOf({ thrown = [] }: Partial<TallySummary>, modules: readonly string[]): TallySummary["results"] {
   const results: Record<string, Readonly<Record<string, number>>> = {};
-  for (const { handler, count, stack } of thrown) {
+  for (const { handler, count, abortedWith } of thrown) {
     if (!modules.includes(BLOCK_HOOK.exec(handler)?.[1] ?? "")) continue;
-    const result = /was aborted with (\w+)/.exec(stack)?.[1] ?? THREW;
-    results[handler] = { ...results[handler], [result]: count };
+    results[handler] = { ...results[handler], [abortedWith ?? THREW]: count };
   }
   return results;
 }

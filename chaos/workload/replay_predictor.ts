@@ -161,9 +161,7 @@ export class ReplayPredictor implements Predictor {
     const { tally, scenario } = this.#run;
     if (tally === undefined) return;
     for (const { api } of this.#ledger.modules.active) tally.expect(api);
-    for (const { module, handler, message } of result.moduleFailures ?? []) {
-      tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
-    }
+    for (const failure of result.moduleFailures ?? []) tally.addFailure(failure);
     for (const { name, result: outcome } of operationsOf({ ledger: this.#ledger, block, result }, this.#modules))
       if (isCombined(scenario) || tally.isExpected(name)) tally.addResult(name, outcome);
   }

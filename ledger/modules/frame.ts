@@ -101,8 +101,7 @@ export class Frame {
     }
     if (this.#fatal !== undefined) throw this.#fatal.error;
     const { code } = this;
-    if (code !== 0 && code !== MODULE_CODES.handlerFailed && !this.work.isExceeded)
-      this.report(owner, `a step was aborted with ${describeCode(code)}`);
+    if (code !== 0 && code !== MODULE_CODES.handlerFailed && !this.work.isExceeded) this.reportAbort(owner, "step", code);
     this.code = 0;
     return isKept && code === 0;
   }
@@ -135,9 +134,15 @@ export class Frame {
     this.report(callable, message);
   }
 
-  report({ module, name }: Pick<Callable, "module" | "name">, message: string): void {
+  report({ module, name }: Pick<Callable, "module" | "name">, message: string, abort?: ModuleFailure["abort"]): void {
     if (this.#failures.length >= BLOCK_FAILURES_MAX) return;
-    this.#failures.push({ module, handler: name, transaction: this.transaction, message: message.slice(0, FAILURE_LENGTH_MAX) });
+    const failure = { module, handler: name, transaction: this.transaction, message: message.slice(0, FAILURE_LENGTH_MAX) };
+    this.#failures.push(abort === undefined ? failure : { ...failure, abort });
+  }
+
+  reportAbort(owner: Pick<Callable, "module" | "name">, part: NonNullable<ModuleFailure["abort"]>["part"], code: number): void {
+    const result = describeCode(code);
+    this.report(owner, `${part === "step" ? "a" : "the"} ${part} was aborted with ${result}`, { part, result });
   }
 
   /** What was reported since the last time. */

@@ -48,8 +48,7 @@ export class FramedCallee<Callbacks> implements Callee<Callbacks> {
       body(callbacks);
       return 0;
     }, this.callbacks);
-    if (code !== 0 && code !== MODULE_CODES.handlerFailed)
-      this.#frame.report(this.#writing, `the callback was aborted with ${describeCode(code)}`);
+    if (code !== 0 && code !== MODULE_CODES.handlerFailed) this.#frame.reportAbort(this.#writing, "callback", code);
   }
 
   ask(question: (callbacks: Callbacks) => boolean): boolean {

@@ -13,7 +13,6 @@ import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN, type KeySharing } from "../../types/sealing/key_holder.ts";
 import { PRIORITY_KEY_LENGTH_MAX, type Priority, type PriorityClaim } from "../../types/transactions/priority.ts";
-import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { copyWords } from "../bank/amounts.ts";
 import { MovementJournal } from "../bank/movement_journal.ts";
@@ -387,8 +386,7 @@ export class ModuleRuntime implements DeclaredModules {
   /** A hook has no receipt that could name its abort, so it is reported. A throw has been reported already. */
   #hasReturned(hook: Pick<Callable, "module" | "name">): boolean {
     const { frame } = this;
-    if (frame.code !== 0 && frame.code !== MODULE_CODES.handlerFailed)
-      frame.report(hook, `the hook was aborted with ${describeCode(frame.code)}`);
+    if (frame.code !== 0 && frame.code !== MODULE_CODES.handlerFailed) frame.reportAbort(hook, "hook", frame.code);
     return frame.code === 0;
   }
 }

@@ -220,8 +220,7 @@ class Follower {
     monitor.follow(executed, isOfThisRun ? this.#tally : undefined);
     if (monitor.finding !== undefined) violations.unshift({ invariant: "application", kind: "safety", detail: monitor.finding });
     if (!isOfThisRun) return;
-    for (const { module, handler, message } of executed.result.moduleFailures ?? [])
-      this.#tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
+    for (const failure of executed.result.moduleFailures ?? []) this.#tally.addFailure(failure);
     for (const { name, result } of operationsOf({ ledger: replayer.ledger, ...executed }, []))
       if (this.#tally.isExpected(name)) this.#tally.addResult(name, result);
   }

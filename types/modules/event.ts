@@ -24,4 +24,6 @@ export interface ModuleFailure {
   readonly transaction: TransactionHash | undefined;
   /** What went wrong, with the stack if there is one. */
   readonly message: string;
+  /** Set if nothing threw: the part that was aborted, and the name of its result code. */
+  readonly abort?: { readonly part: "hook" | "callback" | "step"; readonly result: string };
 }

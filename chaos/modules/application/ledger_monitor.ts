@@ -13,7 +13,6 @@ import { addReached, describeStack, type Tally } from "../tally.ts";
 import { ApplicationMonitor, describeHandlerThrow, describeHookAbort, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
 import { rowsOfLedger } from "./state.ts";
 
-const ABORTED = /^the hook was aborted with (\w+)$/;
 const UNDONE = "linkedOperationFailed";
 
 export class LedgerMonitor {
@@ -45,11 +44,10 @@ export class LedgerMonitor {
       this.#record(active.api, operations);
       return { monitor, own: { ...this.#blockOf(active, block.timeMs), operations, events } };
     });
-    for (const { module, handler, message } of result.moduleFailures ?? []) {
+    for (const { module, handler, message, abort } of result.moduleFailures ?? []) {
       const api = this.#monitors.find(({ application }) => application.api.name === module)?.application.api;
       if (api === undefined) continue;
-      const reason = ABORTED.exec(message)?.[1];
-      if (reason !== undefined) this.#note(describeHookAbort(api, { hook: handler, reason }));
+      if (abort?.part === "hook") this.#note(describeHookAbort(api, { hook: handler, reason: abort.result }));
       else this.#note(describeHandlerThrow(api, { handler, stack: describeStack(message) }, blocks[0]?.own.operations ?? []));
     }
     for (const { monitor, own } of blocks) {

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { checksOf } from "../../../chaos/checks/results.ts";
+import { createTally } from "../../../chaos/modules/tally.ts";
 import { scenario } from "../../../chaos/scenario/build.ts";
 import { DEFAULT_BUILDER, DEFAULT_SEALING } from "../../../chaos/scenario/defaults.ts";
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
@@ -27,9 +28,15 @@ t.test("VD7: sealing and honest builders without a result are gaps in a calm or 
 });
 
 t.test("VD3: an application's block hook that failed counts, whoever has executed the block", async (t) => {
-  const outcomeOf = (handler: string, stack = "Error: no such table") =>
-    checkOperations({ results: { "shop.buy": { ok: 1 } }, thrown: [{ handler, count: 2, stack }] }, ["shop"])[0];
+  function outcomeOf(name, abort = undefined) {
+    const [module, handler] = name.split(".");
+    const tally = createTally();
+    tally.addResult("shop.buy", "ok");
+    // The text of a throw must not make it pass for an abort.
+    tally.addFailure({ module, handler, message: "Error: the order was aborted with care", abort });
+    return checkOperations(tally.summary(), ["shop"])[0];
+  }
   t.match(outcomeOf("shop.endBlock"), { outcome: "violated", detail: /^shop.endBlock threw/ });
-  t.match(outcomeOf("shop.beginBlock", "Error: the hook was aborted with workExceeded"), { outcome: "unchecked", isRequired: true });
+  t.match(outcomeOf("shop.beginBlock", { part: "hook", result: "workExceeded" }), { outcome: "unchecked", isRequired: true });
   t.match([outcomeOf("shop.buy"), outcomeOf("lockers.beginBlock")], [{ outcome: "held" }, { outcome: "held" }]);
 });

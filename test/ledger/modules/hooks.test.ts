@@ -84,6 +84,7 @@ t.test("MK7, MK14: a hook that exceeds its work or throws is rolled back and rep
   t.equal(fixture.execute().moduleFailures, undefined);
   t.equal(fixture.resultOf([transfer(BOB, 1n)]), "ok");
   t.match(fixture.result.moduleFailures, [{ module: "first", handler: "beginBlock", message: /aborted with workExceeded/ }]);
+  t.same(fixture.result.moduleFailures[0].abort, { part: "hook", result: "workExceeded" });
   t.match(fixture.execute().moduleFailures[1], { handler: "endBlock", message: /needs a sender/ });
   t.same(marksOf(fixture, "first"), [1, 2, 100, 101]);
   t.end();
