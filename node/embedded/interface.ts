@@ -30,7 +30,7 @@ export interface NodeEnd {
 }
 
 export interface NodeFacts {
-  /** Of the RPC. It stays the same when the node restarts itself. */
+  /** Of the RPC. It stays the same when the node restarts itself. The node's client asks no other address (EN5). */
   readonly url: string;
   readonly chainId: string;
   /** The multiaddrs at which peers reach the node, as of its start. */

@@ -200,7 +200,7 @@ export class Reader {
     this.#idle = undefined;
   }
 
-  /** Throws if reading again cannot help. Once the log has been read, a node that lies is waited out like one that is down. */
+  /** Throws if reading again cannot help. After the first read, a node that lies is waited out like one that is down (SM9). */
   async #recover(error: unknown): Promise<void> {
     if (!(error instanceof ClientError)) throw error;
     const { client, name, create, ending } = this.#context;
