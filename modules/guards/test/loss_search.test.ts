@@ -18,7 +18,7 @@ const [{ name: goal, cases }] = present.goals;
 
 const planOf = (seed: number) => present.movesOf(goal, createStream(seed, `profit ${goal}`)).samplePlan();
 
-t.test("X541, X542, X543, X544, X545: a stolen key loses no more than the bound, and the owner gets out", async (t) => {
+t.test("X68, X121, X540, X541, X542, X543, X544, X545: a stolen key loses no more than the bound, and the owner gets out", async (t) => {
   const reached = new Set<string>();
   for (const seed of [2, 3, 4, 5, 10, 16, 17, 19, 32, 34, 46, 47]) {
     const evaluation = await present.evaluate(goal, planOf(seed));
