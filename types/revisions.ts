@@ -321,6 +321,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "Signers who announce a new tick, and terms for the market that it will open, undo a cap that the guardian lowers later.",
   },
+  issuerTotalsRestart: {
+    revision: 4,
+    modules: ["venue"],
+    without: "A thief with an issuer's key can block its replacement for ever, by running the account's totals up to 2^128.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -40,7 +40,8 @@ export const issuerAccessOf = (state: LedgerState, frame: Frame): IssuerAccess =
   },
 });
 
-function replaceIssuer({ accounts, assets }: LedgerState, { asset, issuer }: IssuerChange): ReturnType<IssuerAccess["replace"]> {
+function replaceIssuer(state: LedgerState, { asset, issuer }: IssuerChange): ReturnType<IssuerAccess["replace"]> {
+  const { accounts, assets, changes } = state;
   if (!assets.has(asset)) return "badIssuer";
   const present = assets.describe(asset).issuer;
   if (isKeylessAccountId(present)) return "issuerFixed";
@@ -50,13 +51,24 @@ function replaceIssuer({ accounts, assets }: LedgerState, { asset, issuer }: Iss
   if (to === 0 || to === from || isKeylessAccountId(issuer)) return "badIssuer";
 
   // Pending transfers stay covered. If they were a reason to refuse, a thief could keep the asset by always having one.
-  const totalOf = (field: number): bigint => readAmount(accounts.table.words(from), recordOffset(from) + field);
+  const totalOf = (slot: number, field: number): bigint => readAmount(accounts.table.words(slot), recordOffset(slot) + field);
+  const pending = totalOf(from, ACCOUNT.debitsPending);
+  const owed = totalOf(from, ACCOUNT.debitsPosted) + pending - totalOf(from, ACCOUNT.creditsPosted);
+  const redeemed = totalOf(to, ACCOUNT.creditsPosted) - totalOf(to, ACCOUNT.debitsPosted);
   const debt = new Uint32Array(AMOUNT_WORDS);
-  writeAmount(debt, 0, totalOf(ACCOUNT.debitsPosted) + totalOf(ACCOUNT.debitsPending) - totalOf(ACCOUNT.creditsPosted));
-  if (!accounts.canDebit(to, debt, 0) || !accounts.canCredit(from, debt, 0)) return "badIssuer";
+  writeAmount(debt, 0, owed);
+  const overflows = !accounts.canDebit(to, debt, 0) || !accounts.canCredit(from, debt, 0);
+  if (overflows && !changes.issuerTotalsRestart) return "badIssuer";
   for (const slot of [from, to]) accounts.setWord(slot, ACCOUNT.flags, accounts.table.word(slot, ACCOUNT.flags) ^ ACCOUNT_FLAG_ISSUER);
+
+  // A thief can run the totals up to their limit, but the balances always fit. So the totals restart from those (X331).
+  if (overflows) for (const slot of [from, to]) setPosted(state, slot, 0n);
   const isExact = accounts.move(to, from, debt, 0);
   assert(isExact, "L7: an amount in range does not carry");
+  if (overflows) {
+    setPosted(state, from, pending);
+    setPosted(state, to, redeemed - owed);
+  }
 
   // The issuer's account names whoever paid the asset's deposit (L23).
   const depositor = accounts.depositorOf(from);
@@ -64,4 +76,15 @@ function replaceIssuer({ accounts, assets }: LedgerState, { asset, issuer }: Iss
   accounts.setWord(to, ACCOUNT.depositor, depositor);
   assets.setIssuer(asset, key, to);
   return "ok";
+}
+
+/** Writes the smallest posted totals with credits − debits = `balance`. */
+function setPosted({ accounts }: LedgerState, slot: number, balance: bigint): void {
+  const words = new Uint32Array(AMOUNT_WORDS);
+  const write = (field: number, total: bigint): void => {
+    writeAmount(words, 0, total > 0n ? total : 0n);
+    for (const [at, word] of words.entries()) accounts.setWord(slot, field + at, word);
+  };
+  write(ACCOUNT.creditsPosted, balance);
+  write(ACCOUNT.debitsPosted, -balance);
 }

@@ -5,7 +5,7 @@ import process from "node:process";
 import t from "tap";
 import { variablesIn } from "../../../cli/network_venue.ts";
 import { accountFromSeed } from "../../../client/keys.ts";
-import { openAccount, pend, transfer } from "../../../client/operations.ts";
+import { pend, transfer } from "../../../client/operations.ts";
 import { margin } from "../../../modules/margin/api.ts";
 import { oracles } from "../../../modules/oracles/api.ts";
 import { encodePrices } from "../../../modules/oracles/wire/feeds.ts";
@@ -14,12 +14,13 @@ import { programIdOf } from "../../../modules/programs/crypto/program_ids.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../../../modules/programs/sim/operations.ts";
 import { scriptCode, steps } from "../../../modules/programs/sim/script.ts";
 import { keyChangeSigningBytes, rekey } from "../../../modules/rekey/api.ts";
+import { shards } from "../../../modules/shards/api.ts";
 import { venue as keys } from "../../../modules/venue/api.ts";
 import { symbols } from "../../../types/assets/symbols.ts";
-import { fromHex } from "../../../types/bytes.ts";
+import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
+import { FEE_ACCOUNT, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { DAY_MS, DOLLAR, idOf, openExampleVenue, slotsOf } from "../../support/example_venue.ts";
 import { venueOf } from "./support.ts";
@@ -169,17 +170,54 @@ t.test("AK1: every role stays with its account after a change of keys, and the o
   }
 });
 
-t.test("X331: a stolen issuer is replaced without its key, unless it has issued half of what a balance can hold", async (t) => {
-  for (const amount of [10n ** 30n, 2n ** 127n + 1n]) {
-    const venue = await open();
-    const asset = venue.usd;
-    venue.must("issuer", [transfer({ to: idOf("bob"), asset, amount }), openAccount({ account: idOf("successor"), asset })]);
-    venue.must("bob", [pend({ to: idOf("issuer"), asset, amount, timeToLiveMs: 3 * DAY_MS })]);
-    changeKey(venue, "issuer");
-    approve(venue, announcementOf(keys, "setIssuer", { asset, issuer: idOf("successor") }));
-    enactAll(venue);
-    t.same([isIssuer(venue, "issuer", asset), isIssuer(venue, "successor", asset)], amount < 2n ** 127n ? [false, true] : [true, false]);
+t.test("X331: a stolen issuer is replaced without its key, whatever it has done to the totals", async (t) => {
+  const HALF = 2n ** 127n;
+  const pay = (to, asset, amount) => [transfer({ to: idOf(to), asset, amount })];
+  const hold = (to, asset, amount) => [pend({ to: idOf(to), asset, amount, timeToLiveMs: 30 * DAY_MS })];
+  // Ann is the successor. Each theft returns its transactions.
+  const thefts = {
+    modest: (asset) => [["issuer", pay("bob", asset, 10n ** 30n), hold("bob", asset, 7n)]],
+    pendingReturn: (asset) => [
+      ["issuer", pay("bob", asset, HALF + 1n), hold("bob", asset, 7n)],
+      ["bob", hold("issuer", asset, HALF + 1n)],
+    ],
+    // The successor has paid before, so its debits overflow.
+    wholeRange: (asset, room) => [
+      ["ann", pay("bob", asset, 5n)],
+      ["issuer", pay("bob", asset, room - 7n), hold("bob", asset, 7n)],
+    ],
+  };
+  for (const [name, theft] of Object.entries(thefts)) {
+    for (const options of name === "modest" ? [{}] : [{ revision: 3 }, {}]) {
+      const venue = await open(options);
+      const asset = venue.eth;
+      const recordOf = (owner) => venue.ledger.query("account", { account: idOf(owner), asset }).record;
+      for (const transaction of theft(asset, 2n * HALF - 1n - recordOf("issuer").debitsPosted)) venue.must(...transaction);
+      const together = () => venue.available("issuer", asset) + venue.available("ann", asset);
+      const before = together();
+      changeKey(venue, "issuer");
+      approve(venue, announcementOf(keys, "setIssuer", { asset, issuer: idOf("ann") }));
+      enactAll(venue);
+      const isReplaced = options.revision === undefined;
+      const outcome = [
+        isIssuer(venue, "ann", asset),
+        isIssuer(venue, "issuer", asset),
+        venue.available("issuer", asset) === 0n,
+        together(),
+      ];
+      t.same(outcome, [isReplaced, !isReplaced, isReplaced, before], name);
+    }
   }
+});
+
+t.test("X331: a stolen issuer of the fee asset that burns all it can issue keeps nobody from paying fees", async (t) => {
+  const venue = await open();
+  const asset = venue.usd;
+  const { debitsPosted } = venue.ledger.query("account", { account: idOf("issuer"), asset }).record;
+  venue.must("issuer", [transfer({ to: FEE_ACCOUNT, asset, amount: 2n ** 128n - debitsPosted - DOLLAR })]);
+  approve(venue, announcementOf(keys, "setIssuer", { asset, issuer: idOf("ann") }));
+  enactAll(venue);
+  t.same([isIssuer(venue, "ann", asset), venue.send("guardian", HALT)], [true, "ok"]);
 });
 
 t.test("SY2: the registrar can rename an asset, but cannot give its symbol to another", async (t) => {
@@ -258,6 +296,38 @@ t.test("VM6, MK39: nobody takes a program's name, and a bundle cannot call it", 
   const { transactions, ...block } = venue.block([["ann", callOf("jar")]]);
   const [bundled] = venue.ledger.query("dryRun", { ...block, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: true }] });
   t.same([venue.ledger.describeCode(bundled.result.failed.operationCodes[0]), venue.send("ann", callOf("jar"))], ["vetoed", "ok"]);
+});
+
+t.test("VM7, MK37: nobody calls init or onTimer, and a failed call keeps none of its payments", async (t) => {
+  const venue = await open({ edit: (text) => text.replace("\nmodules:\n", "$&  programs: { deployers: [bob] }\n") });
+  const code = scriptCode();
+  for (const slots of [...uploadsOf(code), installOf(code), creationOf("jar", code)]) venue.must("bob", slots);
+  for (const method of ["init", "onTimer"]) t.equal(venue.send("bob", callOf("jar", { method })), "noMethod");
+  const before = venue.available("bob", venue.eth);
+  const outcomes = [[steps.abort()], [steps.spin()], []].map((end) => {
+    const input = concatBytes([steps.transfer(idOf("ann"), venue.eth, 4n), ...end]);
+    const result = venue.send("bob", callOf("jar", { input, asset: venue.eth, amount: 10n }));
+    return `${result} ${venue.available("bob", venue.eth) - before} ${venue.available("ann", venue.eth) - before}`;
+  });
+  t.same(outcomes, ["trapped 0 0", "trapped 0 0", "ok -10 4"]);
+});
+
+t.test("SH5: the planner's key moves markets, and has no other power", async (t) => {
+  const edit = (text) => text.replace(/^guards:.*\n( .*\n)*/m, "").replace("\nmodules:\n", "$&  shards: { count: 2, planner: bob }\n");
+  const venue = await open({ edit });
+  const attempts = [
+    HALT,
+    { type: "marketSet", market: 1, state: "cancelsOnly" },
+    slotsOf(keys, "announce", announcementOf(margin, "setTerms", { ...BTC, ...TERMS })),
+    slotsOf(keys, "setIssuer", { asset: venue.usd, issuer: idOf("bob") }),
+    slotsOf(margin, "lowerCap", { ...BTC, capUnits: 5 }),
+  ];
+  t.same(
+    attempts.map((attempt) => venue.send("bob", attempt)),
+    ["notGuardian", "notVenue", "notKey", "notApproved", "notGuardian"],
+  );
+  const move = (name, market) => venue.send(name, slotsOf(shards, "move", { market, to: 1 }));
+  t.same([move("ann", 1), move("bob", BTC.market), move("bob", 1), move("bob", 1)], ["notPlanner", "staysOnHub", "ok", "moveTooSoon"]);
 });
 
 t.test("VM7: a call that names its fuel is not simulated", async (t) => {
