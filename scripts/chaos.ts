@@ -68,4 +68,4 @@ async function run(options: ChaosOptions, args: readonly string[]): Promise<numb
   }
 }
 
-await runCommand({ name: "chaos", run: main });
+await runCommand({ name: "chaos", hasVerdict: true, run: main });

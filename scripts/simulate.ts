@@ -12,6 +12,7 @@ const run = process.argv.includes("--clients")
 
 await runCommand({
   name: "simulate",
+  hasVerdict: true,
   run(args) {
     requirePlanted();
     return run(args);

@@ -1,7 +1,7 @@
 /** Runs a command: passes it the arguments, reports any error on standard error, and exits with its exit code. */
 
 import process from "node:process";
-import { reportFailure } from "./failure.ts";
+import { EXIT_CODES, reportFailure, usageFailure } from "./failure.ts";
 import { useResolver } from "./names/resolver.ts";
 import { disableDebuggerSignal } from "./signals.ts";
 
@@ -10,6 +10,8 @@ export interface Command {
   readonly name: string;
   /** Resolves to the exit code. */
   readonly run: (args: readonly string[]) => number | Promise<number>;
+  /** Its exit code 0 means that checks have held, and it may run a user's application in its own process. */
+  readonly hasVerdict?: true;
 }
 
 /** What shells show for a program that Ctrl-C ended. */
@@ -17,10 +19,11 @@ export const INTERRUPTED_EXIT_CODE = 130;
 export const END_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Exits even if sockets or threads were left open, because a supervisor waits for the exit code. */
-export async function runCommand({ name, run }: Command): Promise<void> {
+export async function runCommand({ name, run, hasVerdict }: Command): Promise<void> {
   // Many commands hold keys.
   disableDebuggerSignal();
   useResolver();
+  if (hasVerdict) process.on("exit", failEarlyExit);
   const fail = (error: unknown): void => end(reportFailure(error, name));
   // A running validator also listens for these events, and shuts down in its own way.
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {
@@ -35,8 +38,16 @@ export async function runCommand({ name, run }: Command): Promise<void> {
   }
 }
 
+/** Without this, `process.exit(0)` in an application would look like a run that has held. The stack shows the caller. */
+function failEarlyExit(exitCode: number): void {
+  if (exitCode !== EXIT_CODES.ok) return;
+  const { stack } = new Error("the process was ended before the run, so there is no verdict; an application must not call process.exit");
+  process.exitCode = reportFailure(usageFailure(`${stack}`));
+}
+
 /** Flushes pending output to a pipe first, if it still has a reader. */
 function end(exitCode: number): void {
+  process.off("exit", failEarlyExit);
   process.exitCode = exitCode;
   process.stdout.on("error", () => process.exit(exitCode));
   process.stdout.write("", () => process.exit(exitCode));

@@ -63,4 +63,4 @@ function endOnSignals(ending: AbortController): void {
   for (const signal of END_SIGNALS) process.on(signal, onSignal);
 }
 
-await runCommand({ name: "testnet", run: main });
+await runCommand({ name: "testnet", hasVerdict: true, run: main });

@@ -38,6 +38,11 @@ t.test("DM6: simulate --application tells how often each operation gave which re
   });
 });
 
+t.test("DM6: an application that ends the process with exit code 0 does not pass", async (t) => {
+  const file = writeApplication(t, { claim: "process.exit(0);", top: 'import process from "node:process";' });
+  t.match(await run("simulate", ["--application", file, "--cores", "1"]), { exitCode: 1, stderr: /there is no verdict.*notes\.mjs:\d+/s });
+});
+
 t.test("DM4: simulate --application fails in the first seed on a clock, and its replay and shrunk scenario name the file", async (t) => {
   const file = writeApplication(t, { claim: "note = Date.now();" });
   const directory = dirname(file);
