@@ -17,7 +17,7 @@ export interface NonceWindow {
 const HANDED_MS = 10_000;
 /** A signed transaction may be in flight for as long as somebody follows it. */
 const SIGNED_MS = 600_000;
-/** Half of the chain's window above the highest used nonce. The other half is left for other programs. */
+/** Half of the chain's window. A sender can fill all of it, since its account query and `takeNonce` each add this many (CL46). */
 const AHEAD_MAX = 128;
 /** The most nonces that are skipped while a transaction has no result. With `SPAN_MAX` it stays within `AHEAD_MAX`. */
 const SKIPPED_MAX = 16;

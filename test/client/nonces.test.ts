@@ -167,3 +167,12 @@ t.test("CL17, CL50: orders that are rejected together, in any order, and then re
   });
   holds(t, property, 100);
 });
+
+t.test("CL46: a sender has 256 different nonces in flight, as the chain's window has, and then reuses the upper 128", async (t) => {
+  const [account, window] = [idOf("a sender without results"), { base: 5, used: [] }];
+  const taken = Array.from({ length: 700 }, () => takeNonce(account, handOutNonces(account, window, 0)));
+  t.strictSame(
+    taken,
+    taken.map((_, at) => 5 + (at < 128 ? at : 128 + (at % 128))),
+  );
+});
