@@ -1,8 +1,9 @@
 /** The commands that read a venue file, on a real validator whose venue is eleven days old, outgrows its genesis, and is halted.
  *  Its programs have the files of release 0.5.0 (VF32). */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { MODULES } from "../../modules/index.ts";
@@ -65,6 +66,23 @@ t.test("VF22: what does not fit a genesis is refused there, and a running venue 
   const { code, stderr } = await run("account", "roles", at("net"), "--venue", file);
   t.equal(code, 0);
   t.notMatch(stderr, "hold no role", "VF35: the chain knows its witness and its validator");
+});
+
+t.test("UP15, X128: upgrade plan and guard surveil need no key file, and send nothing with a key in the environment", async (t) => {
+  const paths = readdirSync(at("net"), { recursive: true }).filter((path) => /(\.seed|\.key|keys\.json|passphrase)$/.test(path));
+  const secrets = new Map(paths.map((path) => [at("net", path), readFileSync(at("net", path), "utf8")]));
+  const { one } = JSON.parse(readFileSync(at("net", "venue-accounts.json"), "utf8"));
+  const noncesOf = async () => (await jsonOf(node, `accounts/${one}?asset=1`)).nonces;
+  const [report, nonces] = [await compare(GROWN), await noncesOf()];
+  t.teardown(() => {
+    delete process.env.SEALSTONE_SEED;
+    for (const [path, text] of secrets) writeFileSync(path, text);
+  });
+  process.env.SEALSTONE_SEED = secrets.get(at("net", "accounts", "one.seed")).trim();
+  for (const path of secrets.keys()) writeFileSync(path, "no key");
+  t.strictSame((await compare(GROWN)).commands, report.commands);
+  t.match(await run("guard", "surveil", "--learn", "200ms", "--window", "100ms", "--duration", "1s"), { code: 0 });
+  t.strictSame([await noncesOf(), nonces.base], [nonces, 0]);
 });
 
 t.test("VF22, CL41: the site's daily command reads a grown venue on its eleventh day", async (t) => {

@@ -10,7 +10,17 @@ import type { StoreLimits } from "../../storage/limits.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { columnOf } from "../../types/collections/hash_column.ts";
 import type { Height } from "../../types/ids.ts";
-import { describeStore, EMPTY, IDENTITY, operationOf, scriptedSaves, snapshotOf, transactionHashOf } from "./fixtures.ts";
+import { boundaries } from "../conformance/epoch_samples.ts";
+import {
+  describeRecovered,
+  describeStore,
+  EMPTY,
+  IDENTITY,
+  operationOf,
+  scriptedSaves,
+  snapshotOf,
+  transactionHashOf,
+} from "./fixtures.ts";
 
 const HEIGHTS = 60;
 const SAVES = scriptedSaves(HEIGHTS);
@@ -92,6 +102,22 @@ t.test("E35: openFileStore: a crash has left files below the beginning, removes 
   fs.writeFileSync(path.join(directory, "blocks-00000001.log"), first);
   await (await openFileStore(options)).close();
   t.equal(filesOf(directory, /^blocks/)[0], "blocks-00000002.log");
+});
+
+t.test("E33: prune: the snapshot, the signing records and the proof of an epoch's end outlast their blocks", async (t) => {
+  const options = { directory: path.join(t.testdir({}), "data"), identity: IDENTITY, limits: LIMITS };
+  const [proof] = boundaries;
+  const filled = await openFileStore(options);
+  for (const [index, save] of SAVES.entries()) await filled.save({ ...save, boundaries: index === 0 ? [proof] : [] });
+  for (const height of [50, 56]) await filled.saveSnapshot(snapshotOf(height));
+  await filled.close();
+  const whole = await openFileStore(options);
+  while ((await whole.prune(0)) !== undefined);
+  await whole.close();
+  const pruned = await openFileStore(options);
+  t.ok(pruned.oldestHeight > 40);
+  t.same([pruned.boundary(proof.closing.epoch), describeRecovered(pruned.recovered)], [proof, describeRecovered(whole.recovered)]);
+  await pruned.close();
 });
 
 t.test("copyStore: history is pruned meanwhile, the copy is whole and begins where the store does", async (t) => {

@@ -1,7 +1,7 @@
 /** The listener and its sockets, in front of an API that echoes. */
 
 import { once } from "node:events";
-import { request } from "node:http";
+import { request, Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t, { type Test } from "tap";
@@ -47,6 +47,15 @@ t.test("HG16: no other origin's page gets through, by HTTP or by a socket", ON_N
   t.same(seen, []);
   t.equal(await post({ "content-type": "Application/JSON; charset=utf-8", host: `localhost:${port}` }), "200 {}");
   using _own = await connect(url, { origin: `http://127.0.0.1:${port}` });
+});
+
+t.test("HG16: the gateway binds 127.0.0.1 only", ON_NODE, async (t) => {
+  const calls = t.capture(Server.prototype, "listen", Server.prototype.listen);
+  await open(t);
+  t.same(
+    calls().map(({ args }) => args),
+    [[0, "127.0.0.1"]],
+  );
 });
 
 t.test("HG11: bodies, sockets and subscriptions have limits", async (t) => {

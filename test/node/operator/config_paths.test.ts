@@ -76,3 +76,10 @@ t.test("E25: readConfig: a checkpoint names its epoch and boundaries together, o
     t.strictSame((await read({ checkpoint })).checkpoint, checkpoint);
   await t.rejects(read({ checkpoint: { ...block, epoch: 3 } }), /checkpoint.*`sealstone checkpoint` prints/);
 });
+
+t.test("readConfig: the RPC listens on loopback unless a host is named, and an empty host is refused", async (t) => {
+  const { read } = reader(t);
+  t.equal((await read({})).rpc.host, "127.0.0.1");
+  // The runtime would take an empty host for all addresses.
+  await t.rejects(read({ rpc: { port: 0, host: "" } }), /rpc\.host/);
+});

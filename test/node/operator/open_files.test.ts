@@ -6,10 +6,16 @@ import { messageOf } from "../../../node/command/failure.ts";
 import { openFailure, saveFailure } from "../../../node/driver/store_errors.ts";
 import { budgetOf, openFilesLimit } from "../../../node/operator/open_files.ts";
 import { writeError } from "../../../storage/errors.ts";
+import { FEED_LIMITS } from "../../../types/feed/fan_out.ts";
 
 t.test("Z4: budgetOf, a limit that is high enough or unknown restricts nothing and warns of nothing", async (t) => {
   for (const limit of [undefined, 3_072, 65_536])
     t.strictSame(budgetOf({ limit, listeners: 1 }), { rpcConnectionsMax: 2_048, inboundSocketsMax: 512, warning: undefined });
+});
+
+t.test("PF7: 16,384 open files hold 10,000 connections to the feed beside the whole budget", async (t) => {
+  const { warning } = budgetOf({ limit: 16_384 - FEED_LIMITS.connectionsMax, listeners: 2 });
+  t.same([FEED_LIMITS.connectionsMax, warning], [10_000, undefined]);
 });
 
 t.test("Z4: budgetOf, under any lower limit the listeners leave the reserve alone and the warning names the limit", async (t) => {
