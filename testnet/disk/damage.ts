@@ -44,7 +44,8 @@ export function damageStore(directory: string, damage: StoreDamage): void {
   const counter = saves.length < 2 ? 0 : counterIn(readFileSync(counterPath));
   const damageable = damage.type === "torn" ? saves : saves.filter(({ sequence }) => sequence <= counter);
   const last = damageable.at(-1);
-  if (last === undefined || damageable.length < 2)
+  // A torn save only appends, so the state with which the file begins is enough to copy from.
+  if (last === undefined || (damage.type !== "torn" && damageable.length < 2))
     throw new CommandFailure("usage", `the store in ${directory} holds no save that could be damaged: let the validator run first`);
   const middle = Math.floor((last.start + last.end) / 2);
   switch (damage.type) {

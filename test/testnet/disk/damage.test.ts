@@ -45,6 +45,14 @@ t.test("damageStore: a torn save is cut off, and nothing that was acknowledged i
   await store.close();
 });
 
+t.test("damageStore: a store's first save can be torn too", async (t) => {
+  const directory = await storeAfterRun(t, []);
+  damageStore(directory, { type: "torn" });
+  const store = await openFileStore({ directory, identity: IDENTITY });
+  t.match(store.recovered.repairs, [/never acknowledged/]);
+  await store.close();
+});
+
 t.test("damageStore: an old copy with its own counter opens, and has forgotten the end", async (t) => {
   const directory = await storeAfterRun(t);
   damageStore(directory, { type: "rollback", saves: 6, hidesCounter: true });
