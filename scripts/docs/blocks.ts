@@ -108,7 +108,7 @@ export const hasBlocksToRun = ({ blocks, errors }: Page): boolean =>
 /** The test that a `tested-by` marker names must exist. For a block, it or a file that it imports must name the page. */
 export function checkTestsOf({ path, blocks, proseMarkers }: Page, root = PROJECT_ROOT): string[] {
   const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "");
-  const titlesIn = (file: string): readonly string[] => read(file).match(/\b(?:t|tap)\.test\(\s*["'`].*/g) ?? [];
+  const titlesIn = (file: string): readonly string[] => read(file).match(/(?:\b(?:t|tap)\.|^\s*)test\(\s*["'`].*/gm) ?? [];
   const gone = proseMarkers.filter(({ test, title }) => !titlesIn(test).some((each) => each.includes(title)));
   const unread = blocks.flatMap(({ line, markers: { "tested-by": test } }) => {
     if (test === undefined) return [];
