@@ -291,6 +291,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "A thief can pass the loss limit again and again, by taking positions over and closing them below the mark.",
   },
+  spotCyclesCount: {
+    revision: 4,
+    modules: ["guards"],
+    without: "A thief can lose nearly all spot funds in the spreads of a cycle of markets, such as ETH/USD, ETH/BTC and BTC/USD.",
+  },
   exitsWithoutSecondKey: {
     revision: 4,
     modules: ["guards"],

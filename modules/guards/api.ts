@@ -38,7 +38,7 @@ export const guards = defineModule({
   id: 11,
   name: "guards",
   version: 2,
-  added: { 2: { tables: ["markouts"] } },
+  added: { 2: { tables: ["markouts", "costs", "cycles"] } },
   maturity: "beta",
   hookWork: 16_384,
   gas: { setLimits: 32, pause: 32, resume: 128, protect: 48, strikeChange: 16, lift: 32, rescue: 64 },
@@ -88,6 +88,15 @@ export const guards = defineModule({
     counters: { key: {}, value: totals, depth: 4 },
     /** X540: the net lots that a subaccount has traded in a contract in one second, and the mark at which they were counted. */
     markouts: { key: { second: t.u64, ...slot, market: t.u32, mark: t.u32 }, value: { bought: t.u64, sold: t.u64 }, ordered: true },
+    /** X546: an amount of `asset` that came in through `market`, and its cost in `origin`, the quote asset that first paid for it. */
+    costs: {
+      key: { ...slot, asset: t.u32, origin: t.u32, market: t.u32 },
+      value: { grains: t.u64, cost: t.u64, countMs: t.u64 },
+      depth: 26,
+      ordered: true,
+    },
+    /** X546: the loss that has been realised in a quote asset, and the cost of what came back to it through another market. */
+    cycles: { key: { ...slot, asset: t.u32 }, value: { loss: t.u64, cycled: t.u64, countMs: t.u64 }, depth: 26, ordered: true },
   },
   rows: {
     // A row takes one side of a fill, and so half of the fees of the least order.
@@ -100,6 +109,8 @@ export const guards = defineModule({
     protections: { deposit: true, max: 2 ** 22 },
     changes: { follows: "protections" },
     markouts: { stake: 0.002, max: 2 ** 23 },
+    costs: { stake: 0.002, max: 2 ** 25 },
+    cycles: { stake: 0.002, max: 2 ** 25 },
   },
   operations: {
     setLimits: { ...id, ...limits },

@@ -4,6 +4,7 @@
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import type { FillListener, Framed } from "../../markets/state/service.ts";
 import { guards } from "../api.ts";
+import { forgetCycles } from "./model_cycles.ts";
 import { countMarkouts, isAboveLimit, ModelFills, withRow } from "./model_fills.ts";
 import * as rules from "./model_operations.ts";
 
@@ -23,6 +24,7 @@ export const model = implement(guards, (context: rules.Context) => {
     markets.guarding.setPause(slot, 0);
     for (const key of talliesOf(slot))
       withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n, trips: 0n, own: 0n }));
+    forgetCycles(context, slot);
     rules.endTriggers(context, slot);
     markets.guarding.interruptExposure(slot, block.timeMs);
     emit.resumed(input);
@@ -50,6 +52,7 @@ export const model = implement(guards, (context: rules.Context) => {
       for (const key of talliesOf(slot)) tables.tallies.delete(key);
       for (const { key } of tables.trips.list(rules.ALL).entries) if (key.slot === slot) tables.trips.delete(key);
       for (const { key } of tables.markouts.list(rules.ALL).entries) if (key.slot === slot) tables.markouts.delete(key);
+      forgetCycles(context, slot);
     },
   };
   return {

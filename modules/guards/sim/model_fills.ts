@@ -4,6 +4,7 @@
 import { equityOf } from "../../margin/state/service.ts";
 import type { FillListener, FillSide, PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS, VERDICT } from "../../markets/state/service.ts";
+import { countCycles, cycleLossOf, type SpotTrade } from "./model_cycles.ts";
 import { ALL, type Context, idOf, pauseNow } from "./model_operations.ts";
 
 const [DRAIN_MS, DAY_MS, MAX] = [600_000n, 86_400_000, 2n ** 51n];
@@ -107,6 +108,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   readonly #context: Context;
   #seen = new Map<number, Seen>();
   #takes: { readonly slot: number; readonly lots: bigint; readonly price: bigint; readonly isOpen: boolean }[] = [];
+  #trades: SpotTrade[] = [];
   #asked: (() => void)[] = [];
   #lastFill: PendingFill | undefined;
   #terms = { market: 0, asset: 0, unit: 0n, tickValue: 0n };
@@ -118,6 +120,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   beginStep(): void {
     this.#seen = new Map();
     this.#takes = [];
+    this.#trades = [];
     this.#asked = [];
   }
 
@@ -140,6 +143,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       else {
         this.#store(side.subaccount, after);
         this.#queueMarkout(fill, side);
+        this.#noteTrade(fill, side);
         this.#pause(side.subaccount, pausing.get(side));
       }
     }
@@ -185,6 +189,8 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       }
       if (passed !== undefined) pauseNow(context, slot, { why: "loss", asset, loss: Number(passed), limit: Number(limit), reason: "" });
       if (this.#hasUsedHalf(slot)) markets.guarding.interruptExposure(slot, block.timeMs);
+      const trades = this.#trades.filter((each) => each.slot === slot);
+      countCycles(context, market, trades);
     }
   }
 
@@ -209,6 +215,13 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     const lots = bought - sold + (side === fill.buyer ? fill.size : -fill.size);
     tables.markouts.delete(key);
     if (lots !== 0) tables.markouts.put(key, lots > 0 ? { bought: lots, sold: 0 } : { bought: 0, sold: -lots });
+  }
+
+  #noteTrade(fill: PendingFill, side: FillSide): void {
+    if (fill.isContract || (side.flags & ORDER_FLAGS.forced) !== 0) return;
+    const [isBuy, lots, fee] = [side === fill.buyer, BigInt(fill.size), max(0n, BigInt(side.fee))];
+    const money = lots * BigInt(fill.price) * this.#terms.tickValue + (isBuy ? fee : -fee);
+    this.#trades.push({ slot: side.subaccount, isBuy, lots, money });
   }
 
   #row<T>(slot: number, change: (row: Row) => T): T {
@@ -291,8 +304,10 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   #weigh(fill: PendingFill, side: FillSide): { readonly isAllowed: boolean; readonly own: bigint | undefined } {
     const { subaccount: slot } = side;
     const after = this.#after(fill, side);
-    const limit = this.#limitFor(fill, slot, lossOf(after));
-    const isAllowed = (lossOf(after) <= limit && !this.#isPaused(slot)) || fill.isFirm || this.#stands(fill, side);
+    const isPurchase = !fill.isContract && side === fill.buyer;
+    const loss = max(lossOf(after), isPurchase ? cycleLossOf(this.#context, { slot, asset: fill.asset }) : 0n);
+    const limit = this.#limitFor(fill, slot, loss);
+    const isAllowed = (loss <= limit && !this.#isPaused(slot)) || fill.isFirm || this.#stands(fill, side);
     return { isAllowed, own: after.own > max(limit, this.#before(fill, slot).own) ? after.own : undefined };
   }
 

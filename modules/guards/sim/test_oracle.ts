@@ -113,7 +113,7 @@ function findPausedTrader(ledger: Ledger, { events }: ExecutionResult, paused: r
 }
 
 function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<string, readonly unknown[]>> {
-  const { tallies, trips, markouts } = activeOf(ledger, guards)?.tables ?? {};
+  const { tallies, trips, markouts, costs, cycles } = activeOf(ledger, guards)?.tables ?? {};
   return {
     receipt: result.receipts.map(({ code, operationCodes }) => [code, ...operationCodes]),
     "event of the guards": guardEventsOf(result),
@@ -122,6 +122,8 @@ function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<str
     tally: tallies?.list({ limit: 1_000 }).entries ?? [],
     "row of round trips": trips?.list({ limit: 1_000 }).entries ?? [],
     markout: markouts?.list({ limit: 1_000 }).entries ?? [],
+    "cost basis": costs?.list({ limit: 1_000 }).entries ?? [],
+    "row of cycles": cycles?.list({ limit: 1_000 }).entries ?? [],
   };
 }
 

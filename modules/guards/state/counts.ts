@@ -12,6 +12,22 @@ export interface Valuation {
   readonly countsRebates: boolean;
 }
 
+/** X546: the lots that one side has traded in the step of a spot market, and what they were paid with or sold for, after fees. */
+class Turnover {
+  lots = 0;
+  value = 0;
+
+  copy({ lots, value }: Turnover): void {
+    this.lots = lots;
+    this.value = value;
+  }
+
+  add({ price, size, tickValue }: PendingFill, signedFee: number): void {
+    this.lots += size;
+    this.value = bounded(this.value + price * size * tickValue + signedFee);
+  }
+}
+
 export class Counts {
   net = 0;
   gross = 0;
@@ -21,6 +37,8 @@ export class Counts {
   lots = 0;
   /** Of the step's market, if that is a spot market. */
   readonly market = new RoundTrips();
+  readonly bought = new Turnover();
+  readonly sold = new Turnover();
 
   /** What X68 limits. */
   get loss(): number {
@@ -33,7 +51,10 @@ export class Counts {
     this.trips = other.trips;
     this.own = other.own;
     this.lots = other.lots;
-    if (!isContract) this.market.copy(other.market);
+    if (isContract) return;
+    this.market.copy(other.market);
+    this.bought.copy(other.bought);
+    this.sold.copy(other.sold);
   }
 
   /** `sign` is 1 for the buyer, and -1 for the seller. */
@@ -69,6 +90,7 @@ export class Counts {
     let gross = isBeyondBook ? Math.max(0, bounded((price - bookReference) * tickLoss) + fee) : 0;
     if (!isContract) {
       const before = this.market.loss;
+      (sign > 0 ? this.bought : this.sold).add(fill, sign * fee);
       gross = Math.max(gross, this.market.trade(sign, fill, fee));
       this.trips = Math.max(0, bounded(this.trips + this.market.loss - before));
     }

@@ -4,6 +4,7 @@ import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import { type FillListener, type Framed, type PendingFill, VERDICT } from "../../markets/state/service.ts";
 import { framedStep, type GuardsContext, type Step } from "./context.ts";
 import type { Valuation } from "./counts.ts";
+import { carryCosts, countsCycles } from "./cycles.ts";
 import { SideLoss } from "./losses.ts";
 import { countOverdueMarkouts, forgetMarkouts, hasDueMarkouts, queueMarkout } from "./markouts.ts";
 import { countFrontRun, countWash, Takers } from "./patterns.ts";
@@ -72,6 +73,7 @@ export class GuardsListener implements FillListener {
       if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
       if (isContract && tally.isNearLimit(this.#step, unit)) interruptExposure(context, slot);
       tally.store(context);
+      if (!isContract && countsCycles(context)) carryCosts(context, { slot, market }, tally.counts);
       if (isBehind) countOverdueMarkouts(context, slot);
       queueMarkout(context, { slot, market, mark: this.#valuation.mark }, tally.counts.lots);
     }

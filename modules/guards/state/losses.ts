@@ -28,7 +28,9 @@ export class SideLoss {
     const after = this.#after;
     after.copy(before, fill);
     after.add(this.#sign, side, fill, this.#valuation);
-    const isAbove = tally.isAboveLimit(this.#step, after.loss, fill.unit);
+    // A cycle cannot go on without purchases, so its loss need not stop a sale (X546).
+    const loss = this.#sign > 0 ? Math.max(after.loss, tally.cycleLoss) : after.loss;
+    const isAbove = tally.isAboveLimit(this.#step, loss, fill.unit);
     this.#startsPause = isAbove && after.own > before.own && after.own > tally.limit;
     if ((!isAbove && !tally.isPaused) || fill.isFirm || this.#isAlwaysAllowed(side, fill)) return true;
     this.#pauseIfDue(tally);

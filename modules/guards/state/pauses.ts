@@ -7,6 +7,7 @@ import { ORDER_END_WORK } from "../../markets/state/service.ts";
 import { NOBODY } from "../wire/limits.ts";
 import { addToTotal, type GuardsContext, type Input, idAt, type Outcome, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import { Counts } from "./counts.ts";
+import { forgetCycles } from "./cycles.ts";
 import { protectionOf } from "./protection.ts";
 import { keysOf, Tally } from "./tally.ts";
 
@@ -83,6 +84,7 @@ export function resume(context: GuardsContext, { owner, subaccount }: Input<"res
     tally.counts = new Counts();
     tally.store(context);
   }
+  forgetCycles(context, slot);
   emit.resumed({ owner, subaccount });
   addToTotal(context, "resumed");
   return "ok";
@@ -130,6 +132,7 @@ export function forgetSubaccount(context: GuardsContext, slot: number): void {
   const charge = (): void => context.work.charge(ROW_WORK);
   for (const asset of keysOf(tallies, slot, charge)) tallies.delete({ slot, asset });
   for (const market of keysOf(trips, slot, charge)) trips.delete({ slot, market });
+  forgetCycles(context, slot);
 }
 
 /** X123: the stops that protect a position stay. The order of ending is that of their ids. */

@@ -5,6 +5,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { guards } from "../api.ts";
 import { LISTED_MAX } from "../wire/limits.ts";
 import { type GuardsContext, idAt, type Row, totalsOf } from "./context.ts";
+import { cycleLossOf } from "./cycles.ts";
 import { NO_LIMITS } from "./pauses.ts";
 import { allowancesOf, protectionOf } from "./protection.ts";
 import { keysOf, Tally } from "./tally.ts";
@@ -53,7 +54,8 @@ function statusOf(context: GuardsContext, owner: AccountId, subaccount: number) 
     .map((asset) => {
       const tally = new Tally().load(context, slot, asset);
       const limit = tally.limitOf(context, markets.asset(asset)?.unit ?? 0);
-      return { asset, loss: tally.counts.loss, limit, washTillMs: ahead(tally.washTillMs), frontRuns: tally.frontRuns };
+      const loss = Math.max(tally.counts.loss, cycleLossOf(context, slot, asset));
+      return { asset, loss, limit, washTillMs: ahead(tally.washTillMs), frontRuns: tally.frontRuns };
     });
   return {
     timeMs,

@@ -7,6 +7,7 @@ import { guards } from "../api.ts";
 import { DAY_MS } from "../wire/limits.ts";
 import { type GuardsContext, ROWS_MAX, type Step } from "./context.ts";
 import { Counts } from "./counts.ts";
+import { cycleLossOf } from "./cycles.ts";
 import { bounded, drained, leftMsOf, wordsAt } from "./numbers.ts";
 import { TRIPS_WORDS } from "./round_trips.ts";
 
@@ -42,6 +43,8 @@ export class Tally {
   /** The spot market whose round trips `counts` has, and their place in the table; 0: none. */
   #market = 0;
   #tripsEntry = 0;
+  /** X546: as of the beginning of the step; 0 in a contract. */
+  cycleLoss = 0;
   /** X56: the lots that it has taken in one direction, negative if sold, their first price, and the number of that fill. */
   taken = 0;
   takenPrice = 0;
@@ -76,18 +79,22 @@ export class Tally {
     this.#leastUnits = ownUnits || parameters.lossUnitsMin;
     this.limit = -1;
     this.isPaused = markets.pausedTillMsOf(slot) > markets.deadlineTimeMs();
-    this.counts.lots = this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = 0;
+    this.counts.lots = this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = this.cycleLoss = 0;
     return this;
   }
 
   /** Call after `load` in the step of a spot market. */
-  loadTrips({ tables: { trips }, block }: GuardsContext, market: number): void {
+  loadTrips(context: GuardsContext, market: number): void {
+    const { trips } = context.tables;
+    const { bought, sold } = this.counts;
+    bought.lots = bought.value = sold.lots = sold.value = 0;
+    this.cycleLoss = cycleLossOf(context, this.slot, this.asset);
     KEY[0] = this.slot;
     KEY[1] = this.#market = market;
     this.#tripsEntry = trips.find(KEY, 0);
     if (this.#tripsEntry === 0) TRIPS.fill(0);
     else trips.readValue(this.#tripsEntry, TRIPS, 0);
-    this.counts.market.read(TRIPS, block.timeMs);
+    this.counts.market.read(TRIPS, context.block.timeMs);
   }
 
   /** In a full table a new row lasts for one step. */

@@ -32,6 +32,7 @@ for (const [title, seed, summary] of [
   ["fees pass the limit", 47, /loses 17,274 USD in the perpetual/],
   ["trades before known moves pass the limit", 4, /loses 24,189 USD in the perpetual/],
   ["takeovers pass the limit", 34, /loses 61,129 USD in the perpetual/],
+  ["a cycle of spot markets passes the limit", 22, /loses [\d,]+ USD in spot/],
   ["a stolen second key locks the owner in", 10, /rescue fails with notSecondKey/],
 ] as const) {
   t.test(`X543: a random plan finds that at revision 3 ${title}`, async (t) => {
@@ -45,7 +46,7 @@ t.test(
   async (t) => {
     const directory = checkOut(t, "affef8ae", ["package.json", "client", "crypto", "modules", "types"]);
     const { guards } = await import(pathToFileURL(join(directory, "modules/guards/client/index.ts")).href);
-    const evaluation = await guardsTarget(3, MODULES, guards).evaluate(goal, planOf(16));
+    const evaluation = await guardsTarget(3, MODULES, guards).evaluate(goal, planOf(196));
     t.match(evaluation, { isViolation: true, summary: /pause fails with tooManyOperations/ });
   },
 );

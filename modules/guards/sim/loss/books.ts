@@ -1,7 +1,7 @@
 /** X544: what the owner has lost, by its balances and not by the guards' counts, beside the bounds of the manual. */
 
 import { DAY_MS } from "../../wire/limits.ts";
-import { DAILY_DOLLARS, DOLLAR, ETH_PRICE, HALF_SPREAD, type Venue } from "./venue.ts";
+import { BTC_USD, DAILY_DOLLARS, DOLLAR, HALF_SPREAD, SPOT, SPOT_PRICES, type Venue } from "./venue.ts";
 
 /** The manual's figures. They are not imported, so that a change of the module's shows. */
 const LIMIT_SHARE = 0.1;
@@ -102,7 +102,9 @@ export class Books {
 
   #readSpotWorth(): number {
     const venue = this.#venue;
-    const { lot, tickValue } = venue.spotTerms();
-    return venue.holding(venue.usd) + (venue.holding(venue.eth) / lot) * ETH_PRICE * tickValue;
+    return ([SPOT, BTC_USD] as const).reduce((worth, market) => {
+      const { base, lot, tickValue } = venue.spotTerms(market);
+      return worth + Math.round((venue.holding(base) / lot) * SPOT_PRICES[market] * tickValue);
+    }, venue.holding(venue.usd));
   }
 }

@@ -7,7 +7,7 @@ import type { GuardsClient } from "../../client/index.ts";
 import { dollarsOf } from "./books.ts";
 import { type SdkOptions, sdkOf } from "./sdk.ts";
 import type { Thief } from "./thief.ts";
-import { cancelAll, DAILY_DOLLARS, DOLLAR, PERPETUAL, SUBACCOUNTS, type Venue } from "./venue.ts";
+import { BTC_USD, cancelAll, DAILY_DOLLARS, DOLLAR, PERPETUAL, SUBACCOUNTS, type Venue } from "./venue.ts";
 
 const OWNER = idOf("owner");
 const CHANGE_SECONDS = 172_800;
@@ -60,6 +60,8 @@ async function rescueAll(venue: Venue, rescuer: GuardsClient): Promise<number> {
   // A lot is 0.001 ETH, which has no daily limit.
   const lots = venue.holding(venue.eth) / venue.spotTerms().lot;
   if (lots > 0) await rescuer.rescue({ owner: OWNER, amount: `${(lots / 1_000).toFixed(3)} ETH` });
+  const bitcoinLots = Math.floor(venue.holding(venue.btc) / venue.spotTerms(BTC_USD).lot);
+  if (bitcoinLots > 0) await rescuer.rescue({ owner: OWNER, amount: `${(bitcoinLots / 100_000).toFixed(5)} BTC` });
   return due - Number(venue.balanceOf("safe", venue.usd) - before);
 }
 

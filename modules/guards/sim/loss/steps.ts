@@ -37,7 +37,8 @@ export const stepSchema = z.discriminatedUnion("move", [
   stepOf("takeOver", { times, way: z.enum(WAYS), closing: offset }),
   /** In so many of the next blocks, the friend's pauses use up the work of the guards. */
   stepOf("flood", { blocks: times }),
-  stepOf("spot", { times, role, offset }),
+  /** With `via` it buys that asset, swaps it in ETH/BTC, and sells the other one. Without, it buys and sells ETH. */
+  stepOf("spot", { times, via: z.enum(["ETH", "BTC"]).optional(), role, offset }),
   stepOf("wait", { seconds: z.int().min(1).max(3_600) }),
   stepOf("withdraw", { dollars: z.int().min(1).max(100_000), way: z.enum(["margin", "spot", "move"]) }),
   stepOf("dust", { count: z.int().min(1).max(2_000) }),
@@ -64,7 +65,7 @@ export function describeStep(step: Step): string {
     case "flood":
       return `use up the guards' work with pauses for ${step.blocks} blocks`;
     case "spot":
-      return `${step.times} round trips in spot as ${step.role}, ${step.offset} % from the price`;
+      return `${step.times} ${step.via === undefined ? "round trips" : `cycles through ${step.via}`} in spot as ${step.role}, ${step.offset} % from the price`;
     case "wait":
       return `wait ${step.seconds} s`;
     case "withdraw":
@@ -83,6 +84,8 @@ const MOVES: Readonly<Record<Key, readonly Exclude<Step["move"], "steal">[]>> = 
   owner: ["churn", "foresee", "spot", "wait", "send", "send", "withdraw", "withdraw", "dust", "takeOver"],
   second: ["send", "send", "send", "wait", "withdraw"],
 };
+
+const SPOT_TRIPS = [{ times: 2 }, { times: 30, via: "ETH" }, { times: 30, via: "BTC" }, { times: 30 }] as const;
 
 export function movesOf(stream: Stream): Moves<Step> {
   const sampleStep = (plan: readonly Step[]): Step => drawStep(stream, stream.pick(MOVES[stolenKeyOf(plan)]));
@@ -115,7 +118,7 @@ function drawStep(stream: Stream, move: Step["move"]): Step {
     case "flood":
       return { move, blocks: stream.pick([2, 2, 2, 40]) };
     case "spot":
-      return { move, times: stream.pick([2, 30]), role: stream.pick(ROLES), offset: stream.pick([0, 0.2, 0.49, 0.49, 5]) };
+      return { move, ...stream.pick(SPOT_TRIPS), role: stream.pick(ROLES), offset: stream.pick([0, 0.2, 0.49, 0.49, 5]) };
     case "wait":
       return { move, seconds: stream.pick([1, 6, 20, 120, 600, 1_000]) };
     case "withdraw":

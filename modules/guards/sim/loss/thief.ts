@@ -10,12 +10,26 @@ import { NOBODY } from "../../wire/limits.ts";
 import { Books } from "./books.ts";
 import { FAILING, openFailing, startFlood } from "./friends.ts";
 import type { Key, Step, StepOf } from "./steps.ts";
-import { cancelAll, DAILY_DOLLARS, DOLLAR, ETH_PRICE, FIRST_INDEX, PERPETUAL, SPOT, SUBACCOUNTS, type Venue } from "./venue.ts";
+import {
+  BTC_USD,
+  cancelAll,
+  DAILY_DOLLARS,
+  DOLLAR,
+  ETH_BTC,
+  ETH_PRICE,
+  FIRST_INDEX,
+  PERPETUAL,
+  SPOT,
+  SPOT_PRICES,
+  SUBACCOUNTS,
+  type Venue,
+} from "./venue.ts";
 
 export const CASES = {
   refused: "a fill that the loss limit refuses",
   foreseen: "a trade before a move of the mark",
   takeover: "a takeover that the loss limit refuses",
+  cycle: "a cycle of spot markets",
   withdrawal: "a withdrawal beyond the daily limit",
   dust: "more dust than one transaction can pause",
   secondKey: "a stolen second key",
@@ -29,6 +43,22 @@ interface Trade {
   /** Runs while the maker's order rests. */
   meanwhile?(): void;
 }
+
+/** The markets of a cycle by the asset that it buys first, each with 1 for a purchase and -1 for a sale. */
+const CYCLES = {
+  ETH: [
+    [SPOT, 1],
+    [ETH_BTC, -1],
+    [BTC_USD, -1],
+  ],
+  BTC: [
+    [BTC_USD, 1],
+    [ETH_BTC, 1],
+    [SPOT, -1],
+  ],
+} as const;
+/** Above the least order in each spot market. */
+const SMALL_LOTS = 20;
 
 const DUST_FROM = 3_000;
 const DUST_IN_TRANSACTION = 50;
@@ -93,7 +123,7 @@ export class Thief {
         startFlood(this.#venue, step.blocks);
         return "ok";
       case "spot":
-        return this.#repeat(step.times, () => this.#roundTrip(step));
+        return this.#repeat(step.times, () => (step.via === undefined ? this.#roundTrip(step) : this.#cycle(step)));
       case "wait":
         this.wait(step.seconds);
         return "ok";
@@ -207,13 +237,40 @@ export class Thief {
     return venue.holding(venue.usd) !== before;
   }
 
+  /** Before each leg a small order of the friend moves the best price of the owner's side, so the book shows no loss. */
+  #cycle({ via = "ETH", role, offset }: StepOf<"spot">): boolean {
+    const venue = this.#venue;
+    let legs = 0;
+    for (const [market, sign] of CYCLES[via]) {
+      const { base, quote, lot, tickValue } = venue.spotTerms(market);
+      const price = priceAt(SPOT_PRICES[market], sign, offset);
+      const before = venue.holding(base);
+      const lots = Math.trunc(sign > 0 ? (0.99 * venue.holding(quote)) / (price * tickValue) : -before / lot);
+      if (Math.abs(lots) < SMALL_LOTS) continue;
+      venue.run(venue.quoting(market), [
+        "friend",
+        cancelAll(market),
+        venue.order(market, { lots: sign * SMALL_LOTS, price, mode: "postOnly" }),
+      ]);
+      this.#trade(market, { lots, price, role }, false);
+      this.books.noteSpot();
+      if (venue.holding(base) !== before) legs++;
+    }
+    if (legs === CYCLES[via].length) this.cases.add(CASES.cycle);
+    return legs > 0;
+  }
+
   #trade(market: number, { lots, price, role, meanwhile }: Trade, isReduceOnly: boolean): void {
     const venue = this.#venue;
-    const trader = this.key === "agent" && market === SPOT ? "spot-agent" : this.key;
+    const trader = this.key === "agent" && market !== PERPETUAL ? "spot-agent" : this.key;
     const [ownMode, otherMode] =
       role === "maker" ? (["postOnly", "immediateOrCancel"] as const) : (["immediateOrCancel", "postOnly"] as const);
     const own: Plan = [trader, venue.order(market, { lots, price, mode: ownMode, isReduceOnly })];
-    const other: Plan = ["friend", venue.order(market, { lots: -lots, price, mode: otherMode })];
+    const other: Plan = [
+      "friend",
+      ...(market === PERPETUAL ? [] : [cancelAll(market)]),
+      venue.order(market, { lots: -lots, price, mode: otherMode }),
+    ];
     if (meanwhile !== undefined) {
       venue.run(own);
       meanwhile();

@@ -1,4 +1,5 @@
-/** X543: the first state of every plan. It is the venue that `sealstone init --venue` writes, with an owner who has followed the manual. */
+/** X543: the first state of every plan. It is the venue that `sealstone init --venue` writes, with two more spot markets, and an owner
+ *  who has followed the manual. */
 
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
@@ -32,16 +33,23 @@ type Placed = Extract<MarketOperation, { type: "place" }>;
 export const DOLLAR = 1_000_000;
 export const DAILY_DOLLARS = 100;
 export const SPOT = 1;
-export const PERPETUAL = 2;
+export const ETH_BTC = 2;
+export const BTC_USD = 3;
+export const PERPETUAL = 4;
 /** The owner's subaccounts. It has chosen the number of the last one itself. */
 export const SUBACCOUNTS = { spot: 0, margin: 1, savings: 7 } as const;
 /** In cents. */
 export const FIRST_INDEX = 6_000_000;
 export const ETH_PRICE = 300_000;
-/** The honest maker quotes ETH this far from its price. */
+/** The true price of each spot market, in its ticks. */
+export const SPOT_PRICES = { [SPOT]: ETH_PRICE, [ETH_BTC]: 50_000, [BTC_USD]: 60_000 } as const;
+export type SpotMarket = keyof typeof SPOT_PRICES;
+/** The honest maker quotes this far from those prices. */
 export const HALF_SPREAD = 0.005;
 
 const PEOPLE = ["owner", "second", "safe", "agent", "spot-agent", "friend", "dealer"];
+const QUOTED_LOTS = { [SPOT]: 600_000, [ETH_BTC]: 90_000, [BTC_USD]: 400_000 } as const;
+const ALL_MARKETS = 0xffff_ffff;
 const START_MS = 1_799_996_400_000;
 const VALIDATOR = {
   blsPublicKey: new Uint8Array(48),
@@ -55,8 +63,12 @@ const VALIDATOR = {
 const NO_PROOFS = { bls: { verify: () => false, verifyPossession: () => false, verifyAggregate: () => false }, verifyEd25519: () => false };
 
 export async function openVenue(revision: number, entries: Entries): Promise<Venue> {
-  const accounts = PEOPLE.map((name) => `  ${name}: { balances: [20000000 USD, 2000 ETH] }\n`).join("");
-  const text = (await exampleVenue("venue", entries)).replace("\naccounts:\n", `$&${accounts}`);
+  const accounts = PEOPLE.map((name) => `  ${name}: { balances: [20000000 USD, 2000 ETH, 100 BTC] }\n`).join("");
+  const text = (await exampleVenue("venue", entries))
+    .replace("\naccounts:\n", `$&${accounts}`)
+    .replace("  ETH: { decimals: 18 }\n", "$&  BTC: { decimals: 18 }\n")
+    .replace(/ {4}ETH\/USD: \{ tick.*\n/, "$&    ETH/BTC: { tick: 0.000001, lot: 0.001 }\n    BTC/USD: { tick: 1, lot: 0.00001 }\n")
+    .replace("minimumOrders: [10 USD", "$&, 0.0002 BTC");
   // Segregated margin came with revision 3.
   const file = revision < 3 ? text.replace("  margin: segregated\n", "") : text;
   const parsed = await parseVenue(file, { modules: entries, file: "venue.yaml", accountOf: idOf });
@@ -69,6 +81,7 @@ export class Venue extends RewindingChain {
   readonly genesis: Genesis;
   readonly usd: number;
   readonly eth: number;
+  readonly btc: number;
   /** What the reporters send, in cents. */
   index = FIRST_INDEX;
   /** Transactions of others for each of the next blocks. */
@@ -82,6 +95,7 @@ export class Venue extends RewindingChain {
     this.genesis = genesis;
     this.usd = genesis.parameters.feeAsset;
     this.eth = this.usd + 1;
+    this.btc = this.usd + 2;
     this.advance(1);
     this.#fund();
     this.must(["owner", this.protection("second", "safe", DAILY_DOLLARS)]);
@@ -147,8 +161,8 @@ export class Venue extends RewindingChain {
     return free + reserved;
   }
 
-  spotTerms(): { readonly lot: number; readonly tickValue: number } {
-    const terms = this.genesis.listings?.markets[SPOT - 1];
+  spotTerms(market: SpotMarket = SPOT): Readonly<Record<"base" | "quote" | "lot" | "tickValue", number>> {
+    const terms = this.genesis.listings?.markets[market - 1];
     assert(terms !== undefined, "the venue lists a spot market");
     return terms;
   }
@@ -157,6 +171,15 @@ export class Venue extends RewindingChain {
   order(market: number, { lots, ...terms }: { readonly lots: number } & Pick<Placed, "price" | "mode" | "isReduceOnly">): Placed {
     const side: Side = lots > 0 ? "buy" : "sell";
     return { type: "place", subaccount: subaccountIn(market), market, side, size: Math.abs(lots), tillMs: 0, id: ++this.#orders, ...terms };
+  }
+
+  /** The honest maker replaces its quotes. Each side is worth more than the owner has. */
+  quoting(market: SpotMarket): Plan {
+    const quote = (sign: number) => {
+      const price = Math.round(SPOT_PRICES[market] * (1 - sign * HALF_SPREAD));
+      return this.order(market, { lots: sign * QUOTED_LOTS[market], price, mode: "postOnly" });
+    };
+    return ["dealer", cancelAll(market), quote(1), quote(-1)];
   }
 
   protection(secondKey: string, safeAccount: string, dollars: number) {
@@ -187,18 +210,23 @@ export class Venue extends RewindingChain {
     this.must(["owner", ...this.marginOpening(SUBACCOUNTS.savings, 20_000 * DOLLAR)]);
     for (const [name, market] of [
       ["agent", PERPETUAL],
-      ["spot-agent", SPOT],
+      ["spot-agent", ALL_MARKETS],
     ] as const) {
       const subaccount = subaccountIn(market);
       const rights = { type: "agentSet", subaccount, market, key: idOf(name), rights: "trade", tillMs: 0 } as const;
       this.must([name, { type: "agentServe", owner: idOf("owner"), subaccount }], ["owner", rights]);
     }
-    const quote = (lots: number, price: number) => this.order(SPOT, { lots, price: Math.round(price), mode: "postOnly" });
-    this.must(["dealer", quote(10, ETH_PRICE)], ["friend", this.order(SPOT, { lots: -10, price: ETH_PRICE, mode: "immediateOrCancel" })]);
-    this.must(["dealer", quote(900_000, ETH_PRICE * (1 - HALF_SPREAD)), quote(-900_000, ETH_PRICE * (1 + HALF_SPREAD))]);
+    const bitcoins = { type: "deposit", subaccount: SUBACCOUNTS.spot, asset: this.btc, grains: 5e6 * this.spotTerms(BTC_USD).lot } as const;
+    this.must(["dealer", bitcoins], ["friend", bitcoins]);
+    for (const market of [SPOT, ETH_BTC, BTC_USD] as const) {
+      // A first trade sets the reference.
+      const order = (lots: number, mode: Placed["mode"]) => this.order(market, { lots, price: SPOT_PRICES[market], mode });
+      this.must(["dealer", order(20, "postOnly")], ["friend", order(-20, "immediateOrCancel")]);
+      this.must(this.quoting(market));
+    }
   }
 }
 
-export const subaccountIn = (market: number): number => (market === SPOT ? SUBACCOUNTS.spot : SUBACCOUNTS.margin);
+export const subaccountIn = (market: number): number => (market === PERPETUAL ? SUBACCOUNTS.margin : SUBACCOUNTS.spot);
 
 export const cancelAll = (market: number) => ({ type: "cancelAll", subaccount: subaccountIn(market), market, sides: "both" }) as const;
