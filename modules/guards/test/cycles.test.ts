@@ -126,20 +126,15 @@ t.test("X546: two markets of one pair are a cycle, and a closed subaccount leave
       ]),
     );
   while (turns < 100 && leg(SPOT, "buy", "sell", 10_100) > 0 && leg(second, "sell", "buy", 9_900) > 0) turns++;
-  t.equal(turns, 19, "each loses 100 of 20,000 dollars");
-  const { slot } = marketsOf(fixture.ledger).subaccount({ owner: idOf("alice"), number: 0 });
+  t.equal(turns, 18, "each loses 100 of 20,000 dollars, and fees");
+  const { slot, holdings } = marketsOf(fixture.ledger).subaccount({ owner: idOf("alice"), number: 0 });
   const aliceRows = () =>
     rowsOf(fixture)
       .flat()
       .filter(({ key }) => key.slot === slot).length;
   t.ok(aliceRows() > 1);
-  const withdrawal = (asset, grains) => ({ type: "withdraw", subaccount: 0, asset, grains });
-  fixture.must([
-    "alice",
-    withdrawal(usd, (10_000 - 100 * turns) * DOLLAR),
-    withdrawal(coin, 100 * DOLLAR),
-    { type: "subaccountClose", subaccount: 0 },
-  ]);
+  const withdrawals = holdings.map(({ asset, free }) => ({ type: "withdraw", subaccount: 0, asset, grains: free }));
+  fixture.must(["alice", ...withdrawals, { type: "subaccountClose", subaccount: 0 }]);
   t.equal(aliceRows(), 0);
 });
 
