@@ -79,7 +79,8 @@ async function ofScript(name: string): Promise<Omit<HelpText, "group">[]> {
 async function printedBy(words: readonly string[]): Promise<string> {
   const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts", "sealstone.ts"), words);
   const result = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: DEADLINE_MS });
-  if (result.exitCode !== 0) throw new CommandFailure("crash", `sealstone ${words.join(" ")} failed: ${result.stderr}`);
+  const cause = result.isOverdue ? `it did not end within ${DEADLINE_MS / 1_000} s` : result.stderr;
+  if (result.exitCode !== 0) throw new CommandFailure("crash", `sealstone ${words.join(" ")} failed: ${cause}`);
   // The reference also has the options that a short help leaves out.
   const isShort = words.at(-1) === "--help" && result.stdout.includes("--help-all");
   return isShort ? printedBy([...words.slice(0, -1), "--help-all"]) : result.stdout.trim();
