@@ -42,7 +42,7 @@ groups:
           summary: "Validator {{ $labels.validator }} sends no timely prepare votes, so the chain tolerates one failure less."
           action: Restart no other validator, and tell its operator. See "Voting" in docs/operate/monitoring.md.
       - alert: ClockOffset
-        expr: abs(quantile by (job, instance) (0.5, sealstone_peer_clock_offset_seconds)) > 1
+        expr: abs(sealstone_median_clock_offset_seconds) > 1
         for: 2m
         labels: { severity: ticket }
         annotations:

@@ -67,6 +67,13 @@ export function whyNeeded(core: NodeCore): string | undefined {
   return `the other validators that vote are no quorum${others.length === 0 ? ", even if all of them do" : `: ${others.join(", ")}`}`;
 }
 
+/** How far the validators' median clock is ahead of this node's. Undefined until another validator has reported its time. */
+export function medianClockAheadMsOf(core: NodeCore): number | undefined {
+  const clocks = clocksOf(core.peers);
+  if (clocks.size === 0) return undefined;
+  return medianClockMs({ self: indexIn(core), weights: validatorsOf(core).map(({ weight }) => weight), clocks });
+}
+
 const validatorsOf = ({ epochs, genesis }: NodeCore): VotingView["validators"] =>
   epochs?.machine.state.set.validators ?? genesis.validators;
 

@@ -7,7 +7,7 @@ import { addFeedMetrics } from "../../feed/metrics.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
-import { votingOf } from "../diagnostics/voting.ts";
+import { medianClockAheadMsOf, votingOf } from "../diagnostics/voting.ts";
 import type { HistogramSnapshot } from "../readers/histogram.ts";
 import { type MetricKinds, metricKindsOf, type Reading } from "./metric_kinds.ts";
 import { addProcessMetrics } from "./process_metrics.ts";
@@ -58,6 +58,8 @@ function addVotingMetrics({ gauge }: MetricKinds, core: NodeCore): void {
       return flag === undefined ? [] : [[{ validator: String(validator) }, flag] as const];
     });
   gauge("validator_voting", "The same for each validator, as this one sees it.", byValidator, ["validator"]);
+  const medianAhead = (): number | undefined => secondsOf(medianClockAheadMsOf(core));
+  gauge("median_clock_offset_seconds", "How far the validators' median clock, by weight, is ahead of this node's.", medianAhead);
 }
 
 function addSignerMetrics({ gauge }: MetricKinds, core: NodeCore): void {

@@ -269,12 +269,9 @@ tests:
       - { series: 'sealstone_validator_voting{job="sealstone",instance="v0",pod="v0",validator="2"}', values: 1x20 }
       - { series: 'sealstone_validator_voting{job="sealstone",instance="v1",pod="v1",validator="2"}', values: 1x20 }
       - { series: 'sealstone_validator_voting{job="sealstone",instance="v3",pod="v3",validator="2"}', values: 0x20 }
-      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="1"}', values: 0x20 }
-      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="2"}', values: 0.1x20 }
+      - { series: 'sealstone_median_clock_offset_seconds{job="sealstone",instance="v0",pod="v0"}', values: 0.1x20 }
       - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v0",pod="v0",validator="3"}', values: -5x20 }
-      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="0"}', values: 5x20 }
-      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="1"}', values: 5x20 }
-      - { series: 'sealstone_peer_clock_offset_seconds{job="sealstone",instance="v3",pod="v3",validator="2"}', values: 5.1x20 }
+      - { series: 'sealstone_median_clock_offset_seconds{job="sealstone",instance="v3",pod="v3"}', values: 5x20 }
     promql_expr_test:
       - expr: count by (alertname, instance, validator) (ALERTS{alertstate="firing"})
         eval_time: 3m

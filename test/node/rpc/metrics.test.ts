@@ -117,7 +117,7 @@ t.test("alerts and board: query only metrics that a node exports", async (t) => 
   // On chains with sealed transactions.
   reported.add("sealstone_unopened_blocks");
   // On a validator with peers.
-  for (const name of ["voting", "validator_voting", "peer_clock_offset_seconds"]) reported.add(`sealstone_${name}`);
+  for (const name of ["voting", "validator_voting", "median_clock_offset_seconds"]) reported.add(`sealstone_${name}`);
   // With a remote signer.
   reported.add("sealstone_signer_connected");
   for (const file of ["alerts.yaml", "board.json"]) {

@@ -96,3 +96,17 @@ t.test("Z20: the metrics and the command show the measure and the clocks, and no
   );
   t.match(await (await node.request("/restartable")).json(), { status: "needed", reason: /v2 is unknown, v3 is silent$/ });
 });
+
+t.test("Z20: the offset that ClockOffset reads is from the median by weight, this node's clock included", async (t) => {
+  const ahead = peersWith(() => ({ clockAheadMs: 5_000 }));
+  const cases = [
+    ["all others differ", { peers: ahead }, "5"],
+    ["they have little weight", { peers: ahead, genesis: weighing([7, 1, 1, 1]) }, "0"],
+    ["one of two peers differs", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? -5_000 : 0 })).slice(0, 2) }, "0"],
+    ["no clock is known", { peers: [] }, undefined],
+  ];
+  for (const [name, change, seconds] of cases) {
+    const metrics = await (await nodeWith(change).request("/metrics")).text();
+    t.equal(/^sealstone_median_clock_offset_seconds (.*)/m.exec(metrics)?.[1], seconds, name);
+  }
+});
