@@ -16,7 +16,7 @@ import { readWithin, readWithinSync } from "../../../storage/files/read_within.t
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 
 const MIB = 2 ** 20;
-const stated = blocksOf("docs/operate/node.md").find(({ markers }) => markers["tested-by"]?.endsWith("file_limits.test.ts"));
+const stated = blocksOf("docs/reference/resources.md").find(({ markers }) => markers["tested-by"]?.endsWith("file_limits.test.ts"));
 const [usualMib, largeMib, stateMib] = stated.text.match(/\d+(?= MiB)/g).map(Number);
 const directory = t.testdir();
 

@@ -22,7 +22,7 @@ t.setTimeout(120_000);
 
 const KIB = 1_024;
 const MIB = KIB * KIB;
-const stated = blocksOf("docs/operate/node.md").find(({ markers }) => markers["tested-by"]?.endsWith("unfinished_bodies.test.ts"));
+const stated = blocksOf("docs/reference/resources.md").find(({ markers }) => markers["tested-by"]?.endsWith("unfinished_bodies.test.ts"));
 const boundMib = Number(/(\d+) MiB +all unfinished request bodies/.exec(stated.text)[1]);
 
 /** `send` begins a body with so many KiB. `dropped` has their names. */

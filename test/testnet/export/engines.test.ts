@@ -42,7 +42,7 @@ t.test("kubernetesFiles: pruning begins while a quarter of the volume is free", 
 });
 
 t.test("kubernetesFiles: a validator requests the memory that the manual allows, which is above its measured peak", async (t) => {
-  const { text } = blocksOf("docs/operate/node.md").find(({ markers }) => markers["tested-by"]?.endsWith("engines.test.ts"));
+  const { text } = blocksOf("docs/reference/resources.md").find(({ markers }) => markers["tested-by"]?.endsWith("engines.test.ts"));
   const figuresMib = text.match(/^(Node|Deno) .*/gm).flatMap((row) => row.match(/\d+/g).map(Number));
   const [container] = kubernetesObjects().set.template.spec.containers;
   t.same([container.resources.requests.memory, Math.max(...figuresMib)], [`${figuresMib.at(-1) / 1_024}Gi`, figuresMib.at(-1)]);
