@@ -9,8 +9,8 @@ import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Writable } from "../types/writable.ts";
 
-/** Above this many blocks, uncertified blocks of past views are evicted. Certified blocks are never evicted: each takes a quorum, and
- *  beyond the execution lag it is empty and costs only a header. */
+/** Above this many blocks, uncertified blocks of past views are evicted. Certified blocks are never evicted: each needs a quorum's votes,
+ *  and far ahead of execution blocks must be empty, so each costs only a header. */
 export const BLOCKS_MAX = 4_096;
 /** The most orphans that are held without a certificate. */
 export const ORPHANS_MAX = 64;
@@ -44,7 +44,7 @@ export interface TreeBlock {
   body: BodyState;
   /** Set by the tree. */
   isConnected: boolean;
-  /** Known to have a QC or KC, by itself or as the ancestor of a block that has one. Set by the tree. */
+  /** The block has a quorum certificate (QC or KC), or is an ancestor of one that has. Set by the tree. */
   isCertified: boolean;
 }
 
@@ -160,6 +160,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
     moveRoot(next, final) {
       tree.root = next;
       tree.connectedHeight = next.height;
+      // An orphan above the new root stays, because its missing ancestors may still connect it.
       const kept = new Set<BlockHash>([tree.root.blockHash]);
       const dropped: BlockHash[] = [];
       // A parent's view is below its child's, so by ascending view every parent is decided first.

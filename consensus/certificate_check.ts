@@ -1,5 +1,8 @@
 /** Validates a certificate: first its structure, then one aggregate signature. The signers must be in the validator set and form a quorum
- *  by weight, and the certificate must be of this epoch (R3, R10, R13). */
+ *  by weight, and the certificate must be of this epoch (R3, R10, R13).
+ *
+ *  A quorum of prepare or fast votes is a QC, and of timeouts a TC. A quorum of keep votes is a KC, which lets the next leader build on a
+ *  block that got no QC. A *skip* vote stands in for the timeout that a fast voter may not sign (skip_flow.ts). */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";

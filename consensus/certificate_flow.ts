@@ -1,5 +1,8 @@
 /** Processes certificates, whether received or aggregated here. A known certificate is dropped unverified. A new one is verified, stored
- *  and forwarded once, and may advance the view. The sender of an invalid one is penalized (R3, R6, R10, R11). */
+ *  and forwarded once, and may advance the view. The sender of an invalid one is penalized (R3, R6, R10, R11).
+ *
+ *  Kinds: a QC (prepare or fast votes) certifies a block, a CC (commit votes) finalizes it, and a TC (timeouts) skips a view. An FC (fast
+ *  votes of nearly all validators) is both QC and CC. A KC (keep votes) makes a block a valid parent without finalizing it. */
 
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
@@ -14,7 +17,8 @@ import { hasUnrecordedSignature, noteOwnSignature, noteSigners } from "./own_sig
 /** held: we already have a certificate for this vote payload, or it is obsolete. */
 export type Absorbed = "held" | "accepted" | "invalid" | "conflicting";
 
-/** Verifies and stores a certificate. With `isAsked` it is part of a proposal or a response, so a TC of a past view is accepted too. */
+/** Verifies and stores a certificate. `isAsked` means that we need it even if it is a TC of a past view: we requested it, or it justifies a
+ *  proposal. Other old TCs are dropped, since verifying them would gain nothing. */
 export function absorbCertificate(
   machine: Machine,
   certificate: Certificate,
@@ -25,6 +29,7 @@ export function absorbCertificate(
   if (payload.epoch !== machine.epoch) return "invalid";
   if (source.from.type === "validator")
     machine.pacemaker.noteForwarded({ view: payload.view, sender: source.from.validator }, machine.nowMs);
+  // The sender has the certificate, so it needs no delayed copy from us.
   if (source.from.type === "validator") noteSentByPeer(machine, source.from.validator, certificate);
   // Even a duplicate is checked for an unrecorded signature of ours, which would show that another process has our key (R17).
   if (hasUnrecordedSignature(machine, certificate) && !checkOwnSignature(machine, certificate, source.from)) return "invalid";

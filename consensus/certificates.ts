@@ -1,8 +1,12 @@
 /** Stores the verified certificates above the last final view, and the final block's own QC or KC, which the next proposal needs. Only
  *  verified certificates get here and finality prunes them, so a forger cannot fill the store (R10).
  *
- *  A quorum of prepare or fast votes is a QC, of commit votes a CC, of timeouts a TC, and of keep votes a KC. An FC has the fast votes of
- *  nearly all validators, and counts as both QC and CC (FF3). A view can have KCs for several blocks (FF12). */
+ *  A quorum of prepare votes (kind "vote") or of fast votes is a QC, which certifies a block. A quorum of commit votes is a CC, which
+ *  finalizes it, and of timeouts a TC, which skips the view. An FC has the fast votes of all validators but about one, and counts as both
+ *  QC and CC (FF3).
+ *
+ *  A validator that cast a fast vote may not time out, and signs a *keep vote* instead. A quorum of those is a KC: the next leader may
+ *  build on its block, which is not final yet. A view can have KCs for several blocks (FF12). */
 
 import { type BlockHash, type ValidatorIndex, View } from "../types/ids.ts";
 import { isParentKind, isVoteKind, provesFinality } from "../types/votes/fast_finality.ts";
@@ -29,7 +33,7 @@ export interface Certificates {
   add(certificate: Certificate): void;
   /** QCs and KCs, the highest view first, and a view's QC before its KCs. */
   quorums(): readonly Certificate[];
-  /** CCs and FCs not yet acted upon, the highest view first. */
+  /** The CCs and FCs whose blocks are not final here yet, the highest view first. `prune` removes each when its block becomes final. */
   commits(): readonly Certificate[];
   /** The QC or KC of the highest view. */
   readonly highestQuorum: Certificate | undefined;
@@ -49,6 +53,7 @@ export function createCertificates(validators: ValidatorSetContext, recoveredFin
 
   function slotsOf(tallied: Tallied): readonly CertificateSlot[] {
     const { kind, view } = tallied.ballot;
+    // A late FC of the final block serves only as its QC. In the commit slot it would look like a block that awaits finality.
     if (kind === "fastVote") return view > prunedView && provesFinality(tallied, validators) ? ["vote", "commit"] : ["vote"];
     return kind === "keep" ? [] : [kind];
   }
@@ -73,6 +78,7 @@ export function createCertificates(validators: ValidatorSetContext, recoveredFin
       for (const slot of slotsOf(certificate)) if (!bySlot[slot].has(view)) bySlot[slot].set(view, certificate);
       if (kind === "keep") kept.set(view, [...(kept.get(view) ?? NONE), certificate]);
       const highestView = certificates.highestQuorum?.ballot.view ?? -1;
+      // Both a QC and a KC can justify a child block. Within one view the QC is preferred, so it replaces a KC.
       if (isVoteKind(kind) ? view >= highestView : isParentKind(kind) && view > highestView) certificates.highestQuorum = certificate;
     },
     quorums: () => (kept.size === 0 ? descending(bySlot.vote) : [...bySlot.vote.values(), ...kept.values()].flat().sort(byViewDescending)),
@@ -93,6 +99,7 @@ export function createCertificates(validators: ValidatorSetContext, recoveredFin
     },
     prune(finalView) {
       prunedView = finalView;
+      // The final view keeps its QC and KCs, since a proposal on the final block must carry one of them.
       for (const view of bySlot.vote.keys()) if (view < finalView) bySlot.vote.delete(view);
       for (const view of kept.keys()) if (view < finalView) kept.delete(view);
       for (const view of bySlot.timeout.keys()) if (view <= finalView) bySlot.timeout.delete(view);

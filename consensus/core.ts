@@ -1,6 +1,9 @@
 /** The consensus core: two-phase HotStuff with broadcast votes and the view change of Simplex. Each step passes one input to its flow
  *  (`accept`), and then decides what may be signed now (`decide`). The core has no clock, network, key, storage or randomness. SPEC.md has
- *  its rules. */
+ *  its rules.
+ *
+ *  A view ends with a quorum certificate (QC) for its block or a timeout certificate (TC), and a commit certificate (CC) makes a block
+ *  final. With fast finality, keep and skip votes end a view that can get neither (keep_flow.ts, skip_flow.ts). */
 
 import { unreachable } from "../types/assert.ts";
 import { Height, type Moment, type View } from "../types/ids.ts";
@@ -170,6 +173,7 @@ function decide(machine: Machine): void {
   endDoubleSignCheck(machine);
   castCommitVotes(machine);
   if (isBeforeGenesis(machine)) return;
+  // A standby that has just taken over this validator joins the others' timeout without waiting for its own fresh timer.
   if (shouldTimeOutAfterTakeover(machine)) castTimeout(machine);
   if (machine.shouldTimeOut) castTimeout(machine);
   const keepableAtMs = castKeeps(machine);
@@ -177,6 +181,7 @@ function decide(machine: Machine): void {
   castSkipWithoutRejection(machine);
   const votableAtMs = castVoteForProposal(machine);
   const dueAtMs = startBuild(machine);
+  // Every timer ends in `decide`, so the "propose" timer also serves all other short waits.
   for (const atMs of [keepableAtMs, votableAtMs, dueAtMs]) if (atMs !== undefined) armTimer(machine, "propose", atMs);
   const isGivenUp = machine.records.get(machine.view).hasTimedOut;
   if (canSign(machine) && !isGivenUp) armTimer(machine, "view", machine.pacemaker.deadlineMs);

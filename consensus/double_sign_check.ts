@@ -71,6 +71,7 @@ export function endDoubleSignCheck(machine: Machine): void {
   if (doubleSignCheck.isOver || self === undefined) return;
   if (doubleSignCheck.finalView === undefined) {
     if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses.keys()]), options.validators.totalWeight)) return;
+    // The target is fixed once, or a chain that keeps advancing could keep us from ever reaching it.
     doubleSignCheck.finalView = machine.certificates.commits()[0]?.ballot.view ?? finalViewOf(machine);
   }
   if (finalViewOf(machine) < doubleSignCheck.finalView) return;

@@ -21,7 +21,9 @@ export function isFastBlock(machine: Machine, header: BlockHeader, parent: Paren
 /** The conditions for a fast block that all validators evaluate alike, whichever certificates they hold. */
 export function mayBeFast(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
   if (!isSwitchedOn(machine, header) || needsCommitCertificate(machine, header, parent)) return false;
+  // An epoch's end is always proven by a CC. An empty block may name a state root that not all validators can still check.
   if (header.end !== undefined || (header.transactionCount === 0 && header.bidHash === NO_BID)) return false;
+  // Whoever must later accept the block as a parent then needs no timeout certificates, no upgrade setting and no long wait.
   return parent.view === header.view - 1 && parent.rules === header.rules && header.timeMs - parent.timeMs <= FAST_GAP_MS_MAX;
 }
 

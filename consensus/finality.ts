@@ -1,6 +1,9 @@
 /** Turns a commit certificate (CC) or fast certificate (FC) into final blocks: the certified block and its ancestors, in order and exactly
  *  once, but nothing above the epoch's closing block (R7, E6). Safety records are pruned only here, after finality (R9). Catch-up also
- *  moves the root, over blocks that the replica has already finalized. */
+ *  moves the root, over blocks that the replica has already finalized.
+ *
+ *  The *root* is the last final block. The *closing block* is an epoch's last one. Empty *tail blocks* may follow it only to make it final,
+ *  and are then discarded. An *ordinary* block is one that gets no fast votes (fast_blocks.ts). */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, isClosing } from "../types/blocks/block.ts";
@@ -53,7 +56,8 @@ function finalizeOrdinaryAncestors(machine: Machine, block: TreeBlock): boolean 
   return true;
 }
 
-/** Fetches a single missing ancestor by hash. If more are missing it emits `behind`, once per CC. */
+/** Fetches the certified block by hash if it is missing. If its ancestors are missing too, emits `behind` once per CC, which starts the
+ *  replica's bulk download (catch-up). */
 export function seekAncestry(machine: Machine, certificate: Certificate): void {
   const { blockHash, height, view } = certificate.ballot;
   const { tree } = machine;
@@ -132,7 +136,7 @@ function moveRoot(
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
   forgetUpTo(machine, root.view);
-  // An unproven block counted as progress when it became final (SP14).
+  // A block that became final before its commit votes were verified has counted as progress already (SP14).
   if (!machine.unproven.some(({ blockHash }) => blockHash === root.blockHash)) machine.pacemaker.noteProgress(machine.nowMs);
   machine.unproven = machine.unproven.filter(({ view }) => view > root.view);
   if (machine.unproven.length === 0) machine.proofDueMs = undefined;

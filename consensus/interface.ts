@@ -2,7 +2,10 @@
  *  performs or forwards them. The core sees only headers and asks the replica to check bodies.
  *
  *  Certificates: a QC (prepare votes) certifies a block, a CC (commit votes) finalizes it, and a TC (timeouts) skips a view. With fast
- *  finality, an FC (fast votes) is both QC and CC, and a KC (keep votes) ends a view with a block that is not final yet. */
+ *  finality, an FC (fast votes) is both QC and CC, and a KC (keep votes) ends a view with a block that is not final yet.
+ *
+ *  The *closing block* is an epoch's last one, and empty *tail blocks* above it only help to finalize it. A *remote signer* holds a
+ *  validator's keys in another process, and signs for whichever of that validator's nodes holds its lease. */
 
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
@@ -42,7 +45,7 @@ export type ConsensusInput =
   | { readonly type: "inheritedBlock"; readonly proposal: Proposal }
   /** The replica's validation result for a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
-  /** The body gets no vote of ours, but we follow if others certify it (FE13). */
+  /** The body has too much gas. It gets no vote of ours and no penalty, and we follow if others certify it (FE13). */
   | { readonly type: "bodyRefused"; readonly blockHash: BlockHash }
   /** Requests a verified CC for this final height now or, without a height, for all final blocks (SP14). */
   | { readonly type: "prove"; readonly height?: Height }

@@ -106,7 +106,8 @@ export function isOpposedBeyondSlack(machine: Machine, payload: VotePayload): bo
   return weightOf(machine, votesAgainst(machine, payload).keys()) > thresholdsOf(machine.options.validators).slack;
 }
 
-/** Our fast vote of the current view, if this node inherited it with the remote signer's records at a takeover (RS10). */
+/** Our fast vote of the current view, if another node of this validator cast it, and we know it only from the records of the remote signer
+ *  that the nodes share (RS10). */
 export function inheritedFastVoteOf({ options, view }: Machine): VotePayload | undefined {
   const record = options.recovered.inherited?.find((each) => each.view === view);
   return record && fastVoteOf(record);
@@ -116,6 +117,7 @@ export function inheritedFastVoteOf({ options, view }: Machine): VotePayload | u
  *  replaces a no-FC proof: our validator then counts as faulty in this view, and safety does not rely on its votes (FF19). */
 export function isFastVoteDisowned(machine: Machine): boolean {
   const { disownedView } = machine.options.config;
+  // A signer lets a node sign a few views in advance, so the declaration covers those views too.
   if (disownedView === undefined || machine.view < disownedView || machine.view > disownedView + SIGNER_UNPROVEN_VIEWS) return false;
   const payload = inheritedFastVoteOf(machine);
   return payload !== undefined && isOpposedBeyondSlack(machine, payload);

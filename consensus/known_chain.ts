@@ -1,5 +1,6 @@
-/** Exports a core's verified blocks and certificates, for the new core that replaces it when the node gains or loses a remote signer's
- *  lease. It changes nothing. */
+/** Exports a core's verified blocks and certificates for the new core that replaces it. Several nodes can serve one validator through a
+ *  remote signer, which signs only for the holder of its lease. A node builds a new core when it gains or loses that lease, and this export
+ *  saves it from fetching and verifying the chain again. It changes nothing. */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
@@ -17,6 +18,7 @@ export function knownChainOf({ tree, certificates, finalBlocks, finalCertificate
     finalCertificate,
     recentFinalHeaders,
     entries: [...certificates.timeouts(range), ...(admittedBy === undefined ? [] : [admittedBy])],
+    // Reversed, so that each kind is in ascending order of views.
     certificates: [...certificates.quorums(), ...certificates.commits()].reverse(),
     blocks: tree.all().map(({ blockHash, proposal, body }) => ({ blockHash, proposal, isValid: body === "valid" })),
   };

@@ -38,7 +38,8 @@ export type Pauses = ReadonlyMap<ValidatorIndex, Activity>;
 
 export const NO_PAUSES: Pauses = new Map();
 
-/** The height up to which blocks affect the leaders of the children of `parent`: max(executedHeight, height − EXECUTION_LAG_MAX). */
+/** The height up to which blocks affect the leaders of the children of `parent`: max(executedHeight, height − EXECUTION_LAG_MAX). Newer
+ *  blocks are left out because they may still be abandoned. */
 export function scheduleHeight(parent: { readonly height: Height; readonly executedHeight: Height }): Height {
   return Height.of(Math.max(parent.executedHeight, parent.height - EXECUTION_LAG_MAX, 0));
 }
@@ -87,6 +88,7 @@ export function leaderOf(view: View, pauses: Pauses, validators: ValidatorSetCon
     const candidate = ValidatorIndex.of(index);
     if (!paused.has(candidate)) actives.push(candidate);
   }
+  // The index is the number of the rotation, so the paused validator's turns go to each active validator in turn.
   const substitute = actives[Math.floor(view / count) % actives.length];
   assert(substitute !== undefined, "a quorum is never paused");
   return substitute;

@@ -5,7 +5,10 @@
  *  - A time budget per leader, charged with the time beyond the usual delay. A leader that has used it up is timed out at once (LT3).
  *  - The deadlines of each view, which are longer for a distant leader (LT4).
  *
- *  All of this decides only when we time out, so validators need not agree on it, and it is not stored. */
+ *  All of this decides only when we time out, so validators need not agree on it, and it is not stored.
+ *
+ *  A *rotation* is n consecutive views, for n validators. A view succeeds with a quorum or commit certificate (QC, CC). It has failed if it
+ *  ends with a certificate of timeouts (TC) or of keep votes (KC). */
 
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
@@ -116,6 +119,7 @@ export class LeaderTimes {
     const { estimate, missed, roundTripMs = 0 } = record;
     const spent = this.#spentBy(record);
     const estimateMs = estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
+    // A leader that missed its last view may be down, so its estimate earns it no longer wait until it shows that it is up.
     const ownMs = Math.max(missed === undefined ? estimateMs : 0, VIEW_ROUND_TRIPS * roundTripMs);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
     // The round trip's share of a budget pays for more slow views, not for longer ones, so it is left out here (LT6).

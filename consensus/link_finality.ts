@@ -15,7 +15,7 @@ import { emit, type Machine } from "./machine.ts";
 export const PROVEN_HEIGHTS_APART = 4;
 /** The most unproven blocks. Only wrong signatures let the count get this high. */
 export const UNPROVEN_MAX = 2 * PROVEN_HEIGHTS_APART;
-/** A larger block costs far more than the check, which is then made first. */
+/** Executing a larger block takes far longer than the signature check, so postponing the check would gain nothing. */
 const TRANSACTIONS_MAX = 1_024;
 
 /** Call when `payload` has a quorum of votes and no certificate. Returns true if their signature check can wait. */
@@ -26,6 +26,7 @@ export function postponeCheck(machine: Machine, payload: VotePayload): boolean {
   const header = unproven.length < UNPROVEN_MAX ? nextFinalHeader(machine, payload) : undefined;
   if (header === undefined || !allowsPostponedCheck(header) || machine.votes.isVerified(payload)) return false;
   const parent = machine.tree.facts(header.parentHash);
+  // Older light clients need a verified CC for some blocks, so those are checked at once (FF14).
   if (parent !== undefined && needsCommitCertificate(machine, header, parent)) return false;
   const { proofDelayMs } = machine.options.config;
   if (proofDelayMs === undefined) return false;

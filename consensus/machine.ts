@@ -1,5 +1,8 @@
 /** The state that all flows of the consensus core share, and their common transitions: entering a view, requesting a block, and choosing
- *  the best parent and its leader. The flows process inputs, and signing.ts decides what to sign at the end of each step. */
+ *  the best parent and its leader. The flows process inputs, and signing.ts decides what to sign at the end of each step.
+ *
+ *  The *root* is the last final block. Certificates: a QC certifies a block, a CC finalizes it, an FC (fast votes) does both, a TC skips a
+ *  view, and a KC (keep votes) makes a block a valid parent without finalizing it. `interface.ts` has the inputs and effects. */
 
 import type { BoundedMap } from "../types/collections/bounded_map.ts";
 import type { BlockHash, Epoch, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../types/ids.ts";
@@ -95,6 +98,7 @@ export interface Machine {
   readonly equivocators: Set<ValidatorIndex>;
   /** Validators that once sent a wrong signature. Their votes are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
+  /** The view of each validator's latest vote, for the status. */
   readonly lastVoteViews: Map<ValidatorIndex, View>;
   readonly pausesByParent: BoundedMap<BlockHash, Pauses>;
   view: View;
@@ -120,7 +124,7 @@ export interface Machine {
   resumption: { aboveView: View | undefined } | undefined;
   /** Set when there is a reason to give up on the current view. The end of the step acts on it (R5). */
   shouldTimeOut: boolean;
-  /** This node has just taken over a remote signer's lease, and has not voted for a block yet (R5). */
+  /** This node was a standby, has just begun to sign for its validator, and has not voted for a block yet (takeover.ts). */
   isTakingOver: boolean;
   keeping: Keeping | undefined;
   /** The build under way: view and parent. */
@@ -131,6 +135,7 @@ export interface Machine {
   behindView: View;
   /** The cached result of `bestParentOf`. Reset it whenever a block or a certificate changes. */
   bestParent: BestParent | undefined;
+  /** Certificates whose delayed copies are not sent yet (forwarding.ts). */
   owed: OwedCertificate[];
   /** When we last sent a certificate to a lagging validator. */
   helpedAtMs: number;
@@ -204,6 +209,7 @@ export function enterView(
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
   const leader = leaderOfView(machine);
   machine.pacemaker.enterView({ nowMs: machine.nowMs, view, leader, by });
+  // The leader has used up its time budget, so its view is not waited for (LT3).
   if (machine.pacemaker.turn.isSkipped) machine.shouldTimeOut = true;
   if (by !== "QC" || !isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });
   else if (machine.self !== undefined) machine.records.add(view, { admittedBy: certificate });

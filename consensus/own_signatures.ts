@@ -55,7 +55,8 @@ export function findUnrecordedSignature(
 const isUnrecorded = (records: Records, finalView: View, payload: VotePayload): boolean =>
   payload.view > finalView && !records.hasSigned(payload);
 
-/** A fast voter never signs a timeout, but may sign a skip. So its signature in a TC is expected only if the TC is made of skips (FF17). */
+/** A validator that cast a fast vote never signs a timeout, but may sign a skip vote, and a quorum of skips also forms a timeout
+ *  certificate (TC). So our signature in such a view's TC is expected only if the TC is made of skips (FF17). */
 function isOwnSkip(
   certificate: Certificate,
   { records, options }: { readonly records: Records; readonly options: CertificateContext },

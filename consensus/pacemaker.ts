@@ -4,7 +4,7 @@
  *  Deadlines are data, and timers only wake the machine. A timer is armed only if none fires early enough, and one that fires too early
  *  is armed again. So a stale timer does nothing, and a busy chain hardly touches its timers. All times are monotonic.
  *
- *  Blocks above the execution lag are empty, and more of them cannot make up for missing commit votes. So the heartbeat slows down as the
+ *  Far ahead of execution blocks must be empty, and more of them cannot replace missing commit votes. So the heartbeat slows down as the
  *  unfinalized chain grows. Otherwise a validator that withholds commit votes while another is down could grow that chain without bound. */
 
 import { ValidatorIndex, View } from "../types/ids.ts";
@@ -18,8 +18,8 @@ export const RESEND_BACK_OFF_MAX = 8;
 /** The heartbeat interval doubles for each run of this many unfinalized blocks, up to the maximum below. */
 export const UNFINAL_HEIGHTS_PACED = EXECUTION_LAG_MAX;
 export const PACED_HEARTBEAT_MS_MAX = 60_000;
-/** An idle leader proposes at most this long after the first of a run of fast blocks. That block is empty and therefore not fast, so older
- *  clients get the CC that they need (FF14). */
+/** An idle leader proposes at most this long after the first of a run of fast blocks, which are finalized without a commit certificate
+ *  (CC). Older light clients can verify only a CC, and an empty block always gets one (FF14). */
 export const FAST_RUN_MS_MAX = 2_000;
 
 export interface ViewEntry {
@@ -35,7 +35,7 @@ export interface Pacemaker {
   setWork(isAvailable: boolean, nowMs: number): void;
   /** The first proposal of the view has arrived. */
   noteProposal(nowMs: number): void;
-  /** A validator has sent us its own proposal for a view that we have left. */
+  /** A validator has sent us its own proposal. It counts only if that view has already failed for lack of it. */
   noteLateProposal: LeaderTimes["noteLateProposal"];
   /** A validator has sent us a certificate over its own link. */
   noteForwarded: LeaderTimes["noteForwarded"];
@@ -104,7 +104,8 @@ class ViewPacemaker implements Pacemaker {
     this.enteredAtMs = nowMs;
     this.#proposeDelayMs = this.#config.proposeDelayMs;
     this.#proposedAtMs = undefined;
-    // A KC does not finalize its block, and only a child can. So the next proposal is due even without work (FF8).
+    // A certificate of keep votes (KC) does not finalize its block, and only a child can. So the next proposal is due even without work
+    // (FF8).
     this.#isProposalDue = by === "KC";
     this.#resendRounds = 0;
   }

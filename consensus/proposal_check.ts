@@ -35,7 +35,8 @@ export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoc
   if (header.parentView >= header.view || header.view === View.ZERO) return "viewOrder";
   if (header.executedHeight >= header.height) return "executionOrder";
   const isLagging = header.height - header.executedHeight > EXECUTION_LAG_MAX;
-  // A builder's block pays its proposer when it is executed, so a bid counts as content (B5).
+  // Far ahead of execution a block must be empty. A bid, an external builder's offer to fill the block, pays the proposer when it is
+  // executed, so it counts as content (B5).
   if (isLagging && (header.transactionCount > 0 || header.bidHash !== NO_BID)) return "executionLag";
   if (header.transactionCount > BLOCK_TRANSACTIONS_MAX || header.bodyBytes > BLOCK_BODY_BYTES_MAX) return "bodyBounds";
   const hasContent = header.transactionCount > 0 || header.bidHash !== NO_BID || (header.listsRoot as string) !== ZERO_HASH;
@@ -43,7 +44,8 @@ export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoc
   return undefined;
 }
 
-/** Checks the header against its parent. Snapshot heights may be skipped under the first protocol version, as its nodes do (E26). */
+/** Checks the header against its parent. All nodes take snapshots at the multiples of `commonHeightsApart`, and some header must name each
+ *  such height as executed, so that its state root is certified. The first protocol version did not demand that (E26). */
 export function faultUnderParent(
   header: BlockHeader,
   parent: ParentFacts,
@@ -59,7 +61,8 @@ export function faultUnderParent(
   return isEpochEndValid(header, parent) ? undefined : "wrongEnd";
 }
 
-/** Only tail blocks may follow a closing block, they repeat its epoch end, and they appear nowhere else (E5). */
+/** An epoch's last block (the closing block) may be followed only by empty tail blocks, which help to finalize it. They repeat its epoch
+ *  end, and appear nowhere else (E5). */
 function isEpochEndValid(header: BlockHeader, parent: ParentFacts): boolean {
   if (parent.end === undefined) return !isTail(header);
   const closingHash = parent.end.closingHash === ZERO_HASH ? parent.blockHash : parent.end.closingHash;

@@ -2,7 +2,10 @@
  *  proposal of the leader ends the view, and two headers in one view are evidence (R1, R2, R5, R6, R12).
  *
  *  The proposer signs only the header. A relayer can replace the justification (the parent's certificate and the TCs) or the transaction
- *  list, so a fault in those is blamed on whoever sent the proposal. */
+ *  list, so a fault in those is blamed on whoever sent the proposal.
+ *
+ *  The other attachments are `lists`, the validators' inclusion lists of encrypted transactions, and `bid`, an external builder's offer to
+ *  fill the block. The header has the hash of each. A QC certifies a block, and a TC lets a proposal skip a view. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader, listsRootOf } from "../crypto/hashes.ts";
@@ -35,6 +38,7 @@ type Arrived = Pick<TreeBlock, "blockHash" | "proposal" | "from"> & { readonly b
 
 export function onProposal(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
+  // The pacemaker ignores this unless the view has already failed without a proposal. It then learns how long this leader needs.
   if (header.epoch === machine.epoch && isFromProposer(from, header)) machine.pacemaker.noteLateProposal(header, machine.nowMs);
   if (header.epoch !== machine.epoch || header.view <= finalViewOf(machine)) return;
   if (header.proposer >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
@@ -70,8 +74,8 @@ export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposa
     insertBlock(machine, { blockHash, proposal: isJustified ? proposal : unjustified(proposal), from });
 }
 
-/** Handles a block that we requested because a fast vote names it. It passes the checks of a proposal, but may be its proposer's second
- *  one. We have given the view up, so it gets no vote (FF7). */
+/** Handles a block that we requested because a fast vote names it (keep_flow.ts lists such requests in `keeping.asked`). It passes the
+ *  checks of a proposal, but may be its proposer's second one. We have given the view up, so it gets no prepare or fast vote (FF7). */
 export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
   const blockHash = hashHeader(header);
@@ -79,8 +83,8 @@ export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal)
   insertVotedBlock(machine, { blockHash, proposal, from });
 }
 
-/** Handles a block that our validator voted for before a takeover. As at a restart, the block is accepted even if we have seen another
- *  proposal of its view (RS19). */
+/** Handles a block that another node of our validator voted for, before this standby took over from it. As at a restart, the block is
+ *  accepted even if we have seen another proposal of its view (RS19). */
 export function onInheritedBlock(machine: Machine, proposal: Proposal): void {
   const { header } = proposal;
   if (header.epoch !== machine.epoch || header.view <= finalViewOf(machine)) return;
@@ -138,6 +142,7 @@ function onSecondProposal(machine: Machine, from: Sender, second: { readonly see
 /** Records the replica's validation result for a body. A valid block may get our vote, and an invalid one ends its view (R2, R5). */
 export function onBodyChecked(machine: Machine, result: { readonly blockHash: BlockHash; readonly isValid: boolean }): void {
   const { tree } = machine;
+  // A block can become final before its body arrives, and a leader builds on it only once the body is here.
   if (result.blockHash === tree.root.blockHash) {
     tree.isRootHeld ||= result.isValid;
     return;
@@ -151,7 +156,8 @@ export function onBodyChecked(machine: Machine, result: { readonly blockHash: Bl
   if (isFromProposer(block.from, block.proposal.header)) penalize(machine, block.from, "invalidBlock");
 }
 
-/** Records a body with too much gas. Like an invalid body, it is a reason to reject a fast block (FF16). */
+/** Records a body with too much gas. It is not invalid: it gets no vote of ours, but causes no penalty or timeout, and is executed if
+ *  others finalize it. If it has fast votes, skip_flow.ts treats it like an invalid one, so that its view can end (FF16). */
 export function onBodyRefused({ tree }: Machine, blockHash: BlockHash): void {
   const block = tree.get(blockHash);
   if (block?.body === "asked") block.body = "refused";
@@ -293,6 +299,7 @@ function remember(machine: Machine, { header, signature }: Proposal, blockHash: 
 function absorbJustification(machine: Machine, from: Sender, proposal: Proposal): boolean {
   const { header, parentCertificate, timeoutCertificates } = proposal;
   if (parentCertificate !== undefined && !isUsable(absorbCertificate(machine, parentCertificate, { from, isAsked: false }))) return false;
+  // TCs matter only for our vote, so those of a past view's proposal are not verified. `isAsked` has old TCs accepted as needed.
   const isVotable = header.view >= machine.view;
   if (!isVotable) return true;
   return timeoutCertificates.every((certificate) => isUsable(absorbCertificate(machine, certificate, { from, isAsked: true })));

@@ -55,9 +55,11 @@ export function createRecords(options: {
         case "commit":
           return record.committedHash === payload.blockHash && record.committedHeight === payload.height;
         case "timeout":
+          // After a fast vote, giving up is signed as a keep vote and never as a timeout.
           return record.hasTimedOut && !record.isVoteFast;
         case "keep":
-          // Keeps are not recorded one by one, since no two of them conflict (FF10).
+          // `hasTimedOut` means that we gave the view up. Any keep vote may follow that, and no two of them conflict, so they are not
+          // recorded one by one (FF10).
           return record.hasTimedOut;
       }
     },

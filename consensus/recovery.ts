@@ -1,5 +1,9 @@
 /** Rebuilds the running state from storage: all records, the highest entered view, the certificates that the records name, and the
- *  blocks above the final head. Records of other epochs are ignored (R9, R13). */
+ *  blocks above the final head. Records of other epochs are ignored (R9, R13).
+ *
+ *  A *record* says what we signed in one view, and holds the certificate by which we entered it (`admittedBy`). A QC certifies a block, a
+ *  CC finalizes it, and an FC (fast votes) does both. `inherited` records come from a remote signer, when this node takes over from another
+ *  node of the same validator. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
@@ -44,6 +48,7 @@ export function createMachine(options: ConsensusOptions): Machine {
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
   const own = { self, records, finalView: finalHead.view, options };
+  // A stored certificate with a signature of ours that no record has shows a rolled-back store, so signing stops (R17).
   const foreign = options.harness?.isKeyShared ? undefined : findUnrecordedSignature(held, own);
   return {
     options,

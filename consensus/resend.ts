@@ -1,5 +1,7 @@
-/** After a restart, and while there is no progress, we resend what the safety records say we signed, byte for byte. We also resend the
- *  certificates that others may lack, and request again what is missing. Nothing unrecorded is signed here (R5, R9). */
+/** After a restart, and while there is no progress, we resend what we have signed, byte for byte. We also resend the certificates that
+ *  others may lack, and request again what is missing. Nothing new is signed here (R5, R9).
+ *
+ *  A quorum certificate (QC) certifies a block, and a commit certificate (CC) finalizes it. */
 
 import { type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -11,7 +13,8 @@ import { isCommitResendable } from "./takeover.ts";
 
 /** Of the commit votes without a CC, the newest are repeated: a CC of any later block covers the older ones. */
 export const RESENT_COMMITS_MAX = 4;
-/** How far back a commit vote is repeated. It lies well within what the signer remembers (node/driver/signer.ts). */
+/** How many views back a commit vote is repeated. The signer refuses views that it no longer remembers, so this lies well within its memory
+ *  (node/driver/signer.ts). */
 const RESENT_VIEWS_MAX = 512;
 
 /** True if a vote or request of ours is still outstanding. An idle chain with everything final stays silent. */
@@ -40,6 +43,7 @@ export function castAgain(machine: Machine): void {
   if (!record.hasTimedOut) proposeAgain(machine, record);
   if (record.votedHash !== ZERO_HASH) emit(machine, { type: "castVote", ballot: voteOf(record), isResend: true });
   if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: payloadOnGivingUp(record), isResend: true });
+  // Keep votes need no record of their own, since the record that we gave the view up covers them all (FF10).
   for (const payload of machine.keeping?.kept.values() ?? []) emit(machine, { type: "castVote", ballot: payload, isResend: true });
   for (const committed of pendingCommitRecords(machine)) {
     const { committedHash: blockHash, committedHeight: height } = committed;
@@ -48,6 +52,7 @@ export function castAgain(machine: Machine): void {
   }
 }
 
+/** The records of our newest commit votes without a CC. A standby that has taken over resends only those whose blocks it has validated. */
 function pendingCommitRecords(machine: Machine): readonly SafetyRecord[] {
   const committed = machine.records
     .all()
@@ -65,7 +70,7 @@ function proposeAgain(machine: Machine, record: SafetyRecord): void {
   emit(machine, { type: "castProposal", header, blockHash: block.blockHash, justification, transactionHashes, lists, bid });
 }
 
-/** Resends the certificate of our current view and the highest QC, which a lagging validator needs. */
+/** Resends the certificate by which we entered the current view (`admittedBy`) and the highest QC, which a lagging validator needs. */
 function forwardAgain(machine: Machine): void {
   if (machine.self === undefined) return;
   const { admittedBy } = machine;
@@ -90,6 +95,7 @@ export function askWhenDue(machine: Machine): void {
 
 function askAgain(machine: Machine): void {
   machine.askedAtMs = machine.nowMs;
+  // Forgets the open request for timeout certificates and the last `behind` report, so that both can be made again.
   machine.timeoutsAsked = undefined;
   machine.behindView = 0 as View;
   for (const [blockHash, view] of machine.wanted) emit(machine, { type: "fetchBlock", blockHash, view });
@@ -100,6 +106,7 @@ function askAgain(machine: Machine): void {
   }
   const { highestQuorum } = machine.certificates;
   const isTipHeld = highestQuorum === undefined || machine.tree.facts(highestQuorum.ballot.blockHash) !== undefined;
+  // A gap that is too long to fetch block by block is left to the replica's bulk download, which `behind` starts.
   if (!isTipHeld && isFar(machine, highestQuorum.ballot.height)) emit(machine, { type: "behind", certificate: highestQuorum });
   const [unresolved] = machine.certificates.commits();
   if (unresolved !== undefined) seekAncestry(machine, unresolved);

@@ -3,7 +3,10 @@
  *  - Never both a commit vote and a timeout in one view, and no commit vote for another block than our vote's (R4, R5, R8).
  *  - No timeout after a fast vote. A keep vote takes its place, and offers the block as the next parent (FF4).
  *  - A keep vote for another block only with proof that the block of our fast vote cannot be fast-finalized (FF6).
- *  - Nothing at or below the last final view, where records may be pruned already (R9). */
+ *  - Nothing at or below the last final view, where records may be pruned already (R9).
+ *
+ *  Fast votes of nearly all validators form a fast certificate (FC), which finalizes a block in one round. `hasTimedOut` means that we gave
+ *  the view up, with a timeout or with a keep vote. */
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -49,7 +52,8 @@ export function validateVote({ record, currentView, finalView }: SigningState): 
   return GRANTED;
 }
 
-/** At any time after QC(view, blockHash), unless we gave that view up or voted for another block of it (R4, FF9). */
+/** At any time after the quorum certificate (QC) for this block, unless we gave that view up or voted for another block of it. That earlier
+ *  vote may be a fast vote, and may have helped to finalize the other block (R4, FF9). */
 export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.hasTimedOut) return refuse("hasTimedOut");
@@ -74,7 +78,8 @@ export function payloadOnGivingUp(record: SafetyRecord): VotePayload {
   return fastVote === undefined ? timeoutPayload(record.epoch, record.view) : { ...fastVote, kind: "keep" };
 }
 
-/** In the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF5, FF6). */
+/** In the current view, after giving it up. `hasOwnNoFcProof`: we hold enough timeouts and votes for other blocks to prove that the block
+ *  of our own fast vote has no FC (FF5, FF6). */
 export function validateKeep(
   { record, currentView, finalView }: SigningState,
   { blockHash, hasOwnNoFcProof }: { readonly blockHash: BlockHash; readonly hasOwnNoFcProof: boolean },

@@ -1,5 +1,8 @@
 /** Decides what to sign at the end of each step: commit votes, the timeout, the vote and our own proposal. Each decision consults the
- *  safety rules by itself, then persists the record, and only then casts (R1, R2, R4, R5, R9). */
+ *  safety rules by itself, then persists the record, and only then casts (R1, R2, R4, R5, R9).
+ *
+ *  Nothing is signed before the startup double-sign check has ended, in which peers report our earlier signatures. A quorum certificate
+ *  (QC) certifies a block, a commit certificate (CC) finalizes it, and a timeout certificate (TC) skips a view. */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
@@ -33,6 +36,7 @@ export function castCommitVotes(machine: Machine): void {
     machine.pendingCommits.delete(view);
     const { blockHash, height } = quorum.ballot;
     const payload = { kind: "commit", epoch: machine.epoch, view, height, blockHash } as const;
+    // A standby that took over may have this vote on record already. The safety rules refuse a second one, so it is only resent.
     if (isCommitInherited(machine, payload)) emit(machine, { type: "castVote", ballot: payload, isResend: true });
     if (!validateCommit(signingState(machine, view), blockHash).ok) continue;
     persist(machine, view, { committedHash: blockHash, committedHeight: height });
@@ -63,8 +67,11 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
   if (earlyMs > 0) return clockRecheckAtMs(machine, earlyMs);
   if (isRaiseRefused(machine, block)) return undefined;
+  // A standby that can vote has caught up, and follows the normal timeouts from here on (takeover.ts).
   machine.isTakingOver = false;
+  // A fast vote can finalize the block in one round. fast_blocks.ts says which blocks qualify.
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
+  // With an older remote signer, we fast-vote for our own block only after a peer has, so that a crash cannot lose the only copy.
   if (isFast && isFastVotePostponed(machine, block)) return undefined;
   persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });
   cast(machine, {
@@ -77,8 +84,8 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** True if the block raises the protocol rules before our configuration allows it. We do not vote for it, but we accept a QC or CC for it
- *  (R15). */
+/** True if the block switches to a newer protocol version (`rules`) before our operator allows it. We do not vote for it, but we accept a
+ *  QC or CC for it, so a quorum decides the upgrade (R15). */
 function isRaiseRefused(machine: Machine, block: TreeBlock): boolean {
   return block.proposal.header.rules > rulesOfChild(parentOf(machine, block), machine.options.config.newRulesFromHeight);
 }
@@ -117,6 +124,7 @@ export function startBuild(machine: Machine): number | undefined {
     return undefined;
   }
   const isHeld = facts === machine.tree.root ? machine.tree.isRootHeld : machine.tree.get(facts.blockHash)?.body === "valid";
+  // Building needs the parent's body, and its certificate unless the parent is the block on which the epoch starts.
   if (!isHeld || (quorum === undefined && facts.view !== machine.start.view)) return undefined;
   const dueMs = proposalDueOn(machine, facts);
   if (dueMs > machine.nowMs) return dueMs;
@@ -128,14 +136,15 @@ export function startBuild(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** When a proposal on this parent is due. An epoch's closing block usually becomes final by itself, so the leader waits Δ before it adds an
- *  empty tail block (E5). */
+/** When a proposal on this parent is due. After an epoch's last block, only empty tail blocks may follow, to help finalize it. It usually
+ *  becomes final without one, so the leader first waits Δ, the estimated time of a view (E5). */
 function proposalDueOn({ pacemaker }: Machine, { end }: ParentFacts): number {
   const { proposalDueMs, enteredAtMs, deltaMs } = pacemaker;
   return end === undefined ? proposalDueMs : Math.max(proposalDueMs, enteredAtMs + deltaMs);
 }
 
-/** Proposes the built block, or times out if the build failed (R5). A result for a past view is ignored. */
+/** Proposes the built block with its attachments: transaction hashes, inclusion lists and a builder's bid. Times out if the build failed,
+ *  and ignores a result for a past view (R5). */
 export function onBuilt(
   machine: Machine,
   built: { readonly view: View; readonly header: BlockHeader | undefined } & ProposalContents,

@@ -4,7 +4,10 @@
  *  - A faulty node made its remote signer record a fast vote for a block that does not exist. Its successor skips (FF18).
  *
  *  Rejections and skips are encoded as keep votes for reserved hashes. A fast voter skips only with evidence that its block has no fast
- *  certificate (FC). */
+ *  certificate (FC).
+ *
+ *  To *keep* a block is to vote that the next leader may build on it (keep_flow.ts). A *no-FC proof* is a set of signatures against a block
+ *  that leaves too little weight for an FC. */
 
 import { ValidatorIndex } from "../types/ids.ts";
 import { rejectionPayload, skipPayload } from "../types/votes/skip.ts";
@@ -27,7 +30,7 @@ export function castSkip(machine: Machine): void {
   }
   if (keeping.kept.has(skip.blockHash)) return;
   if (isSkipAllowedByAll(machine, own)) return castKeep(machine, keeping, skip);
-  // A skip without everyone's rejection needs revision 1, because validators of earlier releases would refuse the TC.
+  // A skip without everyone's rejection needs revision 1 of the chain's rules, because validators of earlier releases would refuse the TC.
   if (machine.options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll !== true) return;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   if (own === undefined || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);

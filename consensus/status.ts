@@ -1,4 +1,7 @@
-/** Reports the state of consensus and what it waits for, for operators and the RPC. Read-only. */
+/** Reports the state of consensus and what it waits for, for operators and the RPC. Read-only.
+ *
+ *  With fast finality, a validator that has cast a fast vote gives a view up with a *keep vote* instead of a timeout. `rejecters` have
+ *  declared the block of such a view invalid. */
 
 import { ValidatorIndex, View, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
@@ -9,6 +12,7 @@ import { rejectersOf } from "./skip_flow.ts";
 
 export function statusOf(machine: Machine): ConsensusStatus {
   const { certificates, pacemaker } = machine;
+  // A validator counts as heard from if it voted in a recent view. The bound on future votes is reused as the length of that window.
   const oldest = machine.view - FUTURE_VIEWS_MAX;
   const reason = waitingFor(machine);
   const final = lastFinalOf(machine);
@@ -30,6 +34,7 @@ export function statusOf(machine: Machine): ConsensusStatus {
     votesHeld: machine.votes.count,
     hasStoppedSigning: machine.stop !== undefined,
     stop: machine.stop,
+    // After a signing stop, an operator may ask to resume. Signing then resumes once the chain is final beyond this view (R17).
     resumesAbove: machine.resumption?.aboveView,
     isResuming: machine.resumption !== undefined,
     awaitedVotes: awaitedVotes(machine, reason),
@@ -37,7 +42,7 @@ export function statusOf(machine: Machine): ConsensusStatus {
   };
 }
 
-/** The last final block, proven or not (SP14). */
+/** The last final block. It may be `unproven`: a quorum has sent commit votes, whose signatures are not verified yet (SP14). */
 const lastFinalOf = ({ unproven, tree }: Machine) => unproven.at(-1) ?? tree.root;
 
 /** The incomplete certificate that we wait for: the current view's votes, or its timeouts or keep votes once we have given up. Before the
@@ -51,7 +56,8 @@ function awaitedVotes(machine: Machine, reason: ConsensusStatus["waitingFor"]): 
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
   const from = all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined);
   const rejecters = reason === "timeouts" ? rejectersOf(machine) : [];
-  // After a restart, our recorded vote may be the only trace of the proposal.
+  // `hasProposal` tells the operator that the view timed out although its leader proposed. After a restart, our recorded vote may be the
+  // only trace of the proposal.
   const hasProposal = kind === "timeout" && (machine.tree.ofView(view).length > 0 || machine.records.get(view).votedHash !== ZERO_HASH);
   return { kind, view, from, ...(rejecters.length > 0 && { rejecters }), ...(hasProposal && { hasProposal }) };
 }
@@ -72,7 +78,9 @@ function waiting(machine: Machine, reason: ConsensusStatus["waitingFor"]): Pick<
 
 function waitingFor(machine: Machine): ConsensusStatus["waitingFor"] {
   if (machine.stop !== undefined) return "stopped";
+  // At each start, peers first report our earlier signatures, so that we cannot contradict one (R16).
   if (!machine.hasStarted || !machine.doubleSignCheck.isOver) return "start";
+  // A commit certificate is held only until its block is final, so we still lack that block or its ancestors.
   if (machine.certificates.commits().length > 0) return "certificates";
   const record = machine.records.get(machine.view);
   if (record.hasTimedOut) return "timeouts";

@@ -1,5 +1,8 @@
 /** Rules for a takeover. Several nodes can serve one validator through a remote signer, which signs only for the holder of its lease. A
- *  node that takes over the lease inherits the signer's records of what was signed, but may lack the blocks and the timers' state. */
+ *  node that takes over the lease inherits the signer's records of what was signed, but may lack the blocks and the timers' state.
+ *
+ *  A TC is a quorum of timeouts, and a CC a quorum of commit votes. A validator that has cast a fast vote may not time out, and can end the
+ *  view only with a keep vote, for which the others need the block. */
 
 import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -9,7 +12,7 @@ import { canSign, type Machine, weightOf } from "./machine.ts";
 
 /** True if a node that has just taken over should time out at once: the view has no block, and an honest validator has timed out. The new
  *  node's timers start from their initial values. If the leader is down and the TC needs our timeout, the chain would otherwise wait
- *  8 · Δmin for it (R5, RS10). */
+ *  for our initial timeout, which is eight times the least view delay (R5, RS10). */
 export function shouldTimeOutAfterTakeover(machine: Machine): boolean {
   const { epoch, view } = machine;
   if (!machine.isTakingOver || !canSign(machine) || machine.tree.ofView(view).length > 0) return false;

@@ -127,6 +127,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
       const slots = slotsFor(payload);
       const signatures = slots.map(({ vote }) => vote.signature);
       const publicKeys = slots.map(({ vote }) => publicKeyOf(vote.validator));
+      // `bls.certify` aggregates and verifies. Signatures that were each verified need only be aggregated.
       const isTrusted = slots.every(({ isVerified }) => isVerified);
       const signature = isTrusted ? bls.aggregate(signatures) : bls.certify(publicKeys, message, signatures);
       if (signature !== undefined) {

@@ -1,6 +1,9 @@
 /** Processes incoming votes, for views from the last final one to the current one + FUTURE_VIEWS_MAX (R10). A direct link authenticates its
  *  validator's votes, so their verification is deferred. A relayed vote is verified before it takes a slot (R11). Two conflicting votes of
- *  one validator become evidence if both signatures verify (R12). We time out when the leader does (R5). */
+ *  one validator become evidence if both signatures verify (R12). We time out when the leader does (R5).
+ *
+ *  With fast finality, a quorum of *fast votes* is a quorum certificate (QC), and those of nearly all validators are a fast certificate
+ *  (FC), which finalizes the block. A fast voter gives a view up with a *keep vote* instead of a timeout (keep_flow.ts). */
 
 import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
@@ -40,8 +43,10 @@ function countVote(machine: Machine, from: Sender, vote: SignedVote): void {
   machine.lastVoteViews.set(validator, payload.view);
   considerLeadersTimeout(machine, vote);
   if (isCertificateHeld(machine, payload) || !machine.votes.hasQuorum(payload)) return;
+  // Rejections only announce that a block is invalid, and form no certificate (skip_flow.ts).
   if (isRejection(payload)) return;
   if (payload.kind === "fastVote" && !addsCertificate(machine, payload)) return;
+  // Commit votes from a quorum's own links may finalize a block before their signatures are verified (link_finality.ts).
   if (!postponeCheck(machine, payload)) certifyVotes(machine, payload);
 }
 
@@ -182,6 +187,7 @@ export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boo
 
 const showsGivingUp = ({ kind }: VotePayload): boolean => kind === "timeout" || kind === "keep";
 
+/** A leader that has given up its own view will not propose in it, so we need not wait for our deadline (R5). */
 function considerLeadersTimeout(machine: Machine, { ballot: payload, validator }: SignedVote): void {
   if (!showsGivingUp(payload) || payload.view !== machine.view || validator === machine.self) return;
   if (validator === leaderOfView(machine)) machine.shouldTimeOut = true;

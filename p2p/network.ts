@@ -65,6 +65,7 @@ export async function createNetwork(options: NetworkOptions & { readonly warm?: 
 
 class LibP2pNetwork implements Network {
   readonly self: PeerKey;
+  /** Set on a closed node, which connects only with validators, builders and its operator's own nodes (CN1). */
   readonly closed: Closed | undefined;
   readonly #options: NetworkOptions;
   readonly #host: Host;

@@ -1,5 +1,9 @@
 /** One run of the testnet: starts the cluster, waits for the first final block, applies load and faults, compares the validators, stops,
- *  cleans up and prints the summary. However it ends, no process stays behind, and files stay only with --keep or after a failure (TN7). */
+ *  cleans up and prints the summary. However it ends, no process stays behind, and the directory stays only with --keep. A failed run's
+ *  files are first copied elsewhere (TN7).
+ *
+ *  *Builders* are extra nodes that bid to fill blocks. *Sealed* transactions are encrypted. `activated` are the modules in genesis, and
+ *  `modulePlans` the modules' workloads. `directory.kept` is a network that an earlier run kept, which this run resumes. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import { beginBuilders } from "./builders/builders_run.ts";
@@ -63,7 +67,7 @@ export function startRun(context: RunContext): Run {
     evidence: createEvidence(),
     keyReadyMs: undefined,
     killOne: undefined,
-    lostMax: 0,
+    lostMax: 0, // Accepted transactions that a killed validator may have taken with it.
     firstFinalMs: undefined,
     failure: undefined,
     measuredFrom: undefined,
@@ -101,6 +105,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     counters: parts.load?.counters,
     sealedCounters: parts.sealed?.load.counters,
   });
+  // Copies a failed run's files before they are removed, with the operations that violated a check (`counterexample`), if any.
   if (parts.directory !== undefined) await keepMeasuredRun(context, parts.directory, { ...summary, counterexample: parts.counterexample });
   if (!options.keep) parts.directory?.remove();
   announceEnd(context, { directory: parts.directory, validators: parts.cluster?.size ?? 0 });
@@ -231,11 +236,11 @@ async function beginWorkload(
   const { options } = context;
   const { cluster, monitor, linked } = network;
   const started = await cluster.start();
-  const isKept = parts.directory?.kept !== undefined;
-  const files = isKept
+  const isResumed = parts.directory?.kept !== undefined;
+  const files = isResumed
     ? await (await import("./network/kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
     : started;
-  if (isKept) await (await import("./modules/kept_modules.ts")).requireActive(options, cluster.serving());
+  if (isResumed) await (await import("./modules/kept_modules.ts")).requireActive(options, cluster.serving());
   if (options.load === 0 || context.ending.signal.aborted) return files;
   const { createWorkload } = await import("./run/workload.ts");
   const finalized = (): number => monitor.agreement.transactions;
@@ -275,6 +280,7 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
   const { options, modules, output, group } = context;
   const { accounts } = network.files;
   const { open, guests } = accountRangesOf(options, accounts.length);
+  // Funded accounts that no workload uses. The dashboard lends them to its visitors, whose nonces then conflict with nobody's.
   parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) => accounts.slice(from, from + count));
   const { cluster } = network;
   // A validator that is still catching up would leave the workload without results.

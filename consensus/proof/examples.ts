@@ -1,5 +1,8 @@
 /** Histories that the solver must find, among four equal validators. They show that the premises can hold, that each one is needed, and
- *  that the theorems cannot be made stronger. */
+ *  that the theorems cannot be made stronger.
+ *
+ *  The formulas are SMT-LIB, in the terms of model.ts, and premises.ts has the premises. A group is a hexadecimal bitfield: #x7 is the
+ *  first three validators, and #x8 the fourth. */
 
 import { PREMISE_IDS, type PremiseId } from "./premises.ts";
 
@@ -32,6 +35,7 @@ const ONE_FAULTY = `fewFaulty authenticLinks
   (forall ((b Block)) (and (in #x8 (prepareVotes b)) (in #x8 (fastVotes b)) (in #x8 (commits b)) (in #x8 (keeps b))))`;
 const STANDARD = "(forall ((b Block)) (= (fastVotes b) (keeps b) (skips (epoch b) (view b)) #x0))";
 
+/** Shows that a premise is needed: without it, the solver finds a fork although only one validator is faulty. */
 function withoutPremise(id: PremiseId): Example {
   const common = { name: `without ${id}`, without: id, blocks: 3, epochs: id.startsWith("E") || id === "SP14.end" ? 2 : 1 };
   // With few faulty validators only one block of a view has a QC, so this premise then follows from the others.

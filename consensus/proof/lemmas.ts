@@ -1,4 +1,8 @@
-/** The theorems about histories, each after the lemmas that lead to it. Nothing bounds validators, weights, views or epochs. */
+/** The theorems about histories, each after the lemmas that lead to it. Nothing bounds validators, weights, views or epochs.
+ *
+ *  Claims are SMT-LIB, in the terms of model.ts. The argument: any two quorums overlap in a third of the weight (WEIGHTS). A fork needs a
+ *  view whose final block a later leader could avoid (CHAIN). Then a third has signed conflicting messages (CONVICTION, UNPROVEN), which is
+ *  impossible while less than a third is faulty (SAFETY). PROGRESS shows that a view with split fast votes still ends. */
 
 export interface Lemma {
   readonly name: string;
@@ -319,6 +323,7 @@ const SAFETY: readonly Lemma[] = [
   },
 ];
 
+/** Honest validators have cast fast votes for two blocks of one view, and all have given the view up. */
 const SPLIT_VIEW = `(compete a b) (hasHonestFastVote a) (hasHonestFastVote b)
   (allGaveUp (epoch b) (view b)) (oneFastProposer (epoch b) (view b))`;
 

@@ -1,8 +1,14 @@
-/** The terms of the proof, in SMT-LIB. Safety depends on what was ever signed and not on the order of events, so a history is only a
- *  set of signers for each vote payload. Faulty validators may be in any of these sets.
+/** The terms of the proof, in SMT-LIB. Safety depends on what was ever signed and not on the order of events, so a history is only a set of
+ *  signers for each vote payload. Faulty validators may be in any of these sets.
  *
  *  A Node is a validator, and a Group is a set of them. A Block is what a vote names: epoch, view, height and hash. An Epoch is a number
- *  with a validator set that genesis or a chain of boundary proofs names. That no two epochs share a number is proved, not assumed. */
+ *  with a validator set. Its last block is the *closing block*, which names the next set. Empty *tail blocks* may follow only to make it
+ *  final. That no two epochs share a number is proved, not assumed.
+ *
+ *  Votes, and what a quorum of each makes: prepare or fast votes certify a block (QC), and commit votes finalize it (CC). Fast votes of
+ *  weight ≥ W − p finalize it at once (FC). A *timeout* gives a view up (TC). A fast voter may not time out, so it signs a *keep* vote,
+ *  which makes the block a valid parent (KC). If it later finds the block invalid, it announces that with a *rejection*, and may then sign
+ *  a *skip*, which replaces the timeout (TC). */
 
 /** Uninterpreted in lemmas. examples.ts defines them for four validators. */
 export const GROUP_TERMS = `
@@ -67,7 +73,9 @@ export const HISTORY_TERMS = `
   (define-fun endsEpoch ((b Block)) Bool (or (isClosing b) (isTail b)))
   (define-fun head ((b Block)) Block (ite (isTail b) (named b) b))`;
 
-/** True of all finite sets with positive weights, and of all trees. `thresholds` defines f and p as the specification does. */
+/** True of all finite sets with positive weights, and of all trees. `thresholds` defines the weight that may be faulty, f = ⌊(W − 1) / 3⌋,
+ *  and the weight that an FC may lack, p = min(f, lightest + (1 if 3 divides W, else 0)). This p satisfies W + 2 · lightest > 3f + 2p, so
+ *  of two blocks that split the fast votes, at least one provably has no FC, and the view can end. */
 export const AXIOMS = {
   intersection: "(forall ((n Node) (s Group) (t Group)) (= (in n (both s t)) (and (in n s) (in n t))))",
   union: "(forall ((n Node) (s Group) (t Group)) (= (in n (either s t)) (or (in n s) (in n t))))",
@@ -125,7 +133,9 @@ export const DEFINITIONS = {
     of: "(b Block)",
     holds: "(or (in n (dissenters b)) (exists ((a Block)) (and (compete a b) (proposed n a) (proposed n b))))",
   },
+  /** A no-FC proof exists. At most f opponents are faulty, so honest ones weigh more than p, and an FC cannot do without them all. */
   noFC: { of: "(b Block)", means: "(> (weight (epoch b) (opponents b)) (+ (f (epoch b)) (p (epoch b))))" },
+  /** Every validator has rejected the view, and more than p voted against the block. That allows a skip without a no-FC proof. */
   unanimous: {
     of: "(b Block)",
     means: `(and (forall ((n Node)) (=> (in n (members (epoch b))) (rejected n b)))
@@ -139,7 +149,7 @@ export const DEFINITIONS = {
     means: `(and (= (isTail b) (and (not (isFirst b)) (endsEpoch (parent b))))
                  (=> (isTail b) (= (named b) (head (parent b)))))`,
   },
-  /** The block is genesis, or has a boundary proof (E7) that names the epoch. */
+  /** The block is the epoch's base: genesis, or a closing block that names the epoch and that a certificate has finalized (E7). */
   isBase: {
     of: "(b Block) (e Epoch)",
     means: `(or (and (= b genesis) (= e (epoch genesis)))
@@ -178,8 +188,9 @@ export const DEFINITIONS = {
   },
   /** At least a third of the weight has retracted from a block that has an FC and no no-FC proof. */
   retracted: { of: "(b Block)", means: "(and (FC b) (not (noFC b)) (>= (* 3 (weight (epoch b) (retractors b))) (W (epoch b))))" },
-  /** The unanimous case of FF17 meets an FC: all have rejected the view, honest validators with more than a third of the weight have
-   *  changed their validation result, and a signer of the FC has equivocated. */
+  /** The only way to a fork with few faulty validators: a view is skipped unanimously although its block has an FC. It takes a bug and an
+   *  attack together. Honest validators with more than a third of the weight voted for the block and later found it invalid, and a signer
+   *  of the FC has equivocated (FF17). */
   exception: {
     of: "(b Block)",
     means: `(and (FC b) (unanimous b)
@@ -207,7 +218,8 @@ export const DEFINITIONS = {
     means: `(exists ((n Node)) (and (in n (members e))
       (forall ((b Block)) (=> (= (epoch b) e) (= (view b) v) (hasHonestFastVote b) (proposed n b)))))`,
   },
-  /** Honest validators have fetched each other's blocks (FF7), found them valid (FF13), and kept what FF6 allows. */
+  /** Each honest validator has signed a keep vote for every block with an honest fast vote, unless it fast-voted for another block and
+   *  cannot show a no-FC proof for that one (FF6, FF7, FF13). */
   allKept: {
     of: "(e Epoch) (v View)",
     means: `(forall ((n Node) (b Block)) (=> (in n (honest e)) (= (epoch b) e) (= (view b) v) (hasHonestFastVote b)

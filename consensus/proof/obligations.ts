@@ -53,6 +53,7 @@ export function lemmaObligations({ terms, facts }: Theory, lemmas: readonly Lemm
     });
     assert(!known.has(name), `the name ${name} is new`);
     known.set(name, forall(of, claim));
+    // The induction hypothesis: the claim holds wherever the measure is smaller and not negative.
     const smaller = forall(of, `(=> (<= 0 ${inductionOn}) (< ${inductionOn} measure) ${claim})`);
     const lines = [
       terms,
@@ -93,6 +94,7 @@ export function exampleObligation({ name, says, formula, without, blocks, epochs
       `(forall ((a Block)) (= (isAncestor a ${block}) (or (= a ${block}) (isAncestor a (parent ${block})))))`,
     ]),
   ];
+  // Facts that quantify over groups expand to very large formulas, so only one example includes them.
   const given = Object.entries(facts).filter(([id, fact]) => id !== without && (hasGroupAxioms === true || !fact.includes(" Group)")));
   const formulas = [...given.map(([, fact]) => fact), ...shape, `(and ${formula})`];
   const assertions = expandQuantifiers(formulas.map((each) => `(assert ${each})`).join("\n"), domains);

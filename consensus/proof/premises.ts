@@ -1,5 +1,9 @@
 /** The premises of the proof: what an honest validator `n` signs, and takes for final. An id begins with its rule in the specification. The
- *  formulas use the terms of model.ts, and chaos/checks/premises.ts checks them under the same ids. */
+ *  formulas use the terms of model.ts, and chaos/checks/premises.ts checks them under the same ids.
+ *
+ *  A QC certifies a block, a CC or an FC (fast votes) finalizes it, and a TC skips a view. A fast voter never times out. It *keeps* the
+ *  block as a possible parent (KC), or *rejects* it as invalid and then *skips* the view. A no-FC proof shows that a block cannot have an
+ *  FC. */
 
 export interface Premise {
   readonly says: string;

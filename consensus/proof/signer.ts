@@ -1,5 +1,6 @@
-/** The remote signer, whose node may ask for anything: the table of RS2 for one view, and the theorem that no sequence of requests gets
- *  evidence out of it. A test compares `allows`, `after` and `areEvidence` with the code. */
+/** Proves in SMT-LIB that a remote signer never signs two conflicting messages (*evidence*), whatever its node asks for. The signer has one
+ *  record for each view. `shows` says that a request is on record already, `allows` that it may be signed, and `after` gives the new
+ *  record. A test compares `allows`, `after` and `areEvidence` with the code (RS2). */
 
 import type { Lemma } from "./lemmas.ts";
 

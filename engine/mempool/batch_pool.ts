@@ -3,7 +3,10 @@
  *  state.
  *  A row is first *held* (copied, waiting for its precheck), then *waiting* (a leader may propose it), and then retired.
  *  This pool and the open pool share one set of limits (M1). A hash, or a sender's nonce, waits only once in both together (M2).
- *  Each author has an equal quota. Beyond it, or when its ring is full, its own oldest batches are evicted (D8). */
+ *  Each author has an equal quota. Beyond it, or when its ring is full, its own oldest batches are evicted (D8).
+ *
+ *  The *open pool* (open_pool.ts) holds the other unencrypted transactions, as objects. A *precheck* is the ledger's verdict on a
+ *  transaction's fee and nonce. */
 
 import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -19,7 +22,7 @@ import { Ring } from "./ring.ts";
 /** "self" stands for our own clients. Their batches never evict each other, because no other node is sure to hold them. */
 export type BatchAuthor = ValidatorIndex | "self";
 
-/** Plain transactions of one author, and how to read them in place. */
+/** Transactions of one author, and how to read them in place. All are *plain*: unencrypted, and described fully by `RowFields`. */
 export interface OfferedBatch extends HashedTransactions {
   /** Whether the transaction at this position passes the caller's own checks. */
   isFit(position: number): boolean;
@@ -274,7 +277,7 @@ export class BatchPool {
     return oldest.rows.filter((row) => this.rows.isWaiting(row)).map((row) => this.rows.viewOf(row).slice());
   }
 
-  /** A view of the row that stays valid until `noteSaved`. */
+  /** A view of the row for the next write to the store, which saves a copy. It stays valid until `noteSaved`. */
   lend(row: Row): Uint8Array {
     this.rows.batchOf(row).lentTo = this.#save;
     return this.rows.viewOf(row);

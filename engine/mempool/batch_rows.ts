@@ -49,20 +49,22 @@ export interface Batch extends Waiting {
 /** What a row holds beside its hash and bytes. */
 export type RowFields = Pick<ParsedTransaction, "sender" | "nonce" | "expiryHeight" | "operationCount">;
 
-/** True if the columns can hold all that is known of the transaction. */
+/** True for a *plain* transaction, which a row describes fully: it is not encrypted, and is none of the validators' own messages. */
 export function isPlain({ sealed, keygen, changesCandidates, readinessProof, evidence, decoded }: ParsedTransaction): boolean {
   return (sealed ?? keygen ?? changesCandidates ?? readinessProof ?? evidence ?? decoded) === undefined;
 }
 
-/** A sender's waiting rows: their nonces (M2), and the number and fees of those that our own clients sent (M6). */
+/** A sender's waiting rows: their nonces, and the number and fees (`promised`) of those that our own clients sent (M2, M6). */
 interface SenderRows {
   readonly nonces: Set<number>;
   ownCount: number;
   promised: number;
 }
 
-/** A held row has no precheck yet. A block's body may refer to it, but we neither propose it nor count it as work (M10). */
+/** A held row awaits its precheck, the ledger's verdict on fee and nonce. A block's body may refer to it, but we neither propose it nor
+ *  count it as work. A waiting row may be proposed. A retired one was ordered or dropped (M10). */
 const STATES = { retired: 0, held: 1, waiting: 2 } as const;
+/** The offsets of a row's fields in `#words` (32-bit integers) and `#numbers` (doubles). `count` is the number of fields. */
 const WORDS = { state: 0, offset: 1, length: 2, operationCount: 3, count: 4 } as const;
 const NUMBERS = { expiryHeight: 0, nonce: 1, pooledBefore: 2, promised: 3, mark: 4, count: 5 } as const;
 
@@ -112,7 +114,8 @@ export class BatchRows implements Waiting {
     return this.batchOf(row).isOwn;
   }
 
-  /** How many transactions the open pool had taken when the row began to wait. It merges both pools into one arrival order (M4). */
+  /** How many transactions the open pool, which holds transactions as objects, had taken when the row began to wait. It merges both pools
+   *  into one arrival order (M4). */
   pooledBefore(row: Row): number {
     return this.#number(row, NUMBERS.pooledBefore);
   }

@@ -1,5 +1,6 @@
-/** Holds parsed transactions until the ledger has prechecked them (M10). Local transactions are admitted in arrival order, even if already
- *  checked, so that one sender's transactions never overtake each other (FE6). */
+/** Holds parsed transactions until the ledger has prechecked their fees and nonces, which may happen on another thread (M10). Our own
+ *  clients' transactions are admitted in arrival order, even if already checked, so that one sender's transactions never overtake each
+ *  other (FE6). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -44,6 +45,7 @@ export class Entrance {
         next.admit();
       }
     });
+    // If the prechecks were cached, the arrival has been admitted already and has left the line.
     if (line.at(-1) === arrival) for (const transaction of transactions) this.#waiting.set(transaction.hash, transaction);
   }
 }

@@ -1,7 +1,10 @@
 /** Eviction from a full mempool (M5). Pending transactions are grouped into fee classes by promised fee, and within a class by sender.
  *  Any transaction of a cheaper class can be evicted, starting with the heaviest sender's newest. Within the new transaction's own class
  *  only the heaviest sender is evicted from, and only while the new one's sender stays lighter. So a slot changes hands at most once per
- *  class, and the two rules cannot be played against each other. */
+ *  class, and the two rules cannot be played against each other.
+ *
+ *  A class is a power of two of the fee that the sender has shown it can pay. An entry's *weight* is its size in units of 256 bytes, and a
+ *  *lane* is one sender's entries in one class. */
 
 import { assert } from "../../types/assert.ts";
 import { createSenderHeap, type PoolEntry, type SenderHeap, type SenderLane } from "./sender_heap.ts";

@@ -1,11 +1,16 @@
-/** Holds sealed transactions that inclusion lists name but our pool does not hold. Honest validators' pools differ: one may have accepted
- *  another envelope with the same nonce, be full, or have dropped a transaction whose sender can no longer pay. Their lists must still
- *  count, or a client could keep leaders from ever collecting enough lists. Callers verify signatures and seals first.
- *  Each validator whose list caused a fetch has its own partition, as large as one list (Q1).
- *  A partition is a sealed pool: one envelope per nonce, and a sender must be able to pay for all of its envelopes together. So a Byzantine
- *  list gets no more ordered for free than the sender could have paid for once (Q2).
- *  Transactions that our own pool dropped wait in a queue that evicts the oldest (Q3).
- *  Nothing stays for more than LISTED_BLOCKS_MAX executed blocks; a transaction that is still listed is fetched again (Q4). */
+/** Holds encrypted (*sealed*) transactions that inclusion lists name but our pool does not hold. Each validator signs such a list of what
+ *  it wants ordered, and a leader needs several validators' lists, with their transactions, to build a block.
+ *
+ *  Honest validators' pools differ: one may have accepted another transaction with the same nonce, be full, or have dropped one whose
+ *  sender can no longer pay. Their lists must still count, or a client could keep leaders from building. Callers first verify each
+ *  signature, and the proof that the ciphertext is well-formed.
+ *
+ *  Each validator whose list caused a fetch has its own partition, as large as one list (Q1). A partition follows a pool's rules: one
+ *  transaction per nonce, and a sender's balance must cover all of its fees together. Otherwise a Byzantine list could get many
+ *  transactions ordered on a balance that pays for one (Q2).
+ *
+ *  Transactions that our own pool dropped wait in a queue that evicts the oldest, since earlier lists may name them (Q3). Nothing stays for
+ *  more than LISTED_BLOCKS_MAX executed blocks; a transaction that is still listed is fetched again (Q4). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -44,31 +49,32 @@ interface Dropped {
 
 export function createListedStore(options: {
   readonly validatorCount: number;
-  readonly createRoom: (limits: OpenPoolLimits) => SealedPool;
+  readonly createPartition: (limits: OpenPoolLimits) => SealedPool;
 }): ListedStore {
   const countMax = listEntriesMax(options.validatorCount);
   const bytesMax = listBytesMax(options.validatorCount);
-  const rooms = new Map<ValidatorIndex, SealedPool>();
+  const partitions = new Map<ValidatorIndex, SealedPool>();
   /** When each transaction in the partitions was accepted, oldest first. */
-  const takenAt = new Map<TransactionHash, { readonly height: Height; readonly room: SealedPool }>();
+  const takenAt = new Map<TransactionHash, { readonly height: Height; readonly partition: SealedPool }>();
   const dropped = createBoundedMap<TransactionHash, Dropped>(countMax, {
     bytes: { max: bytesMax, of: ({ transaction }) => transaction.bytes.length },
   });
   let keptCount = 0;
   let droppedCount = 0;
 
-  function roomOf(validator: ValidatorIndex): SealedPool {
-    const known = rooms.get(validator);
+  function partitionOf(validator: ValidatorIndex): SealedPool {
+    const known = partitions.get(validator);
     if (known !== undefined) return known;
-    const room = options.createRoom({ countMax, bytesMax, senderCountMax: countMax + 1 });
-    rooms.set(validator, room);
-    return room;
+    // One sender may fill a whole list. The bound per sender is out of reach, so that overflow is always reported as `poolFull`.
+    const partition = options.createPartition({ countMax, bytesMax, senderCountMax: countMax + 1 });
+    partitions.set(validator, partition);
+    return partition;
   }
 
   /** Empties a partition, so that one list always fits. Transactions that are still listed are fetched again. */
-  function empty(room: SealedPool): void {
-    const ids = [...takenAt].filter(([, taken]) => taken.room === room).map(([id]) => id);
-    room.remove(ids);
+  function empty(partition: SealedPool): void {
+    const ids = [...takenAt].filter(([, taken]) => taken.partition === partition).map(([id]) => id);
+    partition.remove(ids);
     for (const id of ids) takenAt.delete(id);
   }
 
@@ -84,36 +90,36 @@ export function createListedStore(options: {
     keep(validator, transaction, admission) {
       const { hash } = transaction;
       if (takenAt.has(hash)) return;
-      const room = roomOf(validator);
-      let added = room.add(transaction, admission);
+      const partition = partitionOf(validator);
+      let added = partition.add(transaction, admission);
       if (!added.ok && added.refusal.code === POOL_REFUSALS.poolFull.code) {
-        empty(room);
-        added = room.add(transaction, admission);
+        empty(partition);
+        added = partition.add(transaction, admission);
       }
       if (!added.ok) return;
       for (const evicted of added.evicted) takenAt.delete(evicted.hash);
-      takenAt.set(hash, { height: admission.height, room });
+      takenAt.set(hash, { height: admission.height, partition });
       keptCount++;
     },
     keepDropped,
-    hasSender: (sender) => takenAt.size > 0 && [...rooms.values()].some((room) => room.hasSender(sender)),
-    get: (id) => takenAt.get(id)?.room.get(id) ?? dropped.peek(id)?.transaction,
+    hasSender: (sender) => takenAt.size > 0 && [...partitions.values()].some((partition) => partition.hasSender(sender)),
+    get: (id) => takenAt.get(id)?.partition.get(id) ?? dropped.peek(id)?.transaction,
     advance({ height, transactions, checkPayable }) {
       const isPast = (entry: { readonly height: Height }): boolean => entry.height + LISTED_BLOCKS_MAX < height;
       for (const { hash } of transactions) dropped.delete(hash);
       for (const [id, entry] of dropped) if (isPast(entry) || entry.transaction.expiryHeight < height) dropped.delete(id);
       for (const [id, entry] of takenAt) {
         if (!isPast(entry)) break;
-        entry.room.remove([id]);
+        entry.partition.remove([id]);
       }
       const senders = new Set(transactions.map(({ sender }) => sender));
-      for (const room of rooms.values()) {
-        if (room.count === 0) continue;
-        room.remove(transactions.map(({ hash }) => hash));
-        room.expire(height);
-        for (const { transaction } of room.recheck(senders, checkPayable)) keepDropped(transaction, height);
+      for (const partition of partitions.values()) {
+        if (partition.count === 0) continue;
+        partition.remove(transactions.map(({ hash }) => hash));
+        partition.expire(height);
+        for (const { transaction } of partition.recheck(senders, checkPayable)) keepDropped(transaction, height);
       }
-      for (const [id, { room }] of takenAt) if (!room.has(id)) takenAt.delete(id);
+      for (const [id, { partition }] of takenAt) if (!partition.has(id)) takenAt.delete(id);
     },
     get count() {
       return takenAt.size + dropped.size;

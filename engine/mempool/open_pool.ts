@@ -6,7 +6,10 @@
  *  Selection is in order of arrival, and its cost is linear in what it returns and skips (M4).
  *  A full pool evicts from a cheaper fee class, or else from the heaviest sender of the same class while the new sender stays lighter (M5).
  *  A sender must be able to pay for all of its pending transactions together: the fees, and the full offer of any that evicted others
- *  (M6). */
+ *  (M6).
+ *
+ *  A sender's *promise* is the part of its balance that its pending transactions reserve. The *offer* is the most that a transaction is
+ *  willing to pay. Batches from validators wait in batch_pool.ts instead. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -23,7 +26,7 @@ export const SELECT_MISFITS_MAX = 64;
 /** Unit of M5's weight, in bytes: small transactions weigh alike, large ones by size. */
 const WEIGHT_UNIT_BYTES = 256;
 
-/** Without `fees`, ordering is free, as with the null application. */
+/** Without `fees`, ordering is free, as on a chain that orders raw payloads and has no ledger. */
 export function createOpenPool(limits: OpenPoolLimits, fees: PoolFees = FREE): OpenPool {
   assert(limits.countMax > 0, "the pool holds at least one transaction");
   assert(limits.bytesMax > 0, "the pool holds at least one byte");

@@ -1,10 +1,16 @@
-/** What the open pool offers and needs. The sealed pool shares most of it. */
+/** The interfaces of the mempools. The *open* pool holds unencrypted transactions, and the *sealed* pool encrypted ones.
+ *
+ *  Each pending transaction reserves (*promises*) a part of its sender's balance, so that one balance cannot back many transactions. It
+ *  promises its fee, or its whole offer if it outbid others to enter a full pool.
+ *
+ *  Unencrypted transactions can also wait outside these pools, as *rows* of typed arrays (batch_pool.ts). Our own clients' rows move into
+ *  the open pool when it may have to evict or drop them. */
 
 import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { PoolEntry } from "./sender_heap.ts";
 
-/** The pool's bounds. Transactions without a sender (the null application's) are bounded by the totals only (M1). */
+/** The pool's bounds. Raw payloads, which have no sender, are bounded by the totals only (M1). */
 export interface OpenPoolLimits {
   readonly countMax: number;
   readonly bytesMax: number;
@@ -19,9 +25,10 @@ export type CheckPayable = (transaction: ParsedTransaction, promised: bigint) =>
 export interface PoolFees {
   /** The fee charged when the transaction is ordered. */
   feeOf(transaction: ParsedTransaction): bigint;
-  /** The most that the sender would pay. An offer below the fee counts as the fee. */
+  /** The most that the sender would pay. The pool uses max(offer, fee). */
   offerOf(transaction: ParsedTransaction): bigint;
-  /** The fee class, which grows with `promised`. Lower classes are evicted first (M5). */
+  /** The fee class, which grows with `promised`. Lower classes are evicted first, so a place in a full pool goes to whoever backs the
+   *  higher offer with funds (M5). */
   classOf(transaction: ParsedTransaction, promised: bigint): number;
   readonly checkPayable: CheckPayable;
 }
@@ -72,9 +79,12 @@ export interface OpenPool extends Pool {
   /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   add(transaction: ParsedTransaction): AddResult;
-  /** Puts these behind all others, unchecked. One that waits here already keeps its promise and its fee class (M13). */
+  /** Appends transactions, unchecked, when rows move here. A sender's transactions that wait here already are appended again with them, to
+   *  keep its order. Those keep their promise and fee class, and `firstArrival` keeps each one's age, so a move changes no eviction
+   *  (M13). */
   requeue(moved: readonly Pick<PoolEntry, "transaction" | "firstArrival">[]): void;
-  /** Counts a transaction that waits as a row, and returns its number in the order of arrival (M13). */
+  /** Returns the next arrival number, for a transaction that begins to wait as a row. It becomes its `firstArrival` if it moves here
+   *  (M13). */
   takeArrival(): number;
   /** Does a transaction of this sender and nonce wait here? */
   hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean;

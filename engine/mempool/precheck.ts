@@ -7,6 +7,7 @@ import { withRoom } from "./columns.ts";
 
 export interface Precheck {
   readonly fee: Amount;
+  /** The most that the sender is willing to pay. */
   readonly offered: Amount;
   /** The fee at the lowest possible prices; −1 on a chain with fixed fees. */
   readonly atFloors: Amount;
@@ -15,11 +16,12 @@ export interface Precheck {
   readonly hidesSpending: boolean;
   /** The executed height at which it was made. */
   readonly height: number;
+  /** Why the ledger would refuse the transaction. Undefined if it passes. */
   refusals: PrecheckRefusals | undefined;
   /** True if the ledger passes the transaction although its sender's funds and nonces do not, as for a free one. The sender table cannot
    *  keep such a precheck current, so it is valid for one height. */
   isVolatile: boolean;
-  /** Whether the modules were asked for `claims`, the transaction's claims to priority. */
+  /** Whether the modules were asked for `claims`: the reasons, such as a cancel, for which the transaction may overtake others. */
   isAsked: boolean;
   claims: PriorityClaim[] | undefined;
   /** The signatures that modules verified to answer that question. The count bounds the work that a forger can cause. */
@@ -49,6 +51,7 @@ export function prechecksOf({ values, height, refusals, claims, askedCount, hook
   for (let at = 0; at < values.length; at += PRECHECK.length) {
     const precheck = precheckAt(values, at, height);
     precheck.isAsked = prechecks.length < askedCount;
+    // The ledger stops asking after the first transaction that costs signature checks, so the count belongs to the last one asked.
     if (prechecks.push(precheck) === askedCount) precheck.hookSignatureCount = hookSignatureCount;
   }
   for (const [position, refused] of refusals) (prechecks[position] as Precheck).refusals = refused;

@@ -1,7 +1,10 @@
 /** Caches the ledger's prechecks, so that the pools can check a transaction without reading state, which may be on another thread. It
  *  admits and drops nothing.
  *  Prechecks are requested by message. A reply comes at once or in a later step, and the open requests are bounded (M10).
- *  A cached precheck and the table of senders together give the same result as the ledger's own `check` (M11). */
+ *  A cached precheck and the table of senders together give the same result as the ledger's own `check` (M11).
+ *
+ *  A *precheck* is the ledger's verdict on one transaction alone: its fee, and whether it passes (precheck.ts). A pooled transaction is an
+ *  object, or a *row*, which is its index in the typed arrays of batch_rows.ts. */
 
 import type { CheckResult, OfferRule, ParsedTransaction, Refusal, TransactionFees } from "../../types/application.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
@@ -89,7 +92,8 @@ export class PrecheckCache {
     else this.#ofObjects.set(pooled, precheck);
   }
 
-  /** Whether the precheck must be repeated before it can admit a transaction (M12). */
+  /** Whether the precheck must be repeated before it can admit a transaction. The table of senders keeps an ordinary one current for some
+   *  blocks, but not a refusal or a volatile one (M12). */
   isOutdated({ height, isVolatile, refusals }: Precheck): boolean {
     const age = this.#options.height() - height;
     return age >= (isVolatile || refusals !== undefined ? 1 : RECHECK_BLOCKS) || height < this.repricedHeight;
@@ -127,6 +131,7 @@ export class PrecheckCache {
       for (let position = 0; position < all.length; position++) {
         const { sender, nonce } = all[position] as PrecheckInput;
         const precheck = prechecks[position] as Precheck;
+        // The ledger passes what the table of senders would refuse, such as a free transaction. That holds for this height only.
         precheck.isVolatile =
           precheck.refusals?.ordered === undefined && this.senders.refusalOf(sender, nonce, chargeOf(precheck)) !== undefined;
       }

@@ -19,7 +19,7 @@ export interface PriorityEntry {
   readonly transaction: ParsedTransaction;
   readonly part: PriorityPart;
   readonly sinceMs: MonotonicMs;
-  /** When we passed a peer's transaction on to the builders (FE6). */
+  /** When we passed a peer's transaction on to the external block builders (FE6). */
   readonly republishedMs?: MonotonicMs;
 }
 
@@ -90,7 +90,8 @@ export class PriorityPool {
     return (this.#entries.get(hash)?.claims.length ?? 0) > 0;
   }
 
-  /** Whether it belongs to the open pool's highest fee class (M5), and need offer only the floors (FE6). */
+  /** Whether the transaction is in the open pool's highest fee class, and need offer only the lowest prices, so that congestion neither
+   *  evicts nor refuses it (M5, FE6). */
   isProtected(transaction: ParsedTransaction): boolean {
     return transaction === this.#entering || (this.#count > 0 && this.has(transaction.hash));
   }
@@ -111,7 +112,7 @@ export class PriorityPool {
     return added;
   }
 
-  /** Calls `ask` while the transaction counts as protected. */
+  /** Calls `ask` while the transaction counts as protected, because the open pool picks its fee class before it has an entry here. */
   asEntering<T>(transaction: ParsedTransaction, ask: () => T): T {
     this.#entering = transaction;
     const result = ask();
@@ -186,7 +187,8 @@ export class PriorityPool {
       for (const entry of inTurns(bySender)) {
         const { length } = entry.transaction.bytes;
         if (own.count <= 0 || own.bytes <= 0 || left.count === 0 || length > left.bytes) break;
-        // Count and bytes bound the gas of envelopes and slots. It is left out, or costly operations could keep cancels out.
+        // Only gas beyond the fixed cost of a transaction and its operations counts. A cancel has none, so costly operations cannot keep
+        // cancels out.
         const gas = Math.max(0, (gasOf?.(entry.transaction) ?? 0) - TRANSACTION_GAS - entry.transaction.operationCount);
         if (gas > 0 && gasLeft <= 0) continue;
         gasLeft -= gas;

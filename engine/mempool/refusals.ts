@@ -13,7 +13,7 @@ export type PoolRefusalCode =
   | "poolFull"
   | "evicted";
 
-/** Codes that apply only to sealed transactions. */
+/** Codes that apply only to sealed transactions, which are encrypted to the validators' threshold key inside a readable envelope. */
 export type SealedRefusalCode =
   | "wrongChain"
   | "unknownSuite"
@@ -72,7 +72,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
   },
 };
 
-/** The refusal for a sender that has used up its share of the deferred transactions (M8). */
+/** The refusal for a sender with too many *deferred* transactions, which blocks pass over until its earlier ones are executed (M8). */
 export const TOO_MANY_DEFERRED: Refusal = {
   ...POOL_REFUSALS.senderLimit,
   advice:

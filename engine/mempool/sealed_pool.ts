@@ -3,7 +3,11 @@
  *  An inner open pool provides bounds, uniqueness, expiry, arrival order, eviction and solvency (M1 to M6). In addition:
  *  An envelope must be for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window (S1).
  *  The caller supplies the check that a sender can pay (S2).
- *  Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission (S3). */
+ *  Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission (S3).
+ *
+ *  A sealed transaction is encrypted to the validators' threshold key. Its *envelope* is the readable part: sender, nonce, fee, gas limit
+ *  and expiry. Its *seal* is the ciphertext with a proof that it is well-formed. An *inclusion list* is what a validator asks the leader to
+ *  order. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";

@@ -1,5 +1,6 @@
-/** Chooses a block's unencrypted transactions from the open pool and the batches together, in arrival order (M4). A validator passes the
- *  first of that order on to a late leader (M9).
+/** Chooses a block's unencrypted transactions, in arrival order, from two stores: the open pool of objects, and the batches that validators
+ *  (*authors*) sent, whose transactions are *rows* of typed arrays (M4).
+ *
  *  There are two passes, so that no author can crowd out the others. The first gives an equal share of the block to each peer, and one to
  *  the open pool with our own rows. The second fills the block with what the first passed over (SP5). */
 
@@ -14,7 +15,8 @@ export type Pooled = ParsedTransaction | Row;
 export interface Selection extends Omit<SelectRequest, "isExcluded"> {
   /** True for a transaction that an unfinished ancestor block contains. It does not count against its author's share. */
   readonly isCarried: (pooled: Pooled) => boolean;
-  /** True for a transaction that waits behind a deferred one of its sender. It does not count against the share either (M7). */
+  /** True for a transaction that must wait until earlier ones of its sender are executed. It does not count against the share either
+   *  (M7). */
   readonly isDeferred?: (pooled: Pooled) => boolean;
   /** The caller's last check, such as whether the sender can pay. It is called at most once for each transaction, in the block's order. */
   readonly isWorthy: (pooled: Pooled) => boolean;
@@ -62,6 +64,7 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
     usedByAuthor.set(batch.author, used);
     for (const row of batch.rows) {
       if (!rows.isWaiting(row)) continue;
+      // Merges the two stores: first the open pool's transactions that arrived before this row.
       for (; entry !== undefined && entry.arrival < rows.pooledBefore(row); entry = entry.next) consider(entry.transaction, usedByPool);
       consider(row, used);
     }

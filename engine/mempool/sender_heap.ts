@@ -1,5 +1,6 @@
-/** Finds the sender that holds most of a fee class. A binary max-heap that tracks each sender's position, so lookup is O(1) and every
- *  change O(log senders). Ties go to the sender with the oldest transaction, so the order follows from what waits. */
+/** Finds the sender that holds most of a fee class, from which a full mempool evicts first. A binary max-heap that tracks each sender's
+ *  position, so lookup is O(1) and every change O(log senders). Ties go to the sender with the oldest transaction, so the order depends
+ *  only on the pool's contents, and not on the heap's history. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -7,10 +8,11 @@ import { assert } from "../../types/assert.ts";
 /** One pending transaction: a node of the arrival list and of its lane's list. */
 export interface PoolEntry {
   readonly transaction: ParsedTransaction;
+  /** Its size, in units of 256 bytes. */
   readonly weight: number;
   /** How many transactions the pool had taken before it. */
   readonly arrival: number;
-  /** Its `arrival` when it began to wait, here or as a row (M13). */
+  /** Its `arrival` when it first began to wait, here or in a batch. Moving it between the pools does not change this (M13). */
   readonly firstArrival: number;
   /** What its sender has promised to pay for it (M6). */
   promised: bigint;

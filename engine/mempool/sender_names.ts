@@ -1,5 +1,5 @@
-/** Gives the rows of one sender the same string, so that a key is not written in hex, nor its text hashed, for each transaction. Keys that
- *  share a slot replace each other, which costs only that work (SP2). */
+/** A direct-mapped cache from a sender's public key to its hex string. All transactions of one sender then share a string, which is neither
+ *  built nor hashed again for each of them. Keys that share a slot replace each other, which costs only that work (SP2). */
 
 import { toHex } from "../../types/bytes.ts";
 
@@ -7,6 +7,7 @@ const KEY_BYTES = 32;
 const SLOTS = 8_192;
 
 const keys = new Uint8Array(SLOTS * KEY_BYTES);
+/** `keys` starts as all zeros, so every slot starts with the name of the zero key. */
 const names = new Array<string>(SLOTS).fill("00".repeat(KEY_BYTES));
 
 /** The hex of the key at byte `at`. */

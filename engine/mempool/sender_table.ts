@@ -1,5 +1,8 @@
 /** The funds and nonce windows of the senders with pooled transactions, as the ledger last reported them. Each block's result updates them
- *  all, so the pools can check a sender without asking the ledger (M11). */
+ *  all, so the pools can check a sender without asking the ledger (M11).
+ *
+ *  Nonces may be used out of order. A sender's window is a bitmap of the used nonces from `nonceBase` on. A nonce up to one further window
+ *  ahead is allowed, and moves the window when it is executed. */
 
 import type { Refusal } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";

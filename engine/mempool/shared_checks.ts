@@ -3,7 +3,10 @@
  *  driver's.
  *  A batch is accepted if we have verified it, or if more than a third of the weight has attested it to us in this epoch (SP11).
  *  We verify it ourselves if we are one of its checkers, if it is sampled, if the attestations are late, or if a proposal waits for it.
- *  After a forgery we verify every batch (SP12). */
+ *  After a forgery we verify every batch (SP12).
+ *
+ *  A batch's *author* is the validator that sent it. Its *checkers* are the next validators in index order, until they and the author have
+ *  more than a third of the weight, so that one of them is honest. */
 
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import type { BatchId, Epoch, TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";

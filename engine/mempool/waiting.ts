@@ -1,4 +1,5 @@
-/** What waits in the pools, as admission control needs to know it (W1). */
+/** What waits in the mempools, as admission control needs it to estimate the backlog. *Open* transactions are unencrypted. *Deferred* ones
+ *  cannot enter the next blocks, so counting them would refuse clients while blocks have room (W1). */
 
 import type { Waiting } from "./batch_rows.ts";
 import type { Pooled } from "./selection.ts";
@@ -19,11 +20,11 @@ export interface OpenWaiting extends Readonly<Waiting> {
  *  it needs the application's state (M7, M8). */
 export interface BacklogTracker {
   readonly waiting: OpenWaiting;
-  /** Whether `noteArrival` does anything. */
+  /** Whether `noteArrival` does anything. It does only while deferred transactions were seen lately, which saves work otherwise. */
   readonly isAlert: boolean;
   /** Call it for each transaction that has begun to wait. */
   noteArrival(pooled: Pooled, origin: { readonly isOwn: boolean }): void;
-  /** Call when rows have moved to the open pool. The map leads from each row to its object (M13). */
+  /** Call when transactions have moved from batches to the open pool. The map leads from each one's row index to its new object (M13). */
   noteMoved(objects: ReadonlyMap<Pooled, Pooled>): void;
   /** Call after execution, once the executed transactions have left the pools. */
   noteExecuted(): void;

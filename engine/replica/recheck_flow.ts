@@ -1,5 +1,8 @@
 /** Rechecks pooled transactions after each block: asks the ledger for new prechecks, and drops the transactions that no longer pass. Only
- *  one recheck is open at a time (M12). */
+ *  one recheck is open at a time (M12).
+ *
+ *  A *precheck* is the ledger's verdict on one transaction's fee and nonce. A *volatile* one holds for one height only, as for a free
+ *  transaction. `urgent` tracks the transactions with priority, which can lose it with any block. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
@@ -31,6 +34,7 @@ export function recheckPools(context: Context): void {
     recheck.walkHeight = 0;
   }
   urgent.forgetLeft();
+  // While a recheck is open, further blocks only note that another must follow it.
   recheck.isDueAgain = recheck.isAsked;
   if (recheck.isAsked) return;
   recheck.isAsked = true;
@@ -42,6 +46,7 @@ export function recheckPools(context: Context): void {
   function conclude(): void {
     if (--missingCount > 0) return;
     recheck.isAsked = false;
+    // Our clients' rows that no longer pass move to the open pool, which decides what to drop (M13).
     if (due.rows.length > 0) moveDoubtfulRows(context);
     urgent.recheck((transaction) => claimsOf(context, transaction) !== undefined);
     if (due.objects.length + due.rows.length > 0) context.blocks.repricedAt = undefined;
@@ -76,7 +81,7 @@ export function recheckPools(context: Context): void {
 function dueOf(context: Context): Due {
   const { application, prechecks, recheck, batches, pool, sealing, epochs, urgent } = context;
   const { rows } = batches;
-  const isWalk = application.height >= recheck.walkHeight;
+  const isFullScan = application.height >= recheck.walkHeight;
   const objects = new Set<ParsedTransaction>();
   const dueRows = new Set<Row>();
   let bytes = 0;
@@ -100,7 +105,7 @@ function dueOf(context: Context): Due {
   consider(epochs?.answers.values());
   consider(recheck.volatile);
   considerRows(rows.prechecks.unusual.keys());
-  if (isWalk) {
+  if (isFullScan) {
     consider(pool.transactions());
     consider(sealing?.pool.transactions());
     if (rows.hasSenders) for (const batch of rows.waitingBatches) considerRows(batch.rows);

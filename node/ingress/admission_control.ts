@@ -1,14 +1,16 @@
-/** Admission control for our own clients' transactions in one lane, open or sealed. It rejects early and says when to retry, so that
- *  admitted transactions become final soon under any load. It never rejects transactions from peers, and knows neither signatures nor
- *  state. Time and randomness are arguments.
+/** Admission control for our own clients' transactions in one lane: open (unencrypted) or sealed (encrypted). It rejects early and says
+ *  when to retry, so that admitted transactions become final soon under any load. It never rejects transactions from peers, and knows
+ *  neither signatures nor state. Time and randomness are arguments.
  *
  *  *Work* is counted in small transactions, and backlog = pending work / throughput. The bound is `waitMsMax`.
- *  - Above the bound, transactions are rejected (W1), each with the time to wait (W2), unless they offer much more than the others (W3).
+ *  - Above the bound, transactions are rejected with the time to wait, unless they offer much more than the others (W1, W2, W3).
  *  - From half the bound on, a client with more than twice an equal share is rejected (W3).
  *  - While nothing becomes final, one more second of work is admitted. Then the rejection says what finality waits for (W5).
- *  - Deferred transactions are no backlog, and a peer counts for at most an equal share of the bound (W9).
- *  - After invalid work, addresses that have never paid are checked more strictly, and cannot keep out paying ones (W12).
- *  - Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13). */
+ *  - *Deferred* transactions, which wait for their sender's earlier ones, are no backlog. A peer counts for at most a share (W9).
+ *  - Each address has a *rank*. All are trusted until admitted work proves invalid. For a while, addresses that have not paid fees are
+ *    then unknown or suspect, and their unverified work is no backlog for better ranks, so it cannot keep out paying clients (W12).
+ *  - Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13).
+ *  - Capacity is kept free for *priority* transactions such as cancels, which the code also calls urgent (W8). */
 
 import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -119,7 +121,7 @@ const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
-/** The codes of an envelope that did not pass (L4, L14). */
+/** Whether a receipt's code says that the transaction failed before it paid its fee, as with a bad nonce or no funds (L4, L14). */
 const isUnpaidCode = (code: number): boolean =>
   (code >= TRANSACTION_CODES.wrongChain && code <= TRANSACTION_CODES.feeOverflow) || code === TRANSACTION_CODES.senderClosed;
 
@@ -180,17 +182,20 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   let progressMs = nowMs();
 
   /** Estimates the backlog in ms: all work / throughput. We see other validators' admissions late, so under load it is at least own work /
-   *  (own share × throughput), where own share ≥ 1 / validators (W1). `excess` is our clients' work above the per-address cap, which is
-   *  left out (W13). */
+   *  (own share × throughput). The own share is our clients' part of the finalized work, and at least 1 / validators (W1). `excess` is our
+   *  clients' work above the per-address cap, which is left out (W13). */
   function waitMsAt(now: number, requester?: Requester, excess = 0): number {
+    // The bound is split among the validators and gossip, so a faulty third of the validators stays below half of it (W9).
     const peerWorkMax = (waitMsMax * rate.perMs) / (options.validatorCount + 1);
     const pooled = backlogOf(options.waiting(), { limits, clientWork: clients.work, peerWorkMax, finalWork });
-    // The excess may be deferred work, which is left out already.
+    // Adds the admitted work that is not pooled yet, and subtracts the excess. `pooled.own` already lacks deferred work, which may be the
+    // same work, so only its part above clients.work − excess is subtracted.
     const added = addresses.enteringFor(requester?.rank ?? RANKS.trusted) - Math.max(0, pooled.own - (clients.work - excess));
     const all = added + pooled.all;
     const own = added + pooled.own;
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
-    // The pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered (W6).
+    // The sealed backlog never exceeds own / part, because a faulty validator can fill that pool with transactions that are never ordered.
+    // Until a refusal, a higher throughput is assumed, so that bursts pass (W6).
     if (lane === "sealed")
       return isOverloaded(requester, now) ? own / part / rate.perMs : Math.min(all, own / part) / Math.max(rate.perMs, SEALED_BURST_PER_MS);
     const isBusy = now - lastQueueMs < limits.rateWindowMs;
@@ -203,6 +208,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   function waitMsNow(requester: Requester): number {
     const now = nowMs();
     ({ waitMsMax } = requester);
+    // The worst rank sees all admitted work. With none of it and an empty pool, the chain is idle and not stalled.
     if (addresses.enteringFor(RANKS.suspect) + options.waiting().count === 0) progressMs = now;
     const waitMs = waitMsAt(now, requester);
     if (waitMs >= waitMsMax / 2) {
@@ -232,7 +238,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       answers = { flood: new FloodWatch("address"), overloadEndsMs: Number.NEGATIVE_INFINITY };
       responsesByAddress.set(address, answers);
     }
-    // Each watch updates itself when it is asked, so all three are asked, without a short circuit (W8).
+    // Each of the three calls also ages its own counters, so none may be skipped by a short circuit (W8).
     const isReserving = [hasPriorityWork(now), flood.isFlooding(now), answers.flood.isFlooding(now)].every(Boolean);
     const part = isReserving ? RESERVING_BOUND_PART : 1 - priorityPartOf(options.expectedUrgentPerSecond?.(), rate);
     return { address, answers, arrivedAtMs: now, isReserving, waitMsMax: part * limits.waitMsMax, rank: RANKS.trusted, heavier: undefined };
@@ -313,7 +319,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       const blockWork = count > 0 ? workOf(limits, { count, bytes: (bodyBytes * count) / transactionCount }) : 0;
       work += blockWork;
       if (recentWork.push(blockWork) > RECENT_BLOCKS) recentWork.shift();
-      // A leader takes only open transactions that pay, but must take the sealed ones that are listed. They stand first (W12, L14).
+      // A leader takes only open transactions that pay, but cannot refuse sealed ones that validators list. A sealed one that paid nothing
+      // counts against its address. Their receipts are the first `count` of the block (W12, L14).
       if (lane === "sealed" && clients.clientCount > 0)
         for (const { hash, code } of receipts.slice(0, count)) if (isUnpaidCode(code)) noteDropped(hash, { isUnpaid: true });
       if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
@@ -325,6 +332,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     if (queuedSinceMs !== undefined && !isStalled())
       rate.note({ count: blocks.length, work, ownWork, proposer, ms: Math.max(1, now - queuedSinceMs) });
     progressMs = now;
+    // Throughput is measured only during a backlog. That begins at half the bound and ends below a quarter, so it does not flap.
     queuedSinceMs = waitMsAt(now) >= waitMsMax / 4 ? now : undefined;
   }
 
@@ -340,6 +348,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
           const { work } = submission;
           requester.rank = addresses.rankOf(address, { work, nowMs: arrivedAtMs });
           const isWhole = isIdle && requester.rank === RANKS.trusted;
+          // An offer below the present congestion prices is refused whatever the backlog.
           const refusal = submission.isPricedOut === true ? BELOW_PRICES : isWhole ? undefined : validate(submission, requester);
           if (refusal === undefined) addresses.enter(address, work, requester.rank);
           noteResult(requester, refusal, work);

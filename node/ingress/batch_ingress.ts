@@ -3,7 +3,11 @@
  *  transactions are not checked again.
  *
  *  Plain transactions are read in place, without parsing (SP2). The validity of the others, such as sealed ones, depends on a node's state,
- *  so they are validated one by one, like gossip, and never accepted on other validators' attestations. */
+ *  so they are validated one by one, like gossip, and never accepted on other validators' attestations.
+ *
+ *  *Plain* means unencrypted and none of the validators' own messages. With *shared checks*, a batch need not be verified here once
+ *  validators with more than a third of the weight have *attested* that they verified it. `urgent` lets priority transactions, such as
+ *  cancels, overtake the queue. */
 
 import { batchIdOf, hashEach, noteHashes } from "../../crypto/hashes.ts";
 import type { SharedChecks, UncheckedBatch } from "../../engine/mempool/shared_checks.ts";
@@ -150,7 +154,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     urgent.tryFirst(author.peer, sorted, (hasPassed) => {
       if (!hasPassed) return checkInTurn(author, sorted, done);
       options.submit({ type: "batch", source: { type: "peer", sender: author }, ...sorted.open });
-      // Others may wait for our attestation.
+      // The batch is submitted already. Shared checks still get it, as valid, because other validators may wait for our attestation.
       sharedChecks?.take({
         ...namesOf(author, sorted),
         check: (onResult) => onResult("valid"),

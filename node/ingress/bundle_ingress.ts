@@ -1,7 +1,10 @@
 /** Passes a searcher's bundle to the builder. Every transaction is parsed here first, and workers verify that it is signed, alone or for
  *  its group (B10). Bundles are private: nothing of them reaches the pool, peers or the log.
  *
- *  The number of bundles in verification and the number per second are bounded. A searcher always gets a response. */
+ *  The number of bundles in verification and the number per second are bounded. A searcher always gets a response.
+ *
+ *  A *searcher* is a client that pays a block builder a tip to include a *bundle*: transactions that stay together and in order. A
+ *  transaction that is signed for its *group* is valid only together with the others, so nobody can take it out of the bundle. */
 
 import { groupChecksOf } from "../../crypto/group.ts";
 import type { BundleId } from "../../engine/builder/bundle.ts";
@@ -74,13 +77,14 @@ export function createBundleIngress(options: {
   /** Returns the rejection and the transaction's position, or undefined if each transaction is signed, alone or for its group. */
   function verify(checks: readonly SignatureCheck[]): Promise<{ readonly refusal: Refusal; readonly position?: number } | undefined> {
     return new Promise((resolve) => {
+      // Each signature is checked twice: results[i] as signed alone, and results[checks.length + i] as signed for the group.
       const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (results) => {
         if (results === undefined) return resolve({ refusal: BUSY });
         const isValid = (index: number): boolean => results[index]?.isValid === true;
-        const apart = checks.findIndex((_, index) => !isValid(index));
+        const firstNotSignedAlone = checks.findIndex((_, index) => !isValid(index));
         const wrong = checks.findIndex((_, index) => !isValid(index) && !isValid(checks.length + index));
         if (wrong >= 0) resolve({ refusal: BAD_SIGNATURE, position: wrong });
-        else resolve(apart >= 0 && options.rules() === 1 ? { refusal: TOO_EARLY, position: apart } : undefined);
+        else resolve(firstNotSignedAlone >= 0 && options.rules() === 1 ? { refusal: TOO_EARLY, position: firstNotSignedAlone } : undefined);
       });
       if (!isTaken) resolve({ refusal: BUSY });
     });

@@ -2,7 +2,10 @@
  *  forger can name any sender but not any address. It refuses nothing: admission_control.ts does. Time is an argument.
  *
  *  Work that was admitted and then paid nothing starts a *suspension*, during which only addresses with credit are trusted (W12).
- *  Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13). */
+ *  Each other address's backlog is capped at the requester's, so heavy senders cannot starve light ones (W13).
+ *
+ *  *Work* is counted in small transactions. An address is trusted outside a suspension, or while its credit covers its unverified work.
+ *  Otherwise it is unknown, or suspect if it has sent much invalid work itself. */
 
 import { addressOfHost } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";

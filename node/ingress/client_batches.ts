@@ -1,6 +1,9 @@
 /** Admits our own clients' raw payloads, which have neither sender nor signature. Nothing is checked or accounted per payload, so a request
  *  is cut into batches (D4), each with one decision of admission control and one input to the replica (D12, SP2). Known payloads are
- *  accepted again regardless of the backlog (W2). A client always gets a response. */
+ *  accepted again regardless of the backlog (W2). A client always gets a response.
+ *
+ *  Raw payloads exist only on a chain without a ledger, which orders opaque bytes. Admission control limits the backlog, which it counts as
+ *  *work*. A payload that the replica holds already counts as accepted (HELD_CODES). */
 
 import { hashEach } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -99,8 +102,8 @@ export function createClientBatches(options: ClientBatchesOptions): ClientBatche
       offer: 1,
     };
     const whole = { ...each, work: count * each.work };
-    const closed = isStopped ? STOPPING : waitingCount >= options.admissionsMax ? BUSY : admissionRequest.enter(whole);
-    if (closed !== undefined) return settle(refuseAll(count, closed));
+    const refusal = isStopped ? STOPPING : waitingCount >= options.admissionsMax ? BUSY : admissionRequest.enter(whole);
+    if (refusal !== undefined) return settle(refuseAll(count, refusal));
     const requestId = nextRequestId++;
     waitingCount += count;
     waiting.set(requestId, {

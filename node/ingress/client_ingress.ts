@@ -1,7 +1,10 @@
 /** Takes our own clients' transactions to the replica, cheapest checks first: parse; skip known ones; the replica's own checks; admission
  *  control (W1); then signature and seal. It works in slices, so that a large request never delays consensus. A client always gets a
  *  response: accepted, or a rejection with a code.
- *  A priority transaction overtakes other senders' transactions, but never an earlier one of its own sender (FE6, W7). */
+ *  A priority transaction overtakes other senders' transactions, but never an earlier one of its own sender (FE6, W7).
+ *
+ *  Modules give *priority* to transactions such as cancels and oracle reports, and `urgent` handles those. They may pass although admission
+ *  control has refused them, but only after their signature is verified. A *precheck* is the ledger's verdict on fee and nonce. */
 
 import { hashEach, isHashed } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -41,7 +44,8 @@ export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "ur
 }
 
 export interface ClientIngress {
-  /** Returns one result per transaction, in order. Never rejects. `connection` identifies the client where transactions have no sender. */
+  /** Returns one result per transaction, in order. A refusal is a result, and the promise rejects only on a bug. `connection` identifies
+   *  the client where transactions have no sender. */
   fromClient(transactions: readonly Uint8Array[], connection?: string): Promise<readonly SubmitResult[]>;
   /** Receives the replica's result for a client's transaction. */
   onAdmitted(hash: TransactionHash, refusal: Refusal | undefined): void;
@@ -51,20 +55,20 @@ export interface ClientIngress {
 
 /** The results of a request so far. */
 interface OpenRequest extends ClientRequest {
-  /** Shared by its open transactions, since the tracker keeps it long. */
+  /** One object for all unencrypted transactions of the request, which saves memory: the latency tracker holds it until they are final. */
   readonly arrival: Arrival;
   readonly results: SubmitResult[];
   missingCount: number;
   readonly resolve: (results: readonly SubmitResult[]) => void;
 }
 
-/** A transaction on which admission control has decided. `closed` is its refusal, which priority may still override. */
+/** A transaction on which admission control has decided. `admissionRefusal` is its refusal, which priority may still override. */
 interface Entered extends Applicant {
   readonly candidate: Candidate;
   readonly request: OpenRequest;
   readonly position: number;
   readonly submission: Submission | undefined;
-  readonly closed: Refusal | undefined;
+  readonly admissionRefusal: Refusal | undefined;
 }
 
 const PRECHECKED_TOGETHER = 1_024;
@@ -99,7 +103,8 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
       const transactions = parsed.filter((each) => each.ok).map(({ transaction }) => transaction);
       const prechecked = options.precheck?.(transactions);
       if (prechecked !== undefined) await prechecked;
-      // Requests that have waited for the ledger together must not all find the lane idle (W1).
+      // Admission begins only after the wait. Otherwise requests that waited together would all find no backlog, and be admitted whole
+      // (W1).
       request ??= { ...clientRequestOf(options.admissionControl, connection), arrival, results, missingCount: encoded.length, resolve };
       let first = 0;
       await inSlices(transactions, () => {
@@ -137,6 +142,7 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
         respond(request, start + index, entered);
         continue;
       }
+      // Marks the transaction "undecided" if it may have priority. `advance` below starts the signature checks that decide it.
       priority?.offer(entered);
       const { sender } = entered.candidate.transaction;
       const line = lines.get(sender);
@@ -156,8 +162,8 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     if (refusal !== undefined) return { hash, refusal };
     if (isStopped) return { hash, refusal: STOPPING };
     const submission = options.submissionOf(transaction, request.connection, request.address);
-    const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && request.admissionRequest.enter(submission);
-    return { candidate, request, position, submission, closed, isRefused: closed !== undefined, priority: "ordinary" };
+    const admissionRefusal = admissionCount >= limits.admissionsMax ? BUSY : submission && request.admissionRequest.enter(submission);
+    return { candidate, request, position, submission, admissionRefusal, isRefused: admissionRefusal !== undefined, priority: "ordinary" };
   }
 
   /** Dispatches the transactions that waited for these decisions on priority, up to each sender's next undecided one. */
@@ -180,9 +186,9 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     const ahead: Entered[] = [];
     const queued: Entered[] = [];
     for (const entered of ready) {
-      const { priority, closed, candidate } = entered;
+      const { priority, admissionRefusal, candidate } = entered;
       if (priority === "forged") settle(entered, BAD_SIGNATURE);
-      else if (priority === "ordinary" && closed !== undefined) settle(entered, closed);
+      else if (priority === "ordinary" && admissionRefusal !== undefined) settle(entered, admissionRefusal);
       else (priority === "ordinary" || isBehind(candidate, queued) ? queued : ahead).push(entered);
     }
     const outcomes = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
@@ -216,16 +222,18 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
   }
 
   /** Ends a transaction's admission, and records its result for the client. */
-  function settle({ candidate, request, position, submission, closed, priority }: Entered, refusal: Refusal | undefined): void {
+  function settle({ candidate, request, position, submission, admissionRefusal, priority }: Entered, refusal: Refusal | undefined): void {
     const { hash } = candidate.transaction;
-    if (submission !== undefined && closed === undefined)
+    if (submission !== undefined && admissionRefusal === undefined)
       // A full queue of checks says nothing about the transaction (W12).
       options.admissionControl.leave(
         submission,
         refusal === undefined ? hash : undefined,
         refusal?.code === BUSY.code ? undefined : refusal,
       );
+    // An object is a granted priority pass, which holds reserved capacity until now.
     if (typeof priority === "object") priority.leave();
+    // A transaction that is pending or final already is reported as accepted, or the client would sign a second one.
     respond(request, position, { hash, refusal: HELD_CODES.has(refusal?.code ?? "") ? undefined : refusal });
   }
 

@@ -1,4 +1,5 @@
-/** Tracks the pending transactions of our own clients, by client (W3). Final and dropped ones are removed; above the bound the oldest is
+/** Tracks the pending transactions of our own clients, so that admission control can give each client a fair share, and let a much higher
+ *  fee outbid the others (W3). *Work* is counted in small transactions. Final and dropped ones are removed; above the bound the oldest is
  *  forgotten. */
 
 import type { HashColumn } from "../../types/collections/hash_column.ts";
@@ -31,8 +32,8 @@ export interface ClientQueue {
   workOf(client: string): number;
   readonly work: number;
   readonly clientCount: number;
-  /** Whether offer ≥ 2 × the median pending offer, weighted by work. The median is 1 when nothing waits. Deferred transactions can offer
-   *  much without ever paying, so `deferredWork` of the highest offers is left out. */
+  /** Whether offer ≥ 2 × the median pending offer, weighted by work. The median is 1 when nothing waits. Deferred transactions, which
+   *  blocks pass over, can offer much without ever paying, so `deferredWork` of the highest offers is left out. */
   isOutbidBy(offer: number, pending: { readonly deferredWork: number }): boolean;
 }
 

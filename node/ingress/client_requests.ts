@@ -1,5 +1,5 @@
-/** Routes a client's request: raw payloads go in batches (client_batches.ts), and all others one by one (transaction_ingress.ts). The event
- *  loop gets a turn after each batch, so that a large request never delays consensus. */
+/** Routes a client's request. Raw payloads, which have neither sender nor signature, go in batches (client_batches.ts), and all others one
+ *  by one (transaction_ingress.ts). The event loop gets a turn after each batch, so that a large request never delays consensus. */
 
 import { hashEach, isHashed, noteHashes } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -27,6 +27,7 @@ export function createClientRequests(parts: {
     for (let start = 0; start < transactions.length; ) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
       const batch = transactions.slice(start, batchEndOf(transactions, start));
+      // Hashes are cached by array. If another thread has hashed the request, the slice gets its part, and nothing is hashed again.
       if (isHashed(transactions)) noteHashes(batch, hashEach(transactions).part(start, start + batch.length));
       results.push(new Promise((resolve) => batches.admit(batch, request, resolve)));
       start += batch.length;
@@ -35,6 +36,7 @@ export function createClientRequests(parts: {
   };
 }
 
+/** Concatenates the batches' results, with positions relative to the whole request. */
 function joined(parts: readonly BatchResults[]): BatchResults {
   const refusals = new Map<number, Refusal>();
   let start = 0;

@@ -1,5 +1,6 @@
-/** Detects floods, and recent priority transactions. While both are present, admission control lowers the bound for the flooding addresses.
- *  Time is an argument (W8). */
+/** Detects floods of refused client transactions, and whether priority transactions such as cancels were seen lately. While both are
+ *  present, admission control lowers the backlog bound for the flooding addresses, so that blocks stay small and priority transactions
+ *  quick. Time is an argument (W8). */
 
 /** A flood has refused work ≥ REFUSED_FACTOR_MIN × admitted work. Clients that obey `retryAfterMs` normally stay below that (W2). */
 const REFUSED_FACTOR_MIN = 3;

@@ -1,4 +1,6 @@
-/** Parses a client's transaction that the RPC server's thread has hashed. A plain one is read in place, like a row (W16, SP2). */
+/** Parses a client's transaction without hashing it again, if the RPC server's thread has hashed it. The usual kind, a signed and
+ *  unencrypted (*plain*) transaction, is read in place from its bytes, and gives the same result as `parse`. Every other kind, and anything
+ *  malformed, goes to `parse` (W16, SP2). */
 
 import { senderNameAt } from "../../engine/mempool/sender_names.ts";
 import type { ParseResult } from "../../types/application.ts";
@@ -9,6 +11,7 @@ export function createHashedParser(
   plain: Pick<PlainReader, "read" | "signatureOf">,
   parse: (bytes: Uint8Array) => ParseResult,
 ): (bytes: Uint8Array, hash?: TransactionHash) => ParseResult {
+  // Reused for every call, so its values are copied out at once. `senderAt` is the offset of the sender's key, or negative without one.
   const fields = createPlainFields();
   return (bytes, hash) => {
     if (hash === undefined || !plain.read(bytes, 0, bytes.length, fields) || fields.senderAt < 0) return parse(bytes);

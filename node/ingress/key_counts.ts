@@ -5,7 +5,7 @@
 
 import { BUCKET_BITS, bucketOf, type KeySecret } from "./table_state.ts";
 
-/** A table pays for itself after about 50 checks. */
+/** A table makes its key's signatures faster to verify, and repays the time to build it after about 50 checks. */
 export const ACCEPTED_MIN = 64;
 /** All counts are halved after so many accepted signatures, so a key that has stopped loses its table to one that has begun. */
 export const HALVING_PERIOD = 65_536;

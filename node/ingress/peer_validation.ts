@@ -1,4 +1,5 @@
-/** Decides which refusals count against the peer that sent a transaction, and whether its message is forwarded. */
+/** Decides which refusals count against the peer that sent a transaction, and whether its message is forwarded. Honest nodes differ in
+ *  height, fees and encryption key for a while, so a peer is blamed only for what no honest node could have accepted. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
@@ -43,8 +44,9 @@ export function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: Par
   // behind, so it is compared with our peers' heights too.
   if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
   if (refusal.code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(refusal.code);
-  const nearMax = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
-  if (nearMax <= options.finalHeight()) return false;
+  // The lowest final height at which an honest peer could have accepted this expiry, less a margin for stale status reports.
+  const acceptingHeightMin = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
+  if (acceptingHeightMin <= options.finalHeight()) return false;
   const peerHeight = options.peerHeight();
-  return peerHeight !== undefined && nearMax > peerHeight;
+  return peerHeight !== undefined && acceptingHeightMin > peerHeight;
 }

@@ -1,11 +1,12 @@
-/** Computes how much of the pools' contents counts as backlog. Deferred transactions do not count, and a peer counts only up to its share,
- *  so that a faulty peer cannot close admission for our clients (W9). */
+/** Computes how much of the pools' contents counts as backlog, above which admission control refuses clients. *Deferred* transactions do
+ *  not count: they wait for their sender's earlier ones or for gas, so the next blocks cannot take them. A peer counts only up to its
+ *  share, so that a faulty peer cannot close admission for our clients (W9). */
 
 import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 
 const NOTHING = { count: 0, bytes: 0 };
 
-/** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
+/** work = count + bytes / workUnitBytes. Operations are not counted, since a transaction costs far more than an extra operation in it. */
 export const workOf = (
   { workUnitBytes }: { readonly workUnitBytes: number },
   { count, bytes }: { readonly count: number; readonly bytes: number },
@@ -27,8 +28,10 @@ export function backlogOf(waiting: OpenWaiting, shares: BacklogShares): { readon
   const ready = Math.max(0, workOf(limits, waiting) - workOf(limits, deferred));
   // Transactions that left the pool unreported must not keep admission closed.
   const own = Math.min(ready, Math.max(0, clientWork - workOf(limits, ownDeferred)));
+  // The pool of encrypted transactions does not report who sent what.
   if (peers === undefined) return { all: ready, own };
   let all = own;
+  // What neither our clients nor a validator's batches account for came by gossip. All of that together gets one share.
   let relayed = ready - own;
   for (const peer of peers) {
     const work = workOf(limits, peer);

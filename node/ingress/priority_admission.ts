@@ -1,6 +1,9 @@
 /** Lets our clients' priority transactions, such as cancels, bypass admission control and the queue of signature checks (W7). The replica
  *  sets the bounds (FE7), and this file counts the transactions that have not reached it yet. A transaction takes room only after its
- *  signature is verified, so a forger takes none. */
+ *  signature is verified, so a forger takes none.
+ *
+ *  A request's signatures are verified in *rounds* that grow with its successes, and the first wasted check ends its priority. So a flood
+ *  of forged cancels costs one check per request. A *group* is a kind of priority operation, and each has its own bound. */
 
 import type { ParsedTransaction, SignatureCheck } from "../../types/application.ts";
 import type { PriorityCapacity } from "../../types/transactions/priority.ts";

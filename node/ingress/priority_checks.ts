@@ -1,5 +1,8 @@
 /** Puts the signature checks of priority transactions ahead of the workers' queue (W7). It also tracks the signers of all ordinary checks
- *  under way, because a transaction must not overtake an earlier one of its sender (FE6). */
+ *  under way, because a transaction must not overtake an earlier one of its sender (FE6).
+ *
+ *  Modules give priority to transactions such as cancels; their queue is called URGENT. Each peer has a rate budget for such checks, so
+ *  that it cannot fill that queue with forgeries. */
 
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
 import type { SignatureCheck } from "../../types/application.ts";
@@ -120,6 +123,7 @@ export class PriorityChecks {
   }
 }
 
-/** The first 30 bits of a key. Choosing them gains nothing, since anybody can name any key in a forgery. */
+/** The first 30 bits of a key, a small integer that is cheap as a map key. A collision only sends a transaction through the ordinary queue,
+ *  and an attacker could cause that anyway by naming the key in a forgery. */
 const signerOf = (key: Uint8Array): number =>
   (key[0] as number) | ((key[1] as number) << 8) | ((key[2] as number) << 16) | (((key[3] as number) & 63) << 24);

@@ -38,12 +38,13 @@ export const FAULT_CODES: ReadonlySet<string> = new Set([
   SEALED_REFUSALS.wrongChain.code,
   SEALED_REFUSALS.unknownSuite.code,
   SEALED_REFUSALS.gasLimitOutOfRange.code,
-  // Only sealed transactions are checked for this, since their fee is in the envelope. Where prices move, it is no fault (FE4).
+  // Only encrypted transactions are checked for this, since their fee is stated in the clear. An offer that merely misses the present
+  // congestion prices is no fault (FE4).
   "feeTooLow",
 ]);
 
-/** Rejections that we may excuse, but that a node of an earlier release, or one that knows of no members, penalizes. A message with such a
- *  transaction is not forwarded, or its sender could get us banned (E45, FF15). */
+/** Rejections that we may excuse, but that a node of an earlier release, or one that has not yet activated changes of the validator set,
+ *  penalizes. A message with such a transaction is not forwarded, or its sender could get us banned (E45, FF15). */
 export const UNFORWARDED_CODES: ReadonlySet<string> = new Set([
   MEMBERS_OFF.code,
   MEMBERS_NOT_YET.code,

@@ -1,4 +1,8 @@
-/** Assembles a node's transaction ingress, and the worker threads that verify signatures and seals for it. */
+/** Assembles a node's transaction ingress, and the worker threads that verify signatures and seals for it.
+ *
+ *  Clients' transactions pass a precheck by the ledger, admission control and the signature checks. Other validators' transactions come in
+ *  batches. Open (unencrypted) and sealed (encrypted) transactions have separate admission control. The getters read the current epoch,
+ *  since the validator set can change. */
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
@@ -133,7 +137,8 @@ export function createNodeIngress(parts: {
     precheck,
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
-    // A node that is behind may not have executed the plan that gave the chain members (E45).
+    // The encryption key changes with the validator set. A node that is behind may not know yet that the set can change, so a peer in a
+    // later epoch counts too (E45).
     get canKeyChange() {
       return unlessFixed(machine.epochs) !== undefined || network.peers.some(({ status }) => (status?.epoch ?? 0) > machine.domain.epoch);
     },

@@ -1,5 +1,8 @@
 /** Runs shared signature checks in a node: gives them a clock, timers and the links, and keeps the record of a forgery.
- *  Once a forgery was found, no attestation is trusted until the operator has removed that record and restarted the node (SP12). */
+ *  Once a forgery was found, no attestation is trusted until the operator has removed that record and restarted the node (SP12).
+ *
+ *  With shared checks, a validator skips verifying a batch if validators with more than a third of the weight *attest* that they have
+ *  verified it. engine/mempool/shared_checks.ts has the logic. */
 
 import { randomInt } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from "node:fs";

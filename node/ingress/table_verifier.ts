@@ -2,7 +2,10 @@
  *  before a key is busy.
  *  Only accepted signatures count towards a table (ET2). Building takes at most a tenth of the time (ET3), and a worker builds only for the
  *  keys that it owns (ET4).
- *  libsodium confirms every rejection and a sample of the acceptances. A difference turns the tables of all workers off (ET5). */
+ *  libsodium confirms every rejection and a sample of the acceptances. A difference turns the tables of all workers off (ET5).
+ *
+ *  A table holds multiples of one public key, and makes its signatures faster to verify. A key is *busy* once it has signed often enough to
+ *  repay building one (key_counts.ts). */
 
 import { type KeyTables, keyTablesWithin, TABLE_MESSAGE_BYTES_MAX, type TableCheck } from "../../crypto/ed25519_tables/key_tables.ts";
 import type { SignatureCheck } from "../../types/application.ts";

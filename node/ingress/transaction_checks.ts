@@ -1,5 +1,6 @@
-/** Checks the signatures and seals of parsed transactions on the workers, each once. A sealed transaction gets our decryption share if a
- *  worker could compute it. Our key share goes only to these workers. */
+/** Checks parsed transactions on the worker threads, each once: first the signature, and then, for an encrypted (*sealed*) one, the
+ *  costlier proof that its ciphertext is well-formed (the *seal*). With a valid seal, a worker also computes our share of the threshold
+ *  decryption. Our secret key share goes only to these workers. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { ParsedTransaction, ParseResult, Refusal, SignatureCheck } from "../../types/application.ts";
@@ -22,7 +23,8 @@ export interface TransactionChecksOptions {
   /** Lets priority transactions overtake. Without it, every transaction is ordinary (W7). */
   readonly urgent?: PriorityAdmission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
-  /** Whether the node trusts attestations. A pending transaction may then be unverified, so it is checked when it arrives again (SP12). */
+  /** Whether the node accepts batches on other validators' word that they verified them. A pending transaction may then be unverified, so
+   *  it is checked when it arrives again (SP12). */
   readonly sharesChecks?: boolean;
   readonly limits: TransactionIngressLimits;
 }

@@ -37,7 +37,7 @@ export interface TransactionIngress extends ClientIngress {
   fromRequest(source: TransactionSource, transactions: readonly Uint8Array[]): void;
   readonly droppedBatches: number;
   readonly urgent: PriorityAdmission | undefined;
-  /** The workers that check seals also find seeds (SP15). */
+  /** The workers also combine decryption shares into the seeds that decrypt sealed transactions (SP15). */
   readonly findSeeds: SeedFinder;
 }
 
@@ -90,6 +90,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         if (hasPassed) for (const { transaction } of candidates) verified.add(transaction.hash);
         check(candidates, conclude, source.type === "peer" ? checkSourceOf(source.sender) : undefined);
       };
+      // Priority transactions, such as cancels, may overtake the queue of checks. Without a backlog that would gain nothing.
       if (urgent?.checks.isBacklogged !== true || candidates.some(({ seal }) => seal !== undefined)) return checkRest(false);
       const encoded = candidates.map(({ transaction }) => transaction.bytes);
       const signed = signaturesOf(candidates);
@@ -109,14 +110,14 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     findSeeds: createSeedFinder(workers, options.submit),
     async fromGossip(sender, encoded) {
       const all = encoded.map((bytes) => parse(bytes));
-      // A seal is checked only if its sender can pay (S2).
+      // Checking an encrypted transaction's proof (its seal) is costly, so the ledger first prechecks that its sender can pay (S2).
       const prechecked = options.precheck?.(
         all.flatMap((each) => (each.ok && each.seal !== undefined ? [each.transaction] : [])),
         "relayed",
       );
       if (prechecked !== undefined) {
-        // A proposal may name what a validator sends, and no vote may wait for the ledger (M10). The source's window bounds these checks
-        // (W11).
+        // A proposal may name what a validator sends, and no vote may wait for the ledger, so after a short wait the checks start anyway.
+        // Each validator's share of the workers' queue bounds them (M10, W11).
         const checkNow = (): void =>
           void fromPeer({ type: "peer", sender }, all, ({ hash }) => (isPendingChecked(hash) ? "known" : undefined));
         const timer = sender.type === "validator" ? setTimeout(checkNow, PRECHECK_WAIT_MS) : undefined;

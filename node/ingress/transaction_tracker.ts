@@ -1,5 +1,5 @@
 /** Tracks client transactions from acceptance to finality: their latency, clients that wait for them, and why one was dropped. Latency
- *  ends when the order is final, and waits end when the result is known. A sealed lane is decrypted in between, which
+ *  ends when the order is final, and waits end when the result is known. Encrypted transactions are decrypted in between, which
  *  `sealed_progress.ts` measures. Everything is bounded, and the oldest entries are forgotten first. Only the store knows where a final
  *  transaction is. */
 
@@ -41,7 +41,7 @@ export interface OutcomeListener {
 }
 
 export interface TransactionTracker {
-  /** The node's order links, once they exist. */
+  /** Passes outcomes on to the clients that trade over a persistent connection. Set once the RPC has started. */
   listener?: OutcomeListener | undefined;
   /** Call when the client's transaction came in; the latency counts from `atMs` on the monotonic clock. */
   noteAccepted(hash: TransactionHash, arrival: Arrival): void;

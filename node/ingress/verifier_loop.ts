@@ -1,6 +1,9 @@
 /** The loop of a signature worker. It checks the slots of a ring in the order in which they were filled, those of the urgent ring first
  *  (W7), and posts each slot's number. For a valid sealed part it computes our decryption share if the check carries our key share, and it
- *  keeps neither. The sealing suite and its WebAssembly load at the first seal, so a chain without sealed transactions never pays for them. */
+ *  keeps neither. The sealing suite and its WebAssembly load at the first seal, so a chain without sealed transactions never pays for them.
+ *
+ *  A ring is memory shared with the main thread, and each slot holds one batch of checks. A *sealed part* is the ciphertext of an encrypted
+ *  transaction. A *seed* task combines the validators' decryption shares for one. */
 
 import { parentPort, workerData } from "node:worker_threads";
 import { findSeed } from "../../engine/sealing/decryption/validate.ts";
@@ -44,6 +47,7 @@ export async function runVerifier(createVerifier: (data: WorkerData, onOff: (rea
     await checkSlot(ring, slot, verifier);
     ring.finish();
     parentPort.postMessage(slot);
+    // Precomputing a table for a busy key takes time, so it comes after the results are posted.
     verifier.build();
     if (data.busyUs !== undefined) noteBusyTime(data.busyUs);
   }

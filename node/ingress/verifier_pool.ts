@@ -6,7 +6,11 @@
  *  deadline, checks run on the main thread in small portions. That computes no decryption shares, so the replica computes them itself.
  *
  *  A signature goes to the worker that owns its key, and jobs get their results in the order in which they were started (ET4). Urgent jobs
- *  have their own ring, and overtake (W7). With an admission thread, this file runs there, and "main thread" means that thread (W16). */
+ *  have their own ring, and overtake (W7). With an admission thread, this file runs there, and "main thread" means that thread (W16).
+ *
+ *  A *seal* is an encrypted transaction's proof of well-formedness, and a *seed task* combines the validators' shares to decrypt one.
+ *  *Tables* are precomputed for keys that sign often, and each key's table lives in one worker, its *owner*. The *admission thread* is an
+ *  optional thread that takes this work off the consensus loop. */
 
 import { Worker } from "node:worker_threads";
 import { assert } from "../../types/assert.ts";
@@ -266,6 +270,7 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
     counts.worker += taken.length;
     lane.nextSlot = (slot + 1) % RING_SLOTS;
     lane.batches.push({ slot, items: taken });
+    // A thread can sleep on only one counter, so the ordinary ring wakes it for both rings.
     thread.lanes.ordinary.ring.wake();
     if (batchCountOf(thread) === 1) watch(thread);
     return items;
@@ -305,7 +310,7 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
   };
 }
 
-/** The replica does a seed task itself if no worker has (SP15). */
+/** A seed task reports failure here, and the replica then combines the shares itself (SP15). */
 function isValidInline(check: WorkerCheck, { checkSeal, verifyEd25519 }: VerifierPoolOptions): boolean {
   if (isSeedTask(check)) return false;
   return isSealCheck(check) ? checkSeal?.(check) === true : verifyEd25519(check.publicKey, check.message, check.signature);
@@ -334,7 +339,8 @@ const laneOf = (memory: SharedArrayBuffer): Lane => ({ ring: openRing(memory), n
 
 const batchCountOf = ({ lanes }: Thread): number => lanes.urgent.batches.length + lanes.ordinary.batches.length;
 
-/** An ordinary job also waits for earlier urgent ones, or an order could overtake the `cancelAll` before it (FE6). */
+/** An ordinary job also waits for earlier urgent ones. Otherwise a trader's new order could overtake its earlier `cancelAll`, and be
+ *  cancelled by it (FE6). */
 function takeFinished({ urgent, ordinary }: Record<Urgency, Job[]>): Job | undefined {
   if (urgent[0]?.missing === 0) return urgent.shift();
   const next = ordinary[0];

@@ -1,4 +1,6 @@
-/** What the queue of signature checks (signature_workers.ts) needs of the workers behind it. */
+/** The interface between the queue of signature checks (signature_workers.ts) and the workers behind it. verifier_pool.ts implements it,
+ *  and thread/remote_pool.ts forwards it to a separate admission thread. A *seal* is an encrypted transaction's proof of
+ *  well-formedness. */
 
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
@@ -9,7 +11,7 @@ import type { TableSetup, TableState } from "./table_state.ts";
 export interface VerifierPoolOptions {
   /** Threads; 0 checks everything on the main thread. */
   readonly count: number;
-  /** Whether the threads keep tables for busy keys (ET1 to ET5); left out: they do not. */
+  /** Whether the threads precompute Ed25519 tables for keys that sign often; left out: they do not (ET1 to ET5). */
   readonly hasTables?: boolean;
   /** In place of `hasTables`, where another thread reads the counters. */
   readonly tableSetup?: TableSetup | undefined;
@@ -39,7 +41,7 @@ export interface CheckCounts {
 export type Urgency = "urgent" | "ordinary";
 export type OnVerdicts = (verdicts: readonly CheckOutcome[]) => void;
 
-/** Plain transactions that have passed `read`: those of the ledger, or payloads without a signature. */
+/** Well-formed unencrypted transactions: signed ones of the ledger, or raw payloads without a signature. */
 export interface PlainBatch {
   readonly transactions: readonly Uint8Array[];
   readonly isSigned: boolean;

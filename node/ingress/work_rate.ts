@@ -84,11 +84,13 @@ export function createWorkRate(options: WorkRateOptions): WorkRate {
         add(oldest, -1);
       }
       const proposers = turnsOf(samples, options);
+      // A sample counts as no shorter than a third of the weight has achieved. The negation turns the largest value into the smallest.
       const eachMs = Math.max(blocks.ms / blocks.count, -reachedByAThird(proposers, ({ shortestMs }) => -shortestMs));
       recentMs = recentMs === undefined ? eachMs : recentMs + (eachMs - recentMs) / blocksAveraged;
       emptyMs = emptyMs === undefined ? recentMs : emptyMs + (recentMs < emptyMs ? FALL : RISE) * (recentMs - emptyMs);
       const ms = countedMsOf(proposers);
       const emptyPart = Math.min(EMPTY_PART_MAX, (sum.count * emptyMs) / ms);
+      // throughput = work / (time − the part of it that empty blocks would have taken anyway).
       perMs = Math.max(perMsMin, sum.work / (ms * (1 - emptyPart)));
     },
   };

@@ -1,4 +1,6 @@
-/** The ledger's side of prechecks: reads fees, refusals and senders' states for the pools. It changes nothing (M10, M11). */
+/** The ledger's side of prechecks. The mempools may run on another thread and never read state, so they ask here for each transaction's
+ *  fee, whether it would pass alone, and its sender's funds and nonces. Replies are flat lists, which are cheap to send between threads. It
+ *  changes nothing (M10, M11). */
 
 import type { Application, ParsedTransaction, TransactionFees } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -32,11 +34,13 @@ export function precheck(application: Application, request: PrecheckRequest): Pr
 
   for (let position = 0, start = 0; position < ends.length; start = ends[position++] as number) {
     const end = ends[position] as number;
+    // A plain transaction, the usual unencrypted kind, is read in place. Only the others are parsed into objects.
     const other = plain.read(bytes, start, end, fields) ? undefined : parse(start, end);
     if (other === undefined) put(plain.fees(bytes, start, end), plain.spending(bytes, start, end), plain.hidesSpending(bytes, start, end));
     else put(application.query("fees", other), application.query("spending", other), application.query("hidesSpending", other));
     const present = other === undefined ? plain.check(bytes, start, end) : application.check(other);
     if (present.ok) continue;
+    // Execution asks less of some transactions that are ordered already than admission does, so both verdicts are reported (FE3).
     const ordered = present.refusal.code === "feeTooLow" ? application.check(other ?? parse(start, end), 0n, "ordered") : present;
     refusals.push([position, { present: present.refusal, ordered: ordered.ok ? undefined : ordered.refusal }]);
   }
@@ -44,6 +48,8 @@ export function precheck(application: Application, request: PrecheckRequest): Pr
   return { type: "prechecks", height: application.height, values, refusals, senders, ...readClaims(application, request) };
 }
 
+/** Asks the modules which transactions claim priority, as cancels do. A module may verify signatures to answer. For unverified transactions
+ *  the loop ends at the first that causes this, which bounds the work that a forger can cause. */
 function readClaims(
   application: Application,
   request: PrecheckRequest,

@@ -161,14 +161,14 @@ function activePartOf(
 ) {
   const { validators: members, epoch } = validators.set;
   const validatorCount = members.length;
-  const createRoom = (limits: OpenPoolLimits): SealedPool => createSealedPool({ limits, chainId: domain.chainId, suite: suite.suite });
+  const createPartition = (limits: OpenPoolLimits): SealedPool => createSealedPool({ limits, chainId: domain.chainId, suite: suite.suite });
   return {
     domain,
     self,
     validatorCount,
     quorumCount: listQuorumOf(validatorCount),
     inclusion: createInclusionKeeper({ epoch, validatorCount, self, view: View.ZERO }),
-    listed: createListedStore({ validatorCount, createRoom }),
+    listed: createListedStore({ validatorCount, createPartition }),
     asked: new Map<ValidatorIndex, AskedEntries>(),
     openings: createDecryptions({ suite, self, validatorCount, config: config.opening }),
     links: new Map<ValidatorIndex, PeerKey>(),

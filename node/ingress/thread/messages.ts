@@ -1,4 +1,5 @@
-/** What the main thread and the admission thread say to each other. Each job gets one result (W16). */
+/** The messages between the main thread and the admission thread, which hashes batches and runs the signature workers. Each job gets one
+ *  result. Checks are packed into one buffer, which is transferred instead of copied (W16). */
 
 import type { SeedTask } from "../../../types/sealing/sealing.ts";
 import { type Packed, pack, unpack } from "../../../types/transactions/packed.ts";
@@ -34,7 +35,8 @@ export interface AdmissionReport {
 
 type Secrets = Pick<SealedPartCheck, "secretShare"> | Pick<SeedTask, "source">;
 
-/** Each check has PARTS parts. `secrets` has an entry for each that is no signature. */
+/** Each check has PARTS parts: public key, signature or label, and the two halves of its message. `secrets` has the key share or the
+ *  decryption shares for each check of an encrypted transaction. */
 export interface PackedChecks extends Packed {
   readonly secrets: ReadonlyMap<number, Secrets>;
 }

@@ -48,7 +48,7 @@ const admission: SealedAdmission = { height: Height.of(1), keyId: KEY, checkPaya
 const storeFor = (validatorCount: number): ListedStore =>
   createListedStore({
     validatorCount,
-    createRoom: (limits) => createSealedPool({ limits, chainId: CHAIN, suite: SEALING_SUITES.tdh2Ristretto255 }),
+    createPartition: (limits) => createSealedPool({ limits, chainId: CHAIN, suite: SEALING_SUITES.tdh2Ristretto255 }),
   });
 const heldOf = (store: ListedStore, names: readonly string[]): readonly string[] =>
   names.filter((name) => store.get(name as TransactionHash) !== undefined);
